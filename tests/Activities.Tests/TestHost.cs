@@ -140,7 +140,7 @@ internal sealed class TestHost : IAsyncDisposable
         .AddSingleton<ISecretStore, MemorySecrets>()
         .AddSingleton<CertificateFactory>()
         .AddSingleton<IClusterRuns>(Runs)
-        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4 })
+        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, InheritedInput = ClusterScope.InheritedInput })
         .AddTables<ClusterDatabase>()
         .AddActivities(typeof(LaunchCoreOsNode).Assembly)
         .AddActivities(typeof(TestHost).Assembly)

@@ -2,12 +2,8 @@ namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters", "Reads, checks and stores a cluster's spec, and lists the nodes and groups that it describes.",
     DisplayName = "Plan cluster")]
-public sealed class PlanCluster : DurableActivity
+public sealed class PlanCluster : NamedClusterActivity
 {
-    [System.ComponentModel.DataAnnotations.Required]
-    [Input(DisplayName = "Cluster", Description = "The cluster's name.", Order = -10)]
-    public Input<string> Cluster { get; set; } = default!;
-
     [Input(DisplayName = "Spec", Description = "The spec as YAML. Empty keeps the current spec, or takes all defaults for a new cluster.",
         UIHint = InputUIHints.MultiLine)]
     public Input<string> Spec { get; set; } = new("");
@@ -35,7 +31,7 @@ public sealed class PlanCluster : DurableActivity
 
     protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        var name = context.Get(Cluster) ?? "";
+        var name = ClusterOf(context);
         var registry = context.GetRequiredService<ClusterRegistry>();
         var known = await registry.FindAsync(name, cancellationToken);
         var total = context.Get(Workers);

@@ -43,7 +43,7 @@ public sealed class WaitForNode : NodeActivity
         CancellationToken cancellationToken)
     {
         var memory = await context.GetRequiredService<ClusterRegistry>()
-            .NodeAsync(context.Get(Cluster) ?? "", context.Get(Node) ?? "", cancellationToken);
+            .NodeAsync(ClusterOf(context), context.Get(Node) ?? "", cancellationToken);
         if (memory.HostKey is not null)
             return await base.ExpireAsync(context, last, deadline, cause, cancellationToken);
         context.Set(Answered, false);

@@ -14,6 +14,13 @@ public sealed class ClusterScope(ActivityExecutionContext context, ClusterPlan p
     public static string RunOf(ActivityExecutionContext context) =>
         context.TryGetWorkflowInput<string>("Run", out var run) && run is { Length: > 0 } ? run : context.WorkflowExecutionContext.Id;
 
+    /// <summary>An awaited child that declares the input "Run" is part of its parent's run, unless the step names its cluster.</summary>
+    public static IReadOnlyDictionary<string, string> InheritedInput(
+        ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given) =>
+        declared.Contains("Run") && !given.Contains("Cluster") && parent.TryGetWorkflowInput<string>("Cluster", out var cluster)
+            ? new Dictionary<string, string> { ["Cluster"] = cluster ?? "", ["Run"] = RunOf(parent) }
+            : [];
+
     public string Step => Context.Activity.Id ?? Context.Activity.Type;
 
     public CancellationToken CancellationToken { get; } = cancellationToken;
@@ -56,18 +63,25 @@ public interface IClouds
     IExoscaleApi Zone(string zone);
 }
 
-public abstract class ClusterActivity : DurableActivity
+public abstract class NamedClusterActivity : DurableActivity
 {
-    [Required]
-    [Input(DisplayName = "Cluster", Description = "The cluster's name.", Order = -10)]
-    public Input<string> Cluster { get; set; } = default!;
+    [Input(DisplayName = "Cluster", Description = "The cluster's name; empty takes the workflow's input 'Cluster'.", Order = -10)]
+    public Input<string> Cluster { get; set; } = new("");
 
+    /// <summary>A script or variable that yields nothing is a mistake, and must not select another cluster.</summary>
+    protected string ClusterOf(ActivityExecutionContext context) =>
+        context.Get(Cluster) is { Length: > 0 } named ? named
+        : Cluster?.Expression?.Type is null or "Literal" && context.TryGetWorkflowInput<string>("Cluster", out var input) ? input ?? ""
+        : "";
+}
+
+public abstract class ClusterActivity : NamedClusterActivity
+{
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope);
 
     protected sealed override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        var cluster = context.Get(Cluster) ?? "";
-        var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, cancellationToken);
+        var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
         return await AttemptAsync(new ClusterScope(context, plan, cancellationToken));
     }
 }

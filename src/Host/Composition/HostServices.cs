@@ -42,6 +42,7 @@ internal static class HostServices
             PostgresConnection = settings.Postgres,
             IsExclusive = !settings.IsShared,
             FaultOnIncident = true,
+            InheritedInput = ClusterScope.InheritedInput,
             FiresSchedules = firesSchedules,
             Begin = begin ?? Task.CompletedTask,
             AllowPrivateAddresses = Settings.Read("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES") == "true",

@@ -1,7 +1,7 @@
 namespace Masterplan.Runtime.Activities;
 
 /// <summary>The ids of dispatched runs derive from the activity execution, so that repeating the step creates no duplicates.</summary>
-internal sealed class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs)
+internal sealed class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, RuntimeOptions options)
 {
     public async Task<DefinitionRow> PublishedAsync(string definitionId)
     {
@@ -16,12 +16,16 @@ internal sealed class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs)
         bool waits, int index = 0)
     {
         var workflow = context.WorkflowExecutionContext;
-        var activation = (await graphs.GetAsync(definition.Id)).Workflow.Activation;
+        var child = (await graphs.GetAsync(definition.Id)).Workflow;
+        var activation = child.Activation;
         if (activation != ActivationStrategy.Always)
             await CheckAsync(workflow, activation, definition.DefinitionId, string.IsNullOrEmpty(correlationId) ? null : correlationId);
         var id = InstanceFactory.Hash($"{workflow.Id}|{context.Id}|{context.State.Retries}|{index}");
         var values = (input ?? []).ToDictionary(pair => pair.Key, pair => Values.Plain(pair.Value));
         values.TryAdd("ParentInstanceId", workflow.Id);
+        if (waits && options.InheritedInput is { } inherit)
+            foreach (var (name, value) in inherit(context, child.Inputs.Select(declared => declared.Name), values.Keys))
+                values.TryAdd(name, value);
         workflow.Checkpoint.Children.Add(InstanceFactory.Create(new InstanceRow
         {
             Id = id,

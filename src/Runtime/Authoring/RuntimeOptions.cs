@@ -34,6 +34,8 @@ public sealed record RuntimeOptions
     /// <summary>The default for definitions without an incident strategy. False suspends the run with an incident.</summary>
     public bool FaultOnIncident { get; init; }
 
+    public InheritedInput? InheritedInput { get; init; }
+
     public TimeSpan HttpTimeout { get; init; } = TimeSpan.FromSeconds(100);
 
     public bool AllowPrivateAddresses { get; init; }
@@ -45,3 +47,7 @@ public sealed record RuntimeOptions
 
     public int ScriptRecursion { get; init; } = 100;
 }
+
+/// <summary>More input for an awaited child. It gets the names of the inputs that the child declares and that the step gives.</summary>
+public delegate IReadOnlyDictionary<string, string> InheritedInput(
+    ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given);

@@ -23,7 +23,7 @@ public static class MasterplanModule
             .AddWorkflowsProvider<ShippedWorkflows>()
             .AddNotificationHandler<CancelledRuns>()
             .PostConfigure<ManagementOptions>(
-                options => options.ActivityTypes.Remove(typeof(Elsa.Workflows.Runtime.Activities.BulkDispatchWorkflows)));
+                options => options.ActivityTypes.ExceptWith([typeof(BulkDispatchWorkflows).BaseType!, typeof(ExecuteWorkflow).BaseType!]));
         return elsa.UseScheduling().UseJavaScript().AddActivitiesFrom<LaunchCoreOsNode>();
     }
 }

@@ -1,5 +1,6 @@
 using Elsa.Common.Models;
 using Elsa.Expressions.Contracts;
+using Elsa.Workflows.Activities;
 using Elsa.Workflows.Activities.Flowchart.Attributes;
 using Elsa.Workflows.Management;
 using Elsa.Workflows.Runtime;
@@ -7,6 +8,40 @@ using Elsa.Workflows.Runtime.Requests;
 using Elsa.Workflows.Runtime.Stimuli;
 
 namespace Masterplan.Activities.Composition.ElsaServer;
+
+internal static class ChildWorkflows
+{
+    public static async Task<Workflow> PublishedAsync(ActivityExecutionContext context, string definition) =>
+        (await context.GetRequiredService<IWorkflowDefinitionService>()
+            .FindWorkflowGraphAsync(definition, VersionOptions.Published, context.CancellationToken))?.Workflow
+        ?? throw new InvalidOperationException($"Workflow '{definition}' has no published version.");
+
+    public static Dictionary<string, object> InputOf(
+        ActivityExecutionContext context, Workflow child, ICollection<KeyValuePair<string, object>>? given)
+    {
+        var input = (given ?? []).DistinctBy(pair => pair.Key).ToDictionary();
+        foreach (var (name, value) in ClusterScope.InheritedInput(context, child.Inputs.Select(declared => declared.Name), input.Keys))
+            input.TryAdd(name, value);
+        return input;
+    }
+}
+
+[Activity("Elsa", "Composition", "Create a new workflow instance of the specified workflow and execute it.", Kind = ActivityKind.Task)]
+public sealed class ExecuteWorkflow : Elsa.Workflows.Runtime.Activities.ExecuteWorkflow
+{
+    public ExecuteWorkflow() => Input = new((IDictionary<string, object>?)null);
+
+    protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
+    {
+        if (Input is not null && context.Get(WaitForCompletion))
+        {
+            var child = await ChildWorkflows.PublishedAsync(context, context.Get(WorkflowDefinitionId)!);
+            context.Set(Input.MemoryBlockReference(), ChildWorkflows.InputOf(context, child, context.Get(Input)));
+        }
+
+        await base.ExecuteAsync(context);
+    }
+}
 
 // Elsa's activity counts every finished child of the run, also those that other steps wait for. This one counts its own.
 [Activity("Elsa", "Composition", "Create new workflow instances for each item in the data source and dispatch them for execution.",
@@ -27,13 +62,10 @@ public sealed class BulkDispatchWorkflows : Elsa.Workflows.Runtime.Activities.Bu
             return;
         }
 
-        var definition = context.Get(WorkflowDefinitionId)!;
-        var workflow = await context.GetRequiredService<IWorkflowDefinitionService>()
-            .FindWorkflowGraphAsync(definition, VersionOptions.Published, context.CancellationToken)
-            ?? throw new InvalidOperationException($"Workflow '{definition}' has no published version.");
+        var workflow = await ChildWorkflows.PublishedAsync(context, context.Get(WorkflowDefinitionId)!);
         foreach (var item in items)
         {
-            var child = await DispatchAsync(context, workflow.Workflow.Identity.Id, item);
+            var child = await DispatchAsync(context, workflow, item);
             context.CreateBookmark(new CreateBookmarkArgs
             {
                 BookmarkName = ChildEnded, Stimulus = new DispatchWorkflowStimulus(child), Callback = OnChildEndedAsync,
@@ -42,7 +74,7 @@ public sealed class BulkDispatchWorkflows : Elsa.Workflows.Runtime.Activities.Bu
         }
     }
 
-    private async Task<string> DispatchAsync(ActivityExecutionContext context, string definitionVersion, object item)
+    private async Task<string> DispatchAsync(ActivityExecutionContext context, Workflow child, object item)
     {
         var parent = context.WorkflowExecutionContext.Id;
         var input = item as IDictionary<string, object> ?? new Dictionary<string, object> { [context.Get(DefaultItemInputKey)!] = item };
@@ -51,12 +83,12 @@ public sealed class BulkDispatchWorkflows : Elsa.Workflows.Runtime.Activities.Bu
             : await context.GetRequiredService<IExpressionEvaluator>()
                 .EvaluateAsync(CorrelationIdFunction, context.ExpressionExecutionContext, new() { Arguments = input });
         var properties = new Dictionary<string, object> { ["ParentInstanceId"] = parent, ["WaitForCompletion"] = true };
-        var request = new DispatchWorkflowDefinitionRequest(definitionVersion)
+        var request = new DispatchWorkflowDefinitionRequest(child.Identity.Id)
         {
             InstanceId = context.GetRequiredService<IIdentityGenerator>().GenerateId(),
             ParentWorkflowInstanceId = parent,
             CorrelationId = correlation,
-            Input = input.Concat(context.Get(Input) ?? new Dictionary<string, object>()).DistinctBy(pair => pair.Key).ToDictionary(),
+            Input = ChildWorkflows.InputOf(context, child, [.. input, .. context.Get(Input) ?? new Dictionary<string, object>()]),
             Properties = properties,
         };
         await context.GetRequiredService<IWorkflowDispatcher>().DispatchAsync(request, null, context.CancellationToken);
