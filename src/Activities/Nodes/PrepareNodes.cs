@@ -13,12 +13,13 @@ public sealed class PrepareNodes : ClusterActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var version = KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "");
-        var kubelet = await KubeletArtifactAsync(scope, version, $"{NodePaths.Downloads}/kubelet-{version}");
+        var kubelet = await ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), Prepared(version));
         return await scope.OnEachAsync(scope.Plan.AllNodes, async node =>
         {
             foreach (var pod in (await scope.ConfigurationAsync(node.Name, version)).StaticPods)
                 await node.PullAsync(pod.Image, scope.CancellationToken);
-            await FetchAsync(scope, node, kubelet);
+            if (await scope.VersionAsync(node.Name) != version)
+                await FetchAsync(scope, node, kubelet);
             return null;
         });
     }
@@ -27,8 +28,16 @@ public sealed class PrepareNodes : ClusterActivity
         scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {artifact.Path}")], () => node.FetchAsync(artifact, scope.CancellationToken),
             isMade => isMade);
 
-    internal static Task<NodeArtifact> KubeletArtifactAsync(ClusterScope scope, KubernetesVersion version, string path) =>
-        ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), path);
+    /// <summary>Downloads the kubelet only if the prepared one is missing or damaged.</summary>
+    internal static async Task InstallKubeletAsync(ClusterScope scope, INode node, KubernetesVersion version)
+    {
+        var kubelet = await ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), $"{NodePaths.Binaries}/kubelet");
+        await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {kubelet.Path}")],
+            () => node.RunAsync(new("mv", "-T", Prepared(version), kubelet.Path), scope.CancellationToken), moved => moved.Succeeded);
+        await FetchAsync(scope, node, kubelet);
+    }
+
+    private static string Prepared(KubernetesVersion version) => $"{NodePaths.Downloads}/kubelet-{version}";
 
     internal static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
     {

@@ -45,8 +45,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity
 
     private static async Task UpgradeKubeletAsync(ClusterScope scope, INode node, NodeConfiguration desired, KubernetesVersion version)
     {
-        await PrepareNodes.FetchAsync(scope, node,
-            await PrepareNodes.KubeletArtifactAsync(scope, version, $"{NodePaths.Binaries}/kubelet"));
+        await PrepareNodes.InstallKubeletAsync(scope, node, version);
         var kubelet = desired.Units.Single(unit => unit.Name == NodeUnits.Kubelet);
         var changes = NodeChanges.Compare(desired with { Units = [kubelet] },
             await node.InspectAsync([.. desired.AllFiles.Select(file => file.Path)], scope.CancellationToken));
