@@ -22,15 +22,18 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
     public async Task<IReadOnlyDictionary<string, FileFact>> InspectAsync(
         IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default)
     {
-        var script = new StringBuilder();
-        foreach (var path in paths)
-            script.Append($"if [ -f {Shell.Quote(path)} ]; then stat -c '%a "
-                + $"%U:%G' {Shell.Quote(path)}; sha256sum < {Shell.Quote(path)}; echo {Shell.Quote(path)}; fi\n");
-        var lines = (await ScriptAsync("look at files", NodeLimits.Command, script.ToString(), cancellationToken))
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        return lines.Chunk(3).ToDictionary(
-            entry => entry[2],
-            entry => new FileFact(entry[1].Split(' ')[0], entry[0].Split(' ')[0].PadLeft(4, '0'), entry[0].Split(' ')[1]),
+        var script = $"""
+            for path in {Shell.Join(paths)}; do [ ! -f "$path" ] || set -- "$@" "$path"; done
+            [ $# -gt 0 ] || exit 0
+            stat -c '%04a %U:%G %n' -- "$@" && sha256sum -- "$@"
+
+            """;
+        var lines = (await ScriptAsync("look at files", NodeLimits.Command, script, cancellationToken))
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ', 3)).ToList();
+        // sha256sum begins a line with a backslash if the name contains one.
+        return lines.Zip(lines.Skip(lines.Count / 2)).ToDictionary(
+            file => file.First[2],
+            file => new FileFact(file.Second[0].TrimStart('\\'), file.First[0], file.First[1]),
             StringComparer.Ordinal);
     }
 
