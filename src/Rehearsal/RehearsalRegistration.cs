@@ -1,8 +1,5 @@
-using Masterplan.Rehearsal.Machines;
 using Masterplan.Rehearsal.Nodes;
-using Masterplan.Rehearsal.Processes;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Rehearsal;
 

@@ -1,15 +1,9 @@
-using System.Net;
 using Masterplan.Rehearsal.Cloud.Resources;
 using Masterplan.Rehearsal.ElasticIps;
-using Masterplan.Rehearsal.Machines;
-using Masterplan.Rehearsal.Processes;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Masterplan.Rehearsal;
 

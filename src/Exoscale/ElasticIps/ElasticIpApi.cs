@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Masterplan.Exoscale.ElasticIps;
 
 public sealed record ElasticIp

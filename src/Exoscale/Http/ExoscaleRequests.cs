@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using RestSharp;
 
 namespace Masterplan.Exoscale.Http;

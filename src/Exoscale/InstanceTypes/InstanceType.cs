@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Masterplan.Exoscale.InstanceTypes;
 
 public sealed record InstanceType

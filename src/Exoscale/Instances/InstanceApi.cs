@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.SshKeys;
 

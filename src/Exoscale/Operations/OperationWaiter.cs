@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Masterplan.Exoscale.Operations;
 
 /// <summary>Waits in memory until an operation has ended. Durable steps use bookmarks and <see cref="OperationPolling"/> instead.</summary>

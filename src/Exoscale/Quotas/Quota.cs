@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Masterplan.Exoscale.Quotas;
 
 /// <summary>A limit of -1 means unlimited.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace Masterplan.Host.Access;
 
 /// <summary>Counts by name and address together, so that nobody can lock a name for others.</summary>

@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes.AddOns;
 
 namespace Masterplan.Host.Api;

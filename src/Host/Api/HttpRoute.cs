@@ -1,4 +1,3 @@
-using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Execution.Triggers;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.AspNetCore.Routing.Template;

@@ -1,5 +1,3 @@
-using Masterplan.Exoscale;
-
 namespace Masterplan.Host.Api;
 
 /// <summary>Problem details (RFC 9457), with each fault under its path.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Masterplan.Host.Api;
 
 internal static class RunEndpoints

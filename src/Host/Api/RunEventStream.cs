@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using Masterplan.Runtime.Execution;
-
 namespace Masterplan.Host.Api;
 
 internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances instances, IWorkflowRuntime runtime, IRunEvents events,

@@ -1,5 +1,4 @@
 using Masterplan.Host.Elsa.Runs;
-using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Execution.Triggers;
 
 namespace Masterplan.Host.Api;

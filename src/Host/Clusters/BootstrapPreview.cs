@@ -1,6 +1,3 @@
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Kubernetes;
-
 namespace Masterplan.Host.Clusters;
 
 /// <summary>The cloud resources that a bootstrap would create, and its longest chain of waits.</summary>

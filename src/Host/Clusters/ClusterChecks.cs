@@ -1,8 +1,4 @@
-using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ignition;
 

@@ -1,10 +1,6 @@
-using System.Collections.Concurrent;
-using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Exoscale;
 using k8s.Models;
 
 namespace Masterplan.Host.Clusters;

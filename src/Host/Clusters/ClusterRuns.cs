@@ -1,7 +1,5 @@
 using System.Net.Http.Json;
-using Masterplan.Host.Clusters.Webhooks;
 using Masterplan.Rehearsal.Latencies;
-using Masterplan.Rehearsal.Processes;
 
 namespace Masterplan.Host.Clusters;
 

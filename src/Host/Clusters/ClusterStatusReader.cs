@@ -1,8 +1,3 @@
-using System.Globalization;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle;
-
 namespace Masterplan.Host.Clusters;
 
 internal sealed class ClusterStatusReader(

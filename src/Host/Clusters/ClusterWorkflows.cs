@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Masterplan.Host.Clusters;
 
 internal static class ClusterWorkflows

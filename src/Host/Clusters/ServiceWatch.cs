@@ -1,5 +1,3 @@
-using Masterplan.Activities.Kubernetes;
-
 namespace Masterplan.Host.Clusters;
 
 /// <summary>Starts the workflow 'load-balancers' for clusters whose Services of type LoadBalancer have changed.</summary>

@@ -1,6 +1,3 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Host.Composition;
-
 namespace Masterplan.Host.Commands;
 
 internal static class BackupCommand

@@ -1,5 +1,3 @@
-using Masterplan.Activities.Etcd.Backups;
-
 namespace Masterplan.Host.Commands;
 
 internal static class ClusterCommands

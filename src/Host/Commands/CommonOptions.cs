@@ -1,6 +1,5 @@
 using System.CommandLine.Completions;
 using System.CommandLine.Parsing;
-using Masterplan.Rehearsal.Processes;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

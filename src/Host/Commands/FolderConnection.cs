@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Masterplan.Host.Composition;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,8 +1,6 @@
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Runtime.ExceptionServices;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Rehearsal.Processes;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,6 +1,5 @@
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Faults;
-using Masterplan.Rehearsal.Processes;
 
 namespace Masterplan.Host.Commands;
 

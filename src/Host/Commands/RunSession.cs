@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using System.Net.ServerSentEvents;
 using System.Threading.Channels;
-using Masterplan.Activities.Cloud;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

@@ -1,5 +1,3 @@
-using Masterplan.Host.Composition;
-
 namespace Masterplan.Host.Commands;
 
 internal static class ServeCommand

@@ -1,6 +1,3 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Runtime.Execution;
-
 namespace Masterplan.Host.Composition;
 
 /// <summary>Releases the locks and cordons of a run when it ends. Only root runs hold any.</summary>

@@ -1,10 +1,5 @@
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Lifecycle;
 using Masterplan.Host.Clusters.Messaging;
-using Masterplan.Host.Clusters.Webhooks;
 using Masterplan.Rehearsal.Nodes.Client;
-using Masterplan.Runtime.Activities.Http;
-using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Hosting;
 

@@ -1,7 +1,5 @@
-using System.Text.Json.Serialization;
 using Masterplan.Host.Clusters.Autoscaling;
 using Masterplan.Host.Elsa;
-using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Hub;
 using Masterplan.Host.Elsa.Runs;
 using Masterplan.Host.Pages;

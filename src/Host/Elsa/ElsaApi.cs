@@ -1,4 +1,3 @@
-using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Descriptors;
 using Masterplan.Host.Elsa.Instances;
 using Masterplan.Host.Elsa.Runs;

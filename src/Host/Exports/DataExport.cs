@@ -1,5 +1,3 @@
-using System.Data.Common;
-
 namespace Masterplan.Host.Exports;
 
 internal sealed class DataExport(DataPlace place, TimeProvider clock)

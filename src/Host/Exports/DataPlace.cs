@@ -1,8 +1,4 @@
-using System.Data.Common;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
-using Masterplan.Host.Composition;
-using Masterplan.Runtime.Hosting.Copies;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.DataProtection;
 

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
-using Masterplan.Runtime.Hosting.Copies;
 
 namespace Masterplan.Host.Exports;
 

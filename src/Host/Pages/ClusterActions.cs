@@ -1,6 +1,3 @@
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes.Artifacts;
 
 namespace Masterplan.Host.Pages;

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Masterplan.Host.Clusters.Messaging;
 using Microsoft.AspNetCore.Mvc;
 

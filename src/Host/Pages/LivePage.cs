@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Execution;
-
 namespace Masterplan.Host.Pages;
 
 /// <summary>Renders its sections again after events that matter, and sends those that differ.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Host.Clusters.Webhooks;
-
 namespace Masterplan.Host.Pages;
 
 internal sealed class RunPage(IWorkflowInstances instances, IRunHistory history, ChangeLog changes, TimeProvider clock)

@@ -1,5 +1,3 @@
-using Masterplan.Exoscale;
-
 namespace Masterplan.Host.Setup;
 
 /// <summary>docs/operations.md lists them.</summary>

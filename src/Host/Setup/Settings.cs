@@ -1,6 +1,4 @@
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Rehearsal.Nodes.Client;
-using Masterplan.Rehearsal.Processes;
 
 namespace Masterplan.Host.Setup;
 

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Masterplan.Rehearsal.ElasticIps;
 
 internal sealed class Forwarders : IAsyncDisposable

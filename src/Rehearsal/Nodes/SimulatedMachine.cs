@@ -1,4 +1,3 @@
-using Masterplan.Rehearsal.Machines;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Disks;
 using Masterplan.Rehearsal.Nodes.Pods;

@@ -1,7 +1,5 @@
 using Masterplan.Activities.Lifecycle;
-using Masterplan.Rehearsal.Machines;
 using Masterplan.Rehearsal.Nodes.Client;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Rehearsal.Nodes;

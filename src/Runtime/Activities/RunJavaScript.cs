@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Definitions.Expressions;
-
 namespace Masterplan.Runtime.Activities;
 
 /// <summary>The outcome is Done, unless the script calls <c>setOutcome</c> or <c>setOutcomes</c>.</summary>

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
-
 namespace Masterplan.Runtime.Authoring;
 
 /// <summary>A point at which a run waits. It is found by name and hash, or becomes due at a time.</summary>

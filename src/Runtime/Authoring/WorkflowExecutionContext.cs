@@ -1,5 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace Masterplan.Runtime.Authoring;
 
 public sealed partial class WorkflowExecutionContext

@@ -1,7 +1,5 @@
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
-using System.Text;
-using System.Text.Json;
 
 namespace Masterplan.Runtime.Definitions;
 

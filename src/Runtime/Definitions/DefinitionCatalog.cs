@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Masterplan.Runtime.Definitions;
 
 internal sealed partial class DefinitionCatalog(RuntimeStore store) : IDefinitionCatalog

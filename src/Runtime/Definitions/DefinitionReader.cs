@@ -1,7 +1,3 @@
-using System.Collections.Concurrent;
-using System.Text.Json;
-using Masterplan.Runtime.Definitions.Expressions;
-
 namespace Masterplan.Runtime.Definitions;
 
 internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActivities workflows, ExpressionChecker expressions)

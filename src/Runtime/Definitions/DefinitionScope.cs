@@ -1,6 +1,3 @@
-using System.Text.Json;
-using Masterplan.Runtime.Definitions.Expressions;
-
 namespace Masterplan.Runtime.Definitions;
 
 internal sealed class DefinitionScope(ExpressionChecker expressions)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Masterplan.Runtime.Store.Engines;
 
 namespace Masterplan.Runtime.Execution;
 

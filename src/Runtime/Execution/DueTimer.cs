@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Execution.Triggers;
-
 namespace Masterplan.Runtime.Execution;
 
 internal sealed class DueTimer : IAsyncDisposable

@@ -1,7 +1,3 @@
-using System.Collections.Concurrent;
-using Masterplan.Runtime.Execution.Triggers;
-using Microsoft.Extensions.Logging;
-
 namespace Masterplan.Runtime.Execution;
 
 internal sealed class ExecutionServices(

@@ -1,7 +1,3 @@
-using System.Collections.Concurrent;
-using Masterplan.Runtime.Activities.Http;
-using Masterplan.Runtime.Execution.Hosts;
-
 namespace Masterplan.Runtime.Execution;
 
 internal sealed class HttpAnswers(HostNotifications notifications) : IHttpAnswers

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace Masterplan.Runtime.Execution;
 
 /// <summary>Executes one run until it has to wait, with a checkpoint after each step. Activities execute one at a time.</summary>

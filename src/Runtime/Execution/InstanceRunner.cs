@@ -1,7 +1,3 @@
-using Masterplan.Runtime.Execution.Hosts;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-
 namespace Masterplan.Runtime.Execution;
 
 internal sealed class InstanceRunner(

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using System.Threading.Channels;
-using Masterplan.Runtime.Execution.Hosts;
 
 namespace Masterplan.Runtime.Execution;
 

@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using System.Threading.Channels;
-
 namespace Masterplan.Runtime.Execution;
 
 /// <summary>The runs that need attention. A lost or repeated signal costs time, but never correctness.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Execution;
-using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.Hosting;
 

@@ -1,14 +1,7 @@
 using System.Reflection;
 using Masterplan.Runtime.Activities;
-using Masterplan.Runtime.Activities.Http;
-using Masterplan.Runtime.Definitions.Expressions;
-using Masterplan.Runtime.Execution;
-using Masterplan.Runtime.Execution.Hosts;
-using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
-using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Engines.Postgres;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 

@@ -1,6 +1,3 @@
-using Masterplan.Runtime.Execution.Triggers;
-using Microsoft.Extensions.Logging;
-
 namespace Masterplan.Runtime.Runs;
 
 /// <summary>Completes publications that a dying process left unfinished, or that are older than the trigger index.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Execution.Triggers;
-
 namespace Masterplan.Runtime.Runs;
 
 internal sealed partial class WorkflowDefinitions

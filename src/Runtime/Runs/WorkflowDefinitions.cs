@@ -1,7 +1,3 @@
-using Masterplan.Runtime.Execution;
-using Masterplan.Runtime.Execution.Hosts;
-using Masterplan.Runtime.Execution.Triggers;
-
 namespace Masterplan.Runtime.Runs;
 
 /// <summary>Changes are serialized, so that no two of them create the same version.</summary>

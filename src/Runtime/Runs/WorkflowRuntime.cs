@@ -1,7 +1,3 @@
-using System.Threading.Channels;
-using Masterplan.Runtime.Execution;
-using Masterplan.Runtime.Execution.Triggers;
-
 namespace Masterplan.Runtime.Runs;
 
 internal sealed partial class WorkflowRuntime(

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
-
 namespace Masterplan.Runtime.Store;
 
 internal static class InstanceFactory

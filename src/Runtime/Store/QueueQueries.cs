@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using Masterplan.Runtime.Store.Engines;
-
 namespace Masterplan.Runtime.Store;
 
 /// <summary>The queries of the hot path, compiled once per database engine.</summary>

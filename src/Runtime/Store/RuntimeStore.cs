@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Store.Engines;
-
 namespace Masterplan.Runtime.Store;
 
 internal sealed class RuntimeStore(

@@ -1,7 +1,3 @@
-using System.Data.Common;
-using Masterplan.Runtime.Store.Engines;
-using Microsoft.Extensions.Logging;
-
 namespace Masterplan.Runtime.Store;
 
 internal sealed class StoreAvailability(StoreEngine engine, TimeProvider time, ILogger<StoreAvailability> log) : IStoreStatus

@@ -1,7 +1,3 @@
-using System.Data.Common;
-using System.Threading.Channels;
-using Masterplan.Runtime.Store.Engines;
-
 namespace Masterplan.Runtime.Store;
 
 /// <summary>

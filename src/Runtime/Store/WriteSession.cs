@@ -1,5 +1,3 @@
-using System.Data.Common;
-using Masterplan.Runtime.Store.Engines;
 using Microsoft.Data.Sqlite;
 
 namespace Masterplan.Runtime.Store;

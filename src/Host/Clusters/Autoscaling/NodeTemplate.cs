@@ -1,4 +1,3 @@
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Host.Clusters.Autoscaling.Protocol;
 

@@ -1,6 +1,4 @@
-using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
-using Masterplan.Host.Clusters.Webhooks;
 
 namespace Masterplan.Host.Clusters.Runs;
 

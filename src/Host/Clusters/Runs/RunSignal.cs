@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using System.Threading.Channels;
-using Masterplan.Runtime.Execution;
 
 namespace Masterplan.Host.Clusters.Runs;
 

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-using Masterplan.Host.Clusters.Webhooks;
 using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Host.Clusters.Runs;

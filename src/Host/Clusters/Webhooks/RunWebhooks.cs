@@ -1,6 +1,4 @@
 using System.Text.Encodings.Web;
-using System.Text.Json.Serialization;
-using Masterplan.Runtime.Execution;
 
 namespace Masterplan.Host.Clusters.Webhooks;
 

@@ -1,6 +1,3 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Runtime.Activities.Http;
-
 namespace Masterplan.Host.Clusters.Webhooks;
 
 internal sealed class WebhookSender : IWebhookSender, IDisposable

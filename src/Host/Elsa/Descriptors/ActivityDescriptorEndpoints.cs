@@ -1,5 +1,3 @@
-using Masterplan.Host.Elsa.Definitions;
-
 namespace Masterplan.Host.Elsa.Descriptors;
 
 internal static class ActivityDescriptorEndpoints

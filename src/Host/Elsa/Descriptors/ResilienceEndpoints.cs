@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Activities.Http;
-
 namespace Masterplan.Host.Elsa.Descriptors;
 
 internal static class ResilienceEndpoints

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using Masterplan.Host.Elsa.Instances;
-using Masterplan.Runtime.Execution;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.SignalR;
 

@@ -1,5 +1,3 @@
-using Masterplan.Host.Elsa.Definitions;
-
 namespace Masterplan.Host.Elsa.Instances;
 
 internal static class InstanceChangeEndpoints

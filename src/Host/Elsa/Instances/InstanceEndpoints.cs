@@ -1,6 +1,3 @@
-using System.Globalization;
-using Masterplan.Host.Elsa.Definitions;
-
 namespace Masterplan.Host.Elsa.Instances;
 
 internal static class InstanceEndpoints

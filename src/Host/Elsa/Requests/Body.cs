@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using Masterplan.Exoscale;
 
 namespace Masterplan.Host.Elsa.Requests;
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Masterplan.Host.Elsa.Requests;
 
 internal static class Query

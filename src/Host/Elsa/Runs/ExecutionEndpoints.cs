@@ -1,6 +1,3 @@
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Runtime.Execution;
-
 namespace Masterplan.Host.Elsa.Runs;
 
 internal static class ExecutionEndpoints

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Masterplan.Rehearsal.Cloud.Requests;
 
 /// <summary>Operations on one resource run in order, all others in parallel.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Rehearsal.Machines;
-
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: deleting a volume that is attached or has snapshots is answered with a conflict.</summary>

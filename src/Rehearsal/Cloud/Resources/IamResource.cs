@@ -1,5 +1,3 @@
-using Masterplan.Rehearsal.Processes;
-
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: a role with keys cannot be deleted.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Rehearsal.Machines;
-
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 internal sealed class InstanceEffects(CloudState state, IMachines machines) : IResource

@@ -1,5 +1,3 @@
-using Masterplan.Rehearsal.Machines;
-
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Each zone has two private networks, of which one has DHCP. Clients cannot create others.</summary>

@@ -1,6 +1,3 @@
-using System.Net;
-using Masterplan.Rehearsal.Machines;
-
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: names are unique, and a group that other groups' rules name cannot be deleted.</summary>

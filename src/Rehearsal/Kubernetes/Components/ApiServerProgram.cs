@@ -1,5 +1,3 @@
-using Masterplan.Rehearsal.Kubernetes.Http;
-
 namespace Masterplan.Rehearsal.Kubernetes.Components;
 
 public static class ApiServerProgram

@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using Masterplan.Rehearsal.Kubernetes.Http;
 using Masterplan.Rehearsal.Nodes;
 
 namespace Masterplan.Rehearsal.Kubernetes.Components;

@@ -1,9 +1,6 @@
-using System.Net;
 using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Rehearsal.Processes;
-using Microsoft.Extensions.DependencyInjection;
 using CloudEndpoint = Masterplan.Activities.Composition.CloudEndpoint;
 
 namespace Masterplan.Rehearsal.Nodes.Client;

@@ -1,5 +1,4 @@
 using Masterplan.Rehearsal.Kubernetes.Components;
-using Masterplan.Rehearsal.Kubernetes.Http;
 using Masterplan.Rehearsal.Nodes.Pods;
 
 namespace Masterplan.Rehearsal.Nodes.Processes;

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Masterplan.Runtime.Activities.Http;

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Masterplan.Runtime.Activities.Http;
 
 internal sealed class HttpSender : IDisposable

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Acornima;
 using Jint;
 using Jint.Native;
@@ -69,7 +68,7 @@ internal sealed class JavaScriptEngine(RuntimeOptions options)
         if (value.IsNumber() && value.AsNumber() is var number)
             return Math.Floor(number) == number && Math.Abs(number) < LargestWhole ? (long)number : (object)number;
         CheckSize(value);
-        var json = new JsonSerializer(engine).Serialize(value, JsValue.Undefined, JsValue.Undefined);
+        var json = new Jint.Native.Json.JsonSerializer(engine).Serialize(value, JsValue.Undefined, JsValue.Undefined);
         return json.IsString() ? RuntimeJson.Deserialize<object>(json.AsString()) : null;
     }
 

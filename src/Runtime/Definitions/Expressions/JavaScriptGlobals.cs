@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using Jint;
 using Jint.Native;
 using Jint.Native.Object;

@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Activities.Http;
-
 namespace Masterplan.Runtime.Execution.Hosts;
 
 internal sealed class HostMessageReceiver(

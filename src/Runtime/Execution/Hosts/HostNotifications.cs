@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Activities.Http;
-
 namespace Masterplan.Runtime.Execution.Hosts;
 
 /// <summary>Collects messages to other hosts and sends them up to 20 times a second. A single host sends nothing.</summary>

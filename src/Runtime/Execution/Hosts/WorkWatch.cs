@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Masterplan.Runtime.Execution.Hosts;
 
 /// <summary>

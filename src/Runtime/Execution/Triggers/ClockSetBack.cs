@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Masterplan.Runtime.Execution.Triggers;
 
 /// <summary>Reschedules waits after the clock was set back. Otherwise they would take longer by the same amount.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Runtime.Activities.Http;
-
 namespace Masterplan.Runtime.Execution.Triggers;
 
 internal sealed class HttpWaits(RuntimeStore store) : IHttpWaits

@@ -1,5 +1,4 @@
 using Masterplan.Runtime.Activities.Scheduling;
-using Microsoft.Extensions.Logging;
 
 namespace Masterplan.Runtime.Execution.Triggers;
 

@@ -1,7 +1,4 @@
-using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Masterplan.Runtime.Execution.Triggers;
 

@@ -1,12 +1,7 @@
 using System.Data;
-using System.Data.Common;
-using System.Globalization;
 using System.Runtime.CompilerServices;
-using System.Text;
-using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Masterplan.Runtime.Hosting.Copies;

@@ -1,5 +1,3 @@
-using System.Data.Common;
-
 namespace Masterplan.Runtime.Store.Engines;
 
 internal abstract class StoreEngine
