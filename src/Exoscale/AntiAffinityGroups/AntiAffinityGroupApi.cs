@@ -13,7 +13,7 @@ public sealed record AntiAffinityGroup
 public sealed class AntiAffinityGroupApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<AntiAffinityGroup>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Answer>("anti-affinity-group", cancellationToken).ConfigureAwait(false)).AntiAffinityGroups;
+        (await requests.GetAsync<Answer>("anti-affinity-group", cancellationToken)).AntiAffinityGroups;
 
     public Task<AntiAffinityGroup> GetAsync(Guid id, CancellationToken cancellationToken = default) =>
         requests.GetAsync<AntiAffinityGroup>($"anti-affinity-group/{id}", cancellationToken);

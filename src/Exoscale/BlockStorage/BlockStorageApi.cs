@@ -3,7 +3,7 @@ namespace Masterplan.Exoscale.BlockStorage;
 public sealed class BlockStorageApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<Volume>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Volumes>("block-storage", cancellationToken).ConfigureAwait(false)).BlockStorageVolumes;
+        (await requests.GetAsync<Volumes>("block-storage", cancellationToken)).BlockStorageVolumes ?? [];
 
     public Task<Volume> GetAsync(Guid id, CancellationToken cancellationToken = default) =>
         requests.GetAsync<Volume>(Path(id), cancellationToken);
@@ -30,7 +30,7 @@ public sealed class BlockStorageApi(ExoscaleRequests requests)
         requests.DetachAsync($"{Path(id)}:detach", null, cancellationToken);
 
     public async Task<IReadOnlyList<VolumeSnapshot>> ListSnapshotsAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Snapshots>("block-storage-snapshot", cancellationToken).ConfigureAwait(false)).BlockStorageSnapshots;
+        (await requests.GetAsync<Snapshots>("block-storage-snapshot", cancellationToken)).BlockStorageSnapshots ?? [];
 
     public Task<Operation> CreateSnapshotAsync(Guid id, string name, CancellationToken cancellationToken = default) =>
         requests.PostAsync($"{Path(id)}:create-snapshot", new { Name = name }, cancellationToken);
@@ -41,15 +41,9 @@ public sealed class BlockStorageApi(ExoscaleRequests requests)
     private static string Path(Guid id) => $"block-storage/{id}";
 
     // The API may omit an empty list.
-    private sealed record Volumes
-    {
-        public IReadOnlyList<Volume> BlockStorageVolumes { get; init; } = [];
-    }
+    private sealed record Volumes(IReadOnlyList<Volume>? BlockStorageVolumes);
 
-    private sealed record Snapshots
-    {
-        public IReadOnlyList<VolumeSnapshot> BlockStorageSnapshots { get; init; } = [];
-    }
+    private sealed record Snapshots(IReadOnlyList<VolumeSnapshot>? BlockStorageSnapshots);
 }
 
 /// <summary>The size is in GiB.</summary>

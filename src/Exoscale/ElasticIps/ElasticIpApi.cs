@@ -19,7 +19,7 @@ public sealed record ElasticIp
 public sealed class ElasticIpApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<ElasticIp>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Answer>("elastic-ip", cancellationToken).ConfigureAwait(false)).ElasticIps;
+        (await requests.GetAsync<Answer>("elastic-ip", cancellationToken)).ElasticIps;
 
     public Task<ElasticIp> GetAsync(Guid id, CancellationToken cancellationToken = default) =>
         requests.GetAsync<ElasticIp>(Path(id), cancellationToken);

@@ -11,7 +11,7 @@ internal sealed class ErrorHandler(TimeProvider clock) : DelegatingHandler
         HttpResponseMessage response;
         try
         {
-            response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            response = await base.SendAsync(request, cancellationToken);
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
@@ -21,7 +21,7 @@ internal sealed class ErrorHandler(TimeProvider clock) : DelegatingHandler
         if (response.IsSuccessStatusCode)
             return response;
         using (response)
-            throw Refusal(request, response, await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false));
+            throw Refusal(request, response, await response.Content.ReadAsStringAsync(cancellationToken));
     }
 
     private static ExoscaleException Unreachable(HttpRequestMessage request, Exception e)
@@ -93,8 +93,8 @@ internal sealed class ParseHandler(TimeSpan timeout, TimeProvider clock) : Deleg
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellationToken);
         try
         {
-            var response = await base.SendAsync(request, either.Token).ConfigureAwait(false);
-            await response.Content.LoadIntoBufferAsync(either.Token).ConfigureAwait(false);
+            var response = await base.SendAsync(request, either.Token);
+            await response.Content.LoadIntoBufferAsync(either.Token);
             return response;
         }
         catch (OperationCanceledException e) when (timer.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

@@ -38,7 +38,7 @@ public sealed class ExoscaleRequests : IDisposable
     {
         try
         {
-            return await GetAsync<T>(path, cancellationToken).ConfigureAwait(false);
+            return await GetAsync<T>(path, cancellationToken);
         }
         catch (ExoscaleException e) when (e.Kind is ExoscaleErrorKind.NotFound)
         {
@@ -68,7 +68,7 @@ public sealed class ExoscaleRequests : IDisposable
     {
         try
         {
-            return await ChangeAsync<Operation>(path, method, body, cancellationToken).ConfigureAwait(false);
+            return await ChangeAsync<Operation>(path, method, body, cancellationToken);
         }
         catch (ExoscaleException e) when (e.Kind is ExoscaleErrorKind.NotFound)
         {
@@ -86,7 +86,7 @@ public sealed class ExoscaleRequests : IDisposable
 
     private async Task<T> SendAsync<T>(RestRequest request, CancellationToken cancellationToken)
     {
-        var response = await _client.ExecuteAsync(request, cancellationToken).ConfigureAwait(false);
+        var response = await _client.ExecuteAsync(request, cancellationToken);
         if (response.ErrorException is { } error)
         {
             cancellationToken.ThrowIfCancellationRequested();

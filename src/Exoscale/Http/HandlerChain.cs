@@ -35,14 +35,14 @@ internal sealed class RetryHandler(int maxRetries, RetryWaits waits, TimeProvide
             TimeSpan wait;
             try
             {
-                return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+                return await base.SendAsync(request, cancellationToken);
             }
             catch (ExoscaleException e) when (e.IsTransient && repeat < repeats)
             {
                 wait = waits.Before(repeat, e.RetryAfter);
             }
 
-            await Task.Delay(wait, clock, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(wait, clock, cancellationToken);
         }
     }
 }
@@ -67,8 +67,8 @@ internal sealed class SignHandler(string key, string secret, TimeProvider clock)
         request.Headers.Remove("Authorization");
         if (!IsPublic(request))
             request.Headers.TryAddWithoutValidation(
-                "Authorization", await AuthorizationAsync(request, cancellationToken).ConfigureAwait(false));
-        return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+                "Authorization", await AuthorizationAsync(request, cancellationToken));
+        return await base.SendAsync(request, cancellationToken);
     }
 
     private static bool IsPublic(HttpRequestMessage request) =>
@@ -76,7 +76,7 @@ internal sealed class SignHandler(string key, string secret, TimeProvider clock)
 
     private async Task<string> AuthorizationAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+        var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
         var expires = (clock.GetUtcNow() + Lifetime).ToUnixTimeSeconds();
         return RequestSignature.Authorization(key, secret, request.Method.Method, request.RequestUri!, body, expires);
     }
@@ -88,15 +88,16 @@ internal sealed class RateHandler(int maxConcurrency, RetryWaits waits, TimeProv
     private static readonly Counter<double> Waits = Meter.CreateCounter<double>(
         "masterplan.exoscale.rate_wait", "s", "How long the API has asked to wait, in all.");
     private readonly SemaphoreSlim _gate = new(maxConcurrency);
+    private readonly Lock _lock = new();
     private long _notBefore;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _gate.WaitAsync(cancellationToken);
         try
         {
-            await PauseAsync(cancellationToken).ConfigureAwait(false);
-            return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            await PauseAsync(cancellationToken);
+            return await base.SendAsync(request, cancellationToken);
         }
         catch (ExoscaleException e) when (e.RetryAfter is { } wait)
         {
@@ -119,20 +120,14 @@ internal sealed class RateHandler(int maxConcurrency, RetryWaits waits, TimeProv
     private async Task PauseAsync(CancellationToken cancellationToken)
     {
         while (new DateTimeOffset(Volatile.Read(ref _notBefore), TimeSpan.Zero) - clock.GetUtcNow() is { Ticks: > 0 } wait)
-            await Task.Delay(wait, clock, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(wait, clock, cancellationToken);
     }
 
     private void HoldBack(TimeSpan wait)
     {
         Waits.Add(wait.TotalSeconds);
         var until = (clock.GetUtcNow() + wait).UtcTicks;
-        var current = Volatile.Read(ref _notBefore);
-        while (until > current)
-        {
-            var seen = Interlocked.CompareExchange(ref _notBefore, until, current);
-            if (seen == current)
-                return;
-            current = seen;
-        }
+        lock (_lock)
+            _notBefore = Math.Max(_notBefore, until);
     }
 }

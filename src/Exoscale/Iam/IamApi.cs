@@ -3,7 +3,7 @@ namespace Masterplan.Exoscale.Iam;
 public sealed class IamApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<IamRole>> ListRolesAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Roles>("iam-role", cancellationToken).ConfigureAwait(false)).IamRoles;
+        (await requests.GetAsync<Roles>("iam-role", cancellationToken)).IamRoles ?? [];
 
     public Task<IamRole?> FindRoleAsync(Guid id, CancellationToken cancellationToken = default) =>
         requests.FindAsync<IamRole>($"iam-role/{id}", cancellationToken);
@@ -18,7 +18,7 @@ public sealed class IamApi(ExoscaleRequests requests)
         requests.DeleteAsync($"iam-role/{id}", cancellationToken);
 
     public async Task<IReadOnlyList<ApiKey>> ListKeysAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Keys>("api-key", cancellationToken).ConfigureAwait(false)).ApiKeys;
+        (await requests.GetAsync<Keys>("api-key", cancellationToken)).ApiKeys ?? [];
 
     /// <summary>Only this response contains the key's secret.</summary>
     public Task<NewApiKey> CreateKeyAsync(string name, Guid roleId, CancellationToken cancellationToken = default) =>
@@ -28,15 +28,9 @@ public sealed class IamApi(ExoscaleRequests requests)
         requests.DeleteAsync($"api-key/{Uri.EscapeDataString(key)}", cancellationToken);
 
     // The API may omit an empty list.
-    private sealed record Roles
-    {
-        public IReadOnlyList<IamRole> IamRoles { get; init; } = [];
-    }
+    private sealed record Roles(IReadOnlyList<IamRole>? IamRoles);
 
-    private sealed record Keys
-    {
-        public IReadOnlyList<ApiKey> ApiKeys { get; init; } = [];
-    }
+    private sealed record Keys(IReadOnlyList<ApiKey>? ApiKeys);
 }
 
 public sealed record IamRole

@@ -6,7 +6,7 @@ namespace Masterplan.Exoscale.Instances;
 internal sealed class InstanceApi(ExoscaleRequests requests) : IInstanceApi
 {
     public async Task<IReadOnlyList<Instance>> ListAsync(string? ipAddress, CancellationToken cancellationToken) =>
-        (await requests.GetAsync<Answer>("instance", [("ip-address", ipAddress)], cancellationToken).ConfigureAwait(false)).Instances;
+        (await requests.GetAsync<Answer>("instance", [("ip-address", ipAddress)], cancellationToken)).Instances;
 
     public Task<Instance> GetAsync(Guid id, CancellationToken cancellationToken) =>
         requests.GetAsync<Instance>(Path(id), cancellationToken);

@@ -19,10 +19,10 @@ public sealed class OperationWaiter(IOperationApi operations, TimeProvider clock
                 throw new ExoscaleException(ExoscaleErrorKind.Operation, message) { IsTransient = true };
             }
 
-            await Task.Delay(OperationPolling.Delay(running) / speed, clock, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(OperationPolling.Delay(running) / speed, clock, cancellationToken);
             try
             {
-                operation = await operations.GetAsync(operation.Id, cancellationToken).ConfigureAwait(false);
+                operation = await operations.GetAsync(operation.Id, cancellationToken);
                 errors = 0;
             }
             catch (ExoscaleException) when (++errors < OperationPolling.MaxConsecutiveErrors)
@@ -103,12 +103,8 @@ public static class OperationPolling
     /// <summary>3 s during the first 30 s, then rising to 60 s at 15 minutes, in whole seconds.</summary>
     public static TimeSpan Delay(TimeSpan running)
     {
-        if (running <= Steady)
-            return TimeSpan.FromSeconds(Shortest);
-        if (running >= Late)
-            return TimeSpan.FromSeconds(Longest);
         var slope = (Longest - Shortest) / (Late - Steady).TotalSeconds;
-        return TimeSpan.FromSeconds(Math.Truncate(Shortest + slope * (running - Steady).TotalSeconds));
+        return TimeSpan.FromSeconds(Math.Clamp(Math.Truncate(Shortest + slope * (running - Steady).TotalSeconds), Shortest, Longest));
     }
 }
 

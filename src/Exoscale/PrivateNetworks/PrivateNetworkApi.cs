@@ -24,7 +24,7 @@ public sealed class PrivateNetworkApi(ExoscaleRequests requests)
 {
     /// <summary>Those of the client's zone.</summary>
     public async Task<IReadOnlyList<PrivateNetwork>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Answer>("private-network", cancellationToken).ConfigureAwait(false)).PrivateNetworks;
+        (await requests.GetAsync<Answer>("private-network", cancellationToken)).PrivateNetworks;
 
     public Task<PrivateNetwork> GetAsync(Guid id, CancellationToken cancellationToken = default) =>
         requests.GetAsync<PrivateNetwork>($"private-network/{id}", cancellationToken);

@@ -10,7 +10,7 @@ public sealed record Quota(string Resource, long Usage, long Limit)
 public sealed class QuotaApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<Quota>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Answer>("quota", cancellationToken).ConfigureAwait(false)).Quotas;
+        (await requests.GetAsync<Answer>("quota", cancellationToken)).Quotas;
 
     private sealed record Answer(IReadOnlyList<Quota> Quotas);
 }

@@ -3,7 +3,7 @@ namespace Masterplan.Exoscale.SecurityGroups;
 internal sealed class SecurityGroupApi(ExoscaleRequests requests) : ISecurityGroupApi
 {
     public async Task<IReadOnlyList<SecurityGroup>> ListAsync(CancellationToken cancellationToken) =>
-        (await requests.GetAsync<Answer>("security-group", cancellationToken).ConfigureAwait(false)).SecurityGroups;
+        (await requests.GetAsync<Answer>("security-group", cancellationToken)).SecurityGroups;
 
     public Task<SecurityGroup> GetAsync(Guid id, CancellationToken cancellationToken) =>
         requests.GetAsync<SecurityGroup>(Path(id), cancellationToken);

@@ -3,7 +3,7 @@ namespace Masterplan.Exoscale.SshKeys;
 public sealed class SshKeyApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<SshKey>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Answer>("ssh-key", cancellationToken).ConfigureAwait(false)).SshKeys;
+        (await requests.GetAsync<Answer>("ssh-key", cancellationToken)).SshKeys;
 
     public Task<SshKey?> FindAsync(string name, CancellationToken cancellationToken = default) =>
         requests.FindAsync<SshKey>(Path(name), cancellationToken);

@@ -28,8 +28,7 @@ public sealed class TemplateApi(ExoscaleRequests requests)
         Visibility visibility = Visibility.Public, string? family = null, CancellationToken cancellationToken = default)
     {
         var seen = visibility is Visibility.Private ? "private" : "public";
-        return (await requests.GetAsync<Answer>("template", [("visibility", seen), ("family", family)], cancellationToken)
-            .ConfigureAwait(false)).Templates;
+        return (await requests.GetAsync<Answer>("template", [("visibility", seen), ("family", family)], cancellationToken)).Templates;
     }
 
     /// <summary>Imports an image as a private template of this zone. This takes up to an hour.</summary>

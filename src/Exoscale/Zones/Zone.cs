@@ -6,7 +6,7 @@ public sealed record Zone(string Name = "", Uri? ApiEndpoint = null);
 public sealed class ZoneApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<Zone>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await requests.GetAsync<Answer>("zone", cancellationToken).ConfigureAwait(false)).Zones;
+        (await requests.GetAsync<Answer>("zone", cancellationToken)).Zones;
 
     private sealed record Answer(IReadOnlyList<Zone> Zones);
 }
