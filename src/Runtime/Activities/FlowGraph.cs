@@ -3,7 +3,7 @@ namespace Masterplan.Runtime.Activities;
 /// <summary>Separates the connections of a flowchart into forward ones and those that close a loop.</summary>
 internal sealed class FlowGraph
 {
-    private readonly Dictionary<string, List<Connection>> _outbound;
+    private readonly ILookup<string, Connection> _outbound;
     private readonly Dictionary<string, List<Connection>> _inbound = [];
     private readonly HashSet<Connection> _forward = [];
     private readonly HashSet<Connection> _backward = [];
@@ -12,8 +12,7 @@ internal sealed class FlowGraph
     public FlowGraph(string start, IEnumerable<Connection> connections)
     {
         _start = start;
-        _outbound = connections.Distinct().GroupBy(connection => connection.Source)
-            .ToDictionary(group => group.Key, group => group.ToList());
+        _outbound = connections.Distinct().ToLookup(connection => connection.Source);
         var seen = new HashSet<string> { start };
         var queue = new Queue<string>([start]);
         while (queue.TryDequeue(out var source))
@@ -25,7 +24,7 @@ internal sealed class FlowGraph
             }
     }
 
-    public IReadOnlyList<Connection> Outbound(string activity) => _outbound.GetValueOrDefault(activity) ?? [];
+    public IEnumerable<Connection> Outbound(string activity) => _outbound[activity];
 
     public IReadOnlyList<Connection> ForwardInbound(string activity) => _inbound.GetValueOrDefault(activity) ?? [];
 

@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace Masterplan.Runtime.Definitions;
 
-internal static class ActivityDescriptors
+internal static partial class ActivityDescriptors
 {
     public static ActivityDescriptor Of(Type type)
     {
@@ -35,18 +35,10 @@ internal static class ActivityDescriptors
 
     public static string JsonName(string name) => JsonNamingPolicy.CamelCase.ConvertName(name);
 
-    public static string Words(string name)
-    {
-        var words = new StringBuilder();
-        for (var i = 0; i < name.Length; i++)
-        {
-            if (i > 0 && char.IsUpper(name[i]) && (!char.IsUpper(name[i - 1]) || (i + 1 < name.Length && char.IsLower(name[i + 1]))))
-                words.Append(' ');
-            words.Append(name[i]);
-        }
+    private static string Words(string name) => WordStart().Replace(name, " ");
 
-        return words.ToString();
-    }
+    [GeneratedRegex(@"(?<=\P{Lu})(?=\p{Lu})|(?<=.)(?=\p{Lu}\p{Ll})")]
+    private static partial Regex WordStart();
 
     private static bool IsInput(PropertyInfo property) =>
         typeof(Input).IsAssignableFrom(property.PropertyType)

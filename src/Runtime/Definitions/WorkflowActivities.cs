@@ -57,13 +57,11 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
         using var context = store.Read();
         var rows = context.Definitions.AsNoTracking().Where(row => row.IsPublished && row.Json.Contains("\"usableAsActivity\":true"))
             .OrderBy(row => row.DefinitionId).ToList();
-        var byType = ImmutableDictionary.CreateBuilder<string, ActivityDescriptor>();
-        var documents = rows.Select(row => DefinitionReader.Parse(row.Json, row.DefinitionId));
-        foreach (var document in documents.Where(WorkflowActivityDescriptor.IsUsable))
-            if (WorkflowActivityDescriptor.Of(document) is var descriptor && !byType.ContainsKey(descriptor.TypeName))
-                byType[descriptor.TypeName] = descriptor;
-        _known = (count, byType.ToImmutable());
-        return _known.Value.ByType;
+        var byType = rows.Select(row => DefinitionReader.Parse(row.Json, row.DefinitionId))
+            .Where(WorkflowActivityDescriptor.IsUsable).Select(WorkflowActivityDescriptor.Of)
+            .DistinctBy(descriptor => descriptor.TypeName).ToImmutableDictionary(descriptor => descriptor.TypeName);
+        _known = (count, byType);
+        return byType;
     }
 }
 
@@ -104,19 +102,8 @@ internal static class WorkflowActivityDescriptor
     }
 
     /// <summary>Converts to Pascal case: "Hello flow" becomes HelloFlow.</summary>
-    private static string TypeName(string name)
-    {
-        var text = new StringBuilder();
-        var starts = true;
-        foreach (var character in name)
-        {
-            if (char.IsLetterOrDigit(character))
-                text.Append(starts ? char.ToUpperInvariant(character) : character);
-            starts = !char.IsLetterOrDigit(character);
-        }
-
-        return text.ToString();
-    }
+    private static string TypeName(string name) =>
+        string.Concat(Regex.Matches(name, @"[\p{L}\d]+").Select(word => char.ToUpperInvariant(word.Value[0]) + word.Value[1..]));
 
     private static IEnumerable<string> Outcomes(JsonObject document) =>
         (document["outcomes"] as JsonArray ?? []).Select(References.Text).OfType<string>().Where(outcome => outcome.Length > 0)

@@ -1,6 +1,7 @@
 using System.Data;
 using System.Runtime.CompilerServices;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Npgsql;
 
@@ -36,7 +37,7 @@ public sealed class DatabaseCopy : IAsyncDisposable
     {
         var held = new List<string>();
         foreach (var table in _tables)
-            if (await ScalarAsync($"SELECT count(*) FROM {table.GetTableName()}", cancellationToken) is long count and > 0)
+            if (await ExecuteAsync($"SELECT count(*) FROM {table.GetTableName()}", cancellationToken) is long count and > 0)
                 held.Add($"{count} rows in {table.GetTableName()}");
         return held;
     }
@@ -46,7 +47,7 @@ public sealed class DatabaseCopy : IAsyncDisposable
     {
         await _engine.BeginSnapshotAsync(_connection, cancellationToken);
         // SQLite's snapshot begins with the first read.
-        return (long)(await ScalarAsync(CountRunsUnderWay, cancellationToken))!;
+        return (long)(await ExecuteAsync(CountRunsUnderWay, cancellationToken))!;
     }
 
     /// <summary>Rows are in the order in which they were written.</summary>
@@ -133,16 +134,10 @@ public sealed class DatabaseCopy : IAsyncDisposable
         ? "rowid"
         : PositionOf(table) ?? string.Join(", ", table.FindPrimaryKey()!.Properties.Select(property => property.GetColumnName()));
 
-    private async Task<object?> ScalarAsync(string sql, CancellationToken cancellationToken)
+    private async Task<object?> ExecuteAsync(string sql, CancellationToken cancellationToken)
     {
         await using var command = Command(sql);
         return await command.ExecuteScalarAsync(cancellationToken);
-    }
-
-    private async Task ExecuteAsync(string sql, CancellationToken cancellationToken)
-    {
-        await using var command = Command(sql);
-        await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
     private DbCommand Command(string sql)
@@ -207,30 +202,18 @@ internal static class SqliteRows
         command.CommandText = $"INSERT INTO \"{table}\" ({string.Join(", ", rows.Columns.Select(column => $"\"{column}\""))}) "
             + $"VALUES ({string.Join(", ", rows.Columns.Select((_, index) => $"@p{index}"))})";
 #pragma warning restore CA2100
-        var values = rows.Columns.Select((_, index) => Parameter(command, index)).ToList();
+        var values = rows.Columns.Select((_, index) => new SqliteParameter($"@p{index}", null)).ToArray();
+        command.Parameters.AddRange(values);
         var count = 0L;
         await foreach (var row in rows.Rows.WithCancellation(cancellationToken))
         {
             for (var column = 0; column < row.Length; column++)
-                values[column].Value = row[column] switch
-                {
-                    null => DBNull.Value,
-                    bool flag => flag ? 1L : 0L,
-                    var value => value,
-                };
+                values[column].Value = row[column] ?? DBNull.Value;
             await command.ExecuteNonQueryAsync(cancellationToken);
             count++;
         }
 
         return count;
-    }
-
-    private static DbParameter Parameter(DbCommand command, int index)
-    {
-        var parameter = command.CreateParameter();
-        parameter.ParameterName = $"@p{index}";
-        command.Parameters.Add(parameter);
-        return parameter;
     }
 }
 

@@ -50,16 +50,9 @@ internal static class PostgresErrors
             _ => (StoreFault.Other, $"{refused.MessageText} ({refused.SqlState}).", "See the server's log."),
         }
         : IsAway(error)
-            ? (StoreFault.Away, $"the server does not answer ({Innermost(error).Message}).",
+            ? (StoreFault.Away, $"the server does not answer ({error.GetBaseException().Message}).",
                 "Check that it runs, and check host and port in the connection string. This host retries until then.")
             : (StoreFault.Other, error.Message, "See the inner exception.");
-
-    private static Exception Innermost(Exception error)
-    {
-        while (error.InnerException is { } inner)
-            error = inner;
-        return error;
-    }
 
     private static T? Find<T>(Exception? error)
         where T : Exception
