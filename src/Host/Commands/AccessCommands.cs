@@ -1,4 +1,4 @@
-using Spectre.Console;
+using Masterplan.Host.Exports;
 
 namespace Masterplan.Host.Commands;
 
@@ -46,8 +46,7 @@ internal static class AccessCommands
     /// <summary>Not an argument, because other users of the machine can read those. What is typed is not shown.</summary>
     public static string Password() => Console.IsInputRedirected
         ? Console.ReadLine() ?? ""
-        : AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(Console.Error), Interactive = InteractionSupport.Yes })
-            .Prompt(new TextPrompt<string>("Password:").Secret(null));
+        : Passphrase.ReadHidden("Password: ");
 }
 
 internal static class AuditCommand

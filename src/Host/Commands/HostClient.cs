@@ -198,7 +198,7 @@ internal sealed class HostClient : IAsyncDisposable
             return response;
         using var refused = response;
         var text = await response.Content.ReadAsStringAsync(cancellationToken);
-        var problem = DefinitionNodes.Parse(text);
+        var problem = References.Parse(text);
         var detail = problem?["detail"]?.ToString() ?? (text.Length > 0 ? text : response.ReasonPhrase ?? "");
         throw response.StatusCode switch
         {

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.DataProtection;
 
@@ -33,13 +32,14 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
     {
         if (await HeldAsync(cancellationToken) is { Count: 0 })
             throw new DataFolderException($"'{Name}' holds nothing of Masterplan's. Name another folder with --data.");
-        return (await database.BeginSnapshotAsync(cancellationToken), TablesAsync(cancellationToken));
+        var underWay = await database.BeginSnapshotAsync(cancellationToken);
+        return (underWay, database.ReadAsync(cancellationToken).Select(table => WithSecrets(table, Unprotect)));
     }
 
     public async Task<long> FillAsync(IAsyncEnumerable<TableRows> tables, CancellationToken cancellationToken)
     {
         var (rows, held) = await database.FillAsync(
-            tables.Select(table => IsSecrets(table) ? table with { Rows = ProtectAsync(table.Rows) } : table), cancellationToken);
+            tables.Select(table => WithSecrets(table, (content, _) => protector.Protect(content))), cancellationToken);
         return held.Count == 0 ? rows : throw Full(held);
     }
 
@@ -62,19 +62,12 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
     private DataFolderException Full(IReadOnlyList<string> held) =>
         new($"'{Name}' is not empty: it holds {string.Join(", ", held)}. Nothing was changed. Use an empty one.");
 
-    private static bool IsSecrets(TableRows table) =>
-        string.Equals(table.Table, nameof(ClusterDatabase.Secrets), StringComparison.OrdinalIgnoreCase);
-
-    private async IAsyncEnumerable<TableRows> TablesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    private static TableRows WithSecrets(TableRows table, Func<byte[], object?[], byte[]> convert)
     {
-        await foreach (var table in database.ReadAsync(cancellationToken))
-            yield return IsSecrets(table) ? table with { Rows = UnprotectAsync(table.Rows) } : table;
-    }
+        var isSecrets = string.Equals(table.Table, nameof(ClusterDatabase.Secrets), StringComparison.OrdinalIgnoreCase);
+        return isSecrets ? table with { Rows = table.Rows.Select(Converted) } : table;
 
-    private async IAsyncEnumerable<object?[]> UnprotectAsync(IAsyncEnumerable<object?[]> rows)
-    {
-        await foreach (var row in rows)
-            yield return [.. row.Select(value => value is byte[] content ? Unprotect(content, row) : value)];
+        object?[] Converted(object?[] row) => [.. row.Select(value => value is byte[] content ? convert(content, row) : value)];
     }
 
     private byte[] Unprotect(byte[] content, object?[] row)
@@ -88,11 +81,5 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
             throw new SecretException($"The secret '{row.OfType<string>().First()}' could not be decrypted: {exception.Message} "
                 + "This machine's key ring (MASTERPLAN_KEYS) is missing, or is not the one that belongs to this database.", exception);
         }
-    }
-
-    private async IAsyncEnumerable<object?[]> ProtectAsync(IAsyncEnumerable<object?[]> rows)
-    {
-        await foreach (var row in rows)
-            yield return [.. row.Select(value => value is byte[] content ? protector.Protect(content) : value)];
     }
 }

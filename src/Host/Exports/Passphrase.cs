@@ -32,13 +32,13 @@ internal static class Passphrase
         if (Console.IsInputRedirected)
             throw new ConfigurationException("The passphrase", "",
                 $"There is none, and no terminal to ask at. Set {Setting}, or name a file with --passphrase-file.");
-        var passphrase = Line("Passphrase: ");
-        if (isNew && Line("Once more: ") != passphrase)
+        var passphrase = ReadHidden("Passphrase: ");
+        if (isNew && ReadHidden("Once more: ") != passphrase)
             throw new ConfigurationException("The passphrase", "", "It was not the same the second time. Nothing was written.");
         return passphrase;
     }
 
-    private static string Line(string prompt)
+    public static string ReadHidden(string prompt)
     {
         Console.Error.Write(prompt);
         var line = new StringBuilder();

@@ -13,11 +13,7 @@ public sealed class If : Activity<bool>, IScope
     {
         var condition = context.Get(Condition);
         context.Set(Result, condition);
-        var branch = condition ? Then : Else;
-        if (branch is null)
-            await context.CompleteActivityAsync();
-        else
-            context.Schedule(branch, OnBranchCompletedAsync);
+        await context.ScheduleOrCompleteAsync(condition ? Then : Else, OnBranchCompletedAsync);
     }
 
     private static ValueTask OnBranchCompletedAsync(ActivityCompletedContext completed) => completed.TargetContext.CompleteActivityAsync();

@@ -19,14 +19,8 @@ public sealed class Sequence : Activity, IVariableContainer, IScope, IHidden
     private async ValueTask NextAsync(ActivityExecutionContext context)
     {
         var index = context.GetProperty<int>(IndexKey);
-        if (index >= Activities.Count)
-        {
-            await context.CompleteActivityAsync();
-            return;
-        }
-
         context.SetProperty(IndexKey, index + 1);
-        context.Schedule(Activities.ElementAt(index), OnChildCompletedAsync);
+        await context.ScheduleOrCompleteAsync(Activities.ElementAtOrDefault(index), OnChildCompletedAsync);
     }
 }
 

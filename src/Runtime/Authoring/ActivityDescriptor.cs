@@ -44,6 +44,15 @@ public sealed class ActivityDescriptor
     public string? WorkflowDefinitionId { get; init; }
 
     public string? WorkflowDefinitionVersionId { get; init; }
+
+    public Activity Create()
+    {
+        var constructor = ConstructorOf(ClrType)!;
+        return (Activity)constructor.Invoke([.. constructor.GetParameters().Select(parameter => parameter.DefaultValue)]);
+    }
+
+    internal static ConstructorInfo? ConstructorOf(Type type) =>
+        Array.Find(type.GetConstructors(), constructor => constructor.GetParameters().All(parameter => parameter.IsOptional));
 }
 
 public enum ActivityKind

@@ -135,6 +135,15 @@ public sealed partial class ActivityExecutionContext
         Dictionary<string, object?>? input = null) =>
         WorkflowExecutionContext.Schedule(this, activity, callback, variables ?? [], input);
 
+    /// <summary>Without a child, the activity has nothing left to do.</summary>
+    internal async ValueTask ScheduleOrCompleteAsync(Activity? child, ActivityCompletionCallback callback)
+    {
+        if (child is null)
+            await CompleteActivityAsync();
+        else
+            Schedule(child, callback);
+    }
+
     internal ActivityExecutionContext? FindParent(Func<ActivityExecutionContext, bool> predicate)
     {
         var context = ParentActivityExecutionContext;

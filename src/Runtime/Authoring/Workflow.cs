@@ -18,13 +18,8 @@ public sealed class Workflow : Activity, IVariableContainer
 
     internal ActivationStrategy Activation { get; set; }
 
-    protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
-    {
-        if (Root is null)
-            await context.CompleteActivityAsync();
-        else
-            context.Schedule(Root, OnRootCompletedAsync);
-    }
+    protected override ValueTask ExecuteAsync(ActivityExecutionContext context) =>
+        context.ScheduleOrCompleteAsync(Root, OnRootCompletedAsync);
 
     private static ValueTask OnRootCompletedAsync(ActivityCompletedContext context) =>
         context.TargetContext.CompleteActivityAsync(context.Result);

@@ -23,7 +23,7 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
             return null;
         }
 
-        var activity = Create(descriptor);
+        var activity = descriptor.Create();
         ReadIdentity(activity, json, path);
         var parent = _parent;
         _parent = new ActivityNode(activity, descriptor, parent);
@@ -44,13 +44,6 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
     {
         _parent = parent;
         return Build(node, path);
-    }
-
-    private static Activity Create(ActivityDescriptor descriptor)
-    {
-        var constructor = descriptor.ClrType.GetConstructors()
-            .First(candidate => Array.TrueForAll(candidate.GetParameters(), parameter => parameter.IsOptional));
-        return (Activity)constructor.Invoke(constructor.GetParameters().Select(parameter => parameter.DefaultValue).ToArray());
     }
 
     private void ReadIdentity(Activity activity, JsonObject json, string path)

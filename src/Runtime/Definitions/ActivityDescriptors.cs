@@ -132,12 +132,8 @@ internal sealed record ActivitySource(IReadOnlyList<Type> Types)
 {
     public static ActivitySource Of(Assembly assembly) => new(assembly.GetTypes()
         .Where(type => type is { IsAbstract: false, IsGenericTypeDefinition: false } && type.IsVisible
-            && typeof(Activity).IsAssignableFrom(type) && Creates(type))
+            && typeof(Activity).IsAssignableFrom(type) && ActivityDescriptor.ConstructorOf(type) is not null)
         .ToList());
-
-    private static bool Creates(Type type) =>
-        Array.Exists(
-            type.GetConstructors(), constructor => Array.TrueForAll(constructor.GetParameters(), parameter => parameter.IsOptional));
 }
 
 public interface IActivityRegistry

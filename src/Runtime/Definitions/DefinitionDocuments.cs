@@ -36,23 +36,7 @@ internal static class DefinitionDocuments
         return row with { IsLatest = isLatest, IsPublished = isPublished, Json = document.ToJsonString(RuntimeJson.Options) };
     }
 
-    public static WorkflowDefinition Map(DefinitionRow row)
-    {
-        var document = (JsonObject)JsonNode.Parse(row.Json)!;
-        return new()
-        {
-            Id = row.Id,
-            DefinitionId = row.DefinitionId,
-            Name = row.Name,
-            Description = row.Description,
-            Version = row.Version,
-            IsLatest = row.IsLatest,
-            IsPublished = row.IsPublished,
-            IsReadonly = References.IsTrue(document["isReadonly"]),
-            CreatedAt = row.CreatedAt,
-            Document = document,
-        };
-    }
+    public static WorkflowDefinition Map(DefinitionRow row) => new(row);
 
     /// <summary>Ignores members that identify the version.</summary>
     public static bool HasSameContent(JsonObject one, JsonObject other) => JsonNode.DeepEquals(Content(one), Content(other));

@@ -99,7 +99,7 @@ public sealed record DefinitionFault(string Path, string Message)
 
 internal sealed record Reference(string? Id, string? Name);
 
-internal static class References
+public static class References
 {
     public static string? Text(JsonNode? node) => node is JsonValue value && value.TryGetValue<string>(out var text) ? text : null;
 
@@ -107,18 +107,18 @@ internal static class References
 
     public static int? Number(JsonNode? node) => node is JsonValue value && value.TryGetValue<int>(out var number) ? number : null;
 
-    public static Reference? Read(JsonNode? node)
+    internal static Reference? Read(JsonNode? node)
     {
         if (Text(node) is { } text)
             return text.TrimStart().StartsWith('{') ? Read(Parse(text)) : new Reference(text, text);
         return node is JsonObject json ? new Reference(Text(json["id"]), Text(json["name"])) : null;
     }
 
-    private static JsonNode? Parse(string text)
+    public static JsonObject? Parse(string text)
     {
         try
         {
-            return JsonNode.Parse(text);
+            return JsonNode.Parse(text) as JsonObject;
         }
         catch (JsonException)
         {

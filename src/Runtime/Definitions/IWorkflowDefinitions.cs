@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Masterplan.Runtime.Definitions;
 
 /// <summary>Throws <see cref="DefinitionException"/> with every fault if a definition cannot run.</summary>
@@ -53,6 +55,13 @@ public interface IWorkflowDefinitions
 
 public sealed record WorkflowDefinition : DefinitionSummary
 {
+    [SetsRequiredMembers]
+    internal WorkflowDefinition(DefinitionRow row) : base(row)
+    {
+        Document = (JsonObject)JsonNode.Parse(row.Json)!;
+        IsReadonly = References.IsTrue(Document["isReadonly"]);
+    }
+
     /// <summary>The whole JSON, including unknown members.</summary>
     public required JsonObject Document { get; init; }
 

@@ -26,7 +26,7 @@ internal static class DefinitionChangeEndpoints
     {
         var body = await Body.ReadObjectAsync(request);
         var model = body["model"] as JsonObject ?? throw new RequestRefusedException("model", "The definition is missing.");
-        var publishes = body["publish"] is JsonValue flag && flag.TryGetValue<bool>(out var value) && value;
+        var publishes = References.IsTrue(body["publish"]);
         return Saved(await models.SaveAsync(model, "model.", publishes), alreadyPublished: false, models, user);
     }
 
@@ -35,7 +35,7 @@ internal static class DefinitionChangeEndpoints
         var model = await Body.ReadObjectAsync(request);
         if (definitionId is not null)
             model["definitionId"] = definitionId;
-        var isNew = DefinitionNodes.Text(model["definitionId"]) is not { Length: > 0 };
+        var isNew = References.Text(model["definitionId"]) is not { Length: > 0 };
         var saved = await models.SaveAsync(model, "", publishes: false);
         return ElsaJson.Json(models.Of(saved, user), isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
@@ -45,7 +45,7 @@ internal static class DefinitionChangeEndpoints
         foreach (var file in files)
         {
             using var reader = new StreamReader(file.OpenReadStream());
-            var model = DefinitionNodes.Parse(await reader.ReadToEndAsync())
+            var model = References.Parse(await reader.ReadToEndAsync())
                 ?? throw new RequestRefusedException(file.FileName, "This is not a JSON object.");
             await models.SaveAsync(model, $"{file.FileName}: ", publishes: false);
         }

@@ -56,7 +56,7 @@ internal static class DefinitionGraphEndpoints
     private static List<(string Port, JsonObject Activity)>? Path(JsonObject model, string? nodeId)
     {
         var path = new List<(string Port, JsonObject Activity)> { ("Root", (JsonObject)model["root"]!) };
-        while (nodeId is not null && DefinitionNodes.Text(path[^1].Activity["nodeId"]) != nodeId)
+        while (nodeId is not null && References.Text(path[^1].Activity["nodeId"]) != nodeId)
         {
             var next = DefinitionNodes.Children(path[^1].Activity)
                 .Find(child => $"{nodeId}:".StartsWith($"{child.Activity["nodeId"]}:", StringComparison.Ordinal));
@@ -90,6 +90,6 @@ internal static class DefinitionGraphEndpoints
     }
 
     private static IEnumerable<string> Names(JsonNode? list) =>
-        (list as JsonArray ?? []).OfType<JsonObject>().Select(item => DefinitionNodes.Text(item["name"]))
+        (list as JsonArray ?? []).OfType<JsonObject>().Select(item => References.Text(item["name"]))
             .Where(name => name is { Length: > 0 }).Select(name => name!).Distinct();
 }

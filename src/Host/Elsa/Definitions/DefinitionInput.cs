@@ -10,9 +10,9 @@ internal static class DefinitionInput
             .Select(member => member.Key).ToList())
             document.Remove(member);
         foreach (var text in new[] { "definitionId", "id", "name", "description" })
-            if (document[text] is { } value && DefinitionNodes.Text(value) is null)
+            if (document[text] is { } value && References.Text(value) is null)
                 throw new RequestRefusedException($"{path}{text}", "This is a text.");
-        if (DefinitionNodes.Text(document["definitionId"]) is not { Length: > 0 })
+        if (References.Text(document["definitionId"]) is not { Length: > 0 })
             document["definitionId"] = newId();
         if (document["root"] is not null and not JsonObject)
             throw new RequestRefusedException($"{path}root", "This is an activity.");
@@ -51,7 +51,7 @@ internal static class DefinitionInput
         if (model["variables"] is not JsonArray variables)
             return;
         var wrong = Enumerable.Range(0, variables.Count).Where(index =>
-            variables[index] is JsonObject { } variable && variable["value"] is { } value && DefinitionNodes.Text(value) is null).ToList();
+            variables[index] is JsonObject { } variable && variable["value"] is { } value && References.Text(value) is null).ToList();
         if (wrong.Count > 0)
             throw new RequestRefusedException(wrong.ToDictionary(index => $"{path}variables[{index}].value",
                 _ => (IReadOnlyList<string>)["A default value is written as text, as \"3\"."]));

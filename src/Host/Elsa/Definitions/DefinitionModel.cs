@@ -55,7 +55,7 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
     private static void WriteDefaultAsText(JsonObject variable)
     {
         variable.TryAdd("isArray", false);
-        if (variable["value"] is { } value && DefinitionNodes.Text(value) is null)
+        if (variable["value"] is { } value && References.Text(value) is null)
             variable["value"] = value.ToJsonString(ElsaJson.Options);
     }
 
@@ -76,12 +76,12 @@ internal static class InputDefaults
 {
     public static void Fill(JsonObject activity, IActivityRegistry registry)
     {
-        if (registry.Find(DefinitionNodes.Text(activity["type"]) ?? "") is not { } descriptor)
+        if (registry.Find(References.Text(activity["type"]) ?? "") is not { } descriptor)
             return;
         var missing = descriptor.Inputs.Where(input => activity[input.JsonName] is null).ToList();
         if (missing.Count == 0)
             return;
-        var sample = ActivityModel.Sample(descriptor.ClrType);
+        var sample = descriptor.Create();
         foreach (var input in missing)
             if (Default(input, sample) is { } value)
                 activity[input.JsonName] = value;

@@ -4,23 +4,9 @@ internal static class DefinitionNodes
 {
     private static readonly string[] NoActivities = ["metadata", "customProperties", "connections", "variables"];
 
-    public static string? Text(JsonNode? node) => node is JsonValue value && value.TryGetValue<string>(out var text) ? text : null;
-
-    public static JsonObject? Parse(string json)
-    {
-        try
-        {
-            return JsonNode.Parse(json) as JsonObject;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>An activity has an id and a type; an expression has only a type, a variable an id and a type name.</summary>
     public static bool IsActivity(JsonNode? node) =>
-        node is JsonObject json && Text(json["id"]) is not null && Text(json["type"]) is not null;
+        node is JsonObject json && References.Text(json["id"]) is not null && References.Text(json["type"]) is not null;
 
     public static List<(string Port, JsonObject Activity, Action<JsonObject> Replace)> Children(JsonObject activity) =>
         [.. activity.Where(member => !NoActivities.Contains(member.Key)).ToList()
@@ -57,16 +43,15 @@ internal static class ActivityCompletion
 
     private static JsonObject Complete(JsonObject activity, string parent)
     {
-        var nodeId = $"{parent}:{DefinitionNodes.Text(activity["id"])}";
+        var nodeId = $"{parent}:{References.Text(activity["id"])}";
         activity["nodeId"] = nodeId;
-        if (activity["version"] is not JsonValue version || !version.TryGetValue<int>(out _))
+        if (References.Number(activity["version"]) is null)
             activity["version"] = 1;
         foreach (var map in Maps.Where(map => activity[map] is not JsonObject))
             activity[map] = new JsonObject();
-        foreach (var flag in Flags.Where(
-            flag => activity["customProperties"]![flag] is not JsonValue value || !value.TryGetValue<bool>(out _)))
-            activity["customProperties"]![flag] = false;
-        if (Lists.TryGetValue(DefinitionNodes.Text(activity["type"]) ?? "", out var lists))
+        foreach (var flag in Flags)
+            activity["customProperties"]![flag] = References.IsTrue(activity["customProperties"]![flag]);
+        if (Lists.TryGetValue(References.Text(activity["type"]) ?? "", out var lists))
             foreach (var list in lists.Where(list => activity[list] is not JsonArray))
                 activity[list] = new JsonArray();
         foreach (var (_, child, _) in DefinitionNodes.Children(activity))

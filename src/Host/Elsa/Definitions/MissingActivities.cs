@@ -25,8 +25,8 @@ internal static class MissingActivities
 
     public static JsonObject Restore(JsonObject activity)
     {
-        if (DefinitionNodes.Text(activity["type"]) != TypeName || DefinitionNodes.Text(activity[Original]) is not { } json
-            || DefinitionNodes.Parse(json) is not { } original)
+        if (References.Text(activity["type"]) != TypeName || References.Text(activity[Original]) is not { } json
+            || References.Parse(json) is not { } original)
             return activity;
         if (activity["metadata"]?["designer"] is { } designer)
         {
@@ -49,7 +49,7 @@ internal static class MissingActivities
         """)!;
 
     public static bool IsMissing(JsonObject activity, IActivityRegistry registry) =>
-        DefinitionNodes.Text(activity["type"]) is { } type && type != TypeName && registry.Find(type) is null;
+        References.Text(activity["type"]) is { } type && type != TypeName && registry.Find(type) is null;
 
     private static JsonObject Metadata(JsonObject activity, string? type)
     {

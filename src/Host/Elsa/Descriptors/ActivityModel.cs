@@ -4,7 +4,7 @@ internal static class ActivityModel
 {
     public static JsonObject Of(ActivityDescriptor descriptor)
     {
-        var sample = Sample(descriptor.ClrType);
+        var sample = descriptor.Create();
         return new JsonObject
         {
             ["typeName"] = descriptor.TypeName,
@@ -104,13 +104,6 @@ internal static class ActivityModel
         ["isSerializable"] = output.IsSerializable,
         ["isSynthetic"] = output.Property is null,
     };
-
-    public static Activity Sample(Type type)
-    {
-        var constructor = type.GetConstructors()
-            .First(candidate => Array.TrueForAll(candidate.GetParameters(), parameter => parameter.IsOptional));
-        return (Activity)constructor.Invoke([.. constructor.GetParameters().Select(parameter => parameter.DefaultValue)]);
-    }
 
     private static string NameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
 }

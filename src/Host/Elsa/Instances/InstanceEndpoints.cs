@@ -39,9 +39,9 @@ internal static class InstanceEndpoints
         return ElsaJson.List(
         [
             .. from variable in declared
-               let variableId = DefinitionNodes.Text(variable["id"]) ?? DefinitionNodes.Text(variable["name"]) ?? ""
+               let variableId = References.Text(variable["id"]) ?? References.Text(variable["name"]) ?? ""
                where instance.Variables.ContainsKey(variableId)
-               select new { Id = variableId, Name = DefinitionNodes.Text(variable["name"]), Value = instance.Variables[variableId] },
+               select new { Id = variableId, Name = References.Text(variable["name"]), Value = instance.Variables[variableId] },
         ]);
     }
 
@@ -106,14 +106,8 @@ internal static class InstanceModel
         instance.FinishedAt,
     };
 
-    public static JsonObject Whole(WorkflowInstance instance, JsonObject state)
-    {
-        var model = JsonSerializer.SerializeToNode(Summary(instance), ElsaJson.Options)!.AsObject();
-        model["isExecuting"] = instance.SubStatus == WorkflowSubStatus.Executing;
-        model["isSystem"] = false;
-        model["workflowState"] = state;
-        return model;
-    }
+    public static JsonObject Whole(WorkflowInstance instance, JsonObject state) => ElsaJson.Of(Summary(instance),
+        ("isExecuting", instance.SubStatus == WorkflowSubStatus.Executing), ("isSystem", false), ("workflowState", state));
 }
 
 internal sealed record InstanceListRequest(

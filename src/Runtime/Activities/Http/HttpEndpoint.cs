@@ -112,7 +112,7 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
             ?? throw new FaultException(
                 "NoRequest", "HTTP", "Resume", $"'{context.Activity.Id}' waits for a request, but was resumed in another way.");
         context.WorkflowExecutionContext.SetProperty(HttpRequestData.PropertyKey, request.Id);
-        var broken = Limits(context).Broken(request);
+        var broken = HttpLimits.Broken(this, context, request);
         if (broken is not null && !Exposed.Contains(broken))
         {
             context.GetRequiredService<IHttpAnswers>().Give(
@@ -123,15 +123,6 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
         SetOutputs(context, request);
         await context.CompleteActivityWithOutcomesAsync(broken ?? "Done");
     }
-
-    private HttpLimits Limits(ActivityExecutionContext context) => new()
-    {
-        RequestSize = context.Get(RequestSizeLimit),
-        FileSize = context.Get(FileSizeLimit),
-        AllowedExtensions = context.Get(AllowedFileExtensions),
-        BlockedExtensions = context.Get(BlockedFileExtensions),
-        AllowedMimeTypes = context.Get(AllowedMimeTypes),
-    };
 
     private void SetOutputs(ActivityExecutionContext context, HttpRequestData request)
     {

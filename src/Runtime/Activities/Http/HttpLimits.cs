@@ -1,34 +1,23 @@
 namespace Masterplan.Runtime.Activities.Http;
 
 /// <summary>Null allows everything.</summary>
-internal sealed record HttpLimits
+internal static class HttpLimits
 {
     public const string RequestTooLarge = "Request too large";
     public const string FileTooLarge = "File too large";
     public const string InvalidExtension = "Invalid file extension";
     public const string InvalidMimeType = "Invalid file MIME type";
 
-    /// <summary>In bytes.</summary>
-    public long? RequestSize { get; init; }
-
-    public long? FileSize { get; init; }
-
-    public ICollection<string>? AllowedExtensions { get; init; }
-
-    public ICollection<string>? BlockedExtensions { get; init; }
-
-    public ICollection<string>? AllowedMimeTypes { get; init; }
-
-    public string? Broken(HttpRequestData request)
+    public static string? Broken(HttpEndpoint endpoint, ActivityExecutionContext context, HttpRequestData request)
     {
-        if (request.Size > RequestSize)
+        if (request.Size > context.Get(endpoint.RequestSizeLimit))
             return RequestTooLarge;
-        if (request.Files.Any(file => file.Size > FileSize))
+        if (request.Files.Any(file => file.Size > context.Get(endpoint.FileSizeLimit)))
             return FileTooLarge;
-        if (!request.Files.All(file => HasExtension(file, AllowedExtensions, otherwise: true))
-            || request.Files.Any(file => HasExtension(file, BlockedExtensions, otherwise: false)))
+        if (!request.Files.All(file => HasExtension(file, context.Get(endpoint.AllowedFileExtensions), otherwise: true))
+            || request.Files.Any(file => HasExtension(file, context.Get(endpoint.BlockedFileExtensions), otherwise: false)))
             return InvalidExtension;
-        return AllowedMimeTypes is { Count: > 0 } types
+        return context.Get(endpoint.AllowedMimeTypes) is { Count: > 0 } types
             && !request.Files.All(file => types.Contains(file.ContentType, StringComparer.OrdinalIgnoreCase)) ? InvalidMimeType : null;
     }
 

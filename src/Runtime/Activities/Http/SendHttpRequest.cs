@@ -41,10 +41,7 @@ public sealed class SendHttpRequest : HttpRequestActivity, IReadsDefinition
                     ? match.Activity
                     : UnmatchedStatusCode,
         };
-        if (next is null)
-            await context.CompleteActivityAsync();
-        else
-            context.Schedule(next, OnChildCompletedAsync);
+        await context.ScheduleOrCompleteAsync(next, OnChildCompletedAsync);
     }
 
     private static ValueTask OnChildCompletedAsync(ActivityCompletedContext completed) => completed.TargetContext.CompleteActivityAsync();

@@ -105,12 +105,7 @@ public sealed class Timer : ScheduledTrigger
     }
 
     private protected override IDueStimulus Wait(ActivityExecutionContext context) =>
-        new TimerBookmark(context.WorkflowExecutionContext.Now + context.Get(Interval));
-}
-
-internal sealed record TimerBookmark(DateTimeOffset ResumeAt) : IDueStimulus
-{
-    DateTimeOffset IDueStimulus.DueAt => ResumeAt;
+        new DelayPayload(context.WorkflowExecutionContext.Now + context.Get(Interval));
 }
 
 [Activity(
