@@ -37,11 +37,9 @@ internal static class AccessSchemes
             provider.AddTo(authentication);
         }
 
-        services.AddAuthorizationBuilder()
-            .AddPolicy(nameof(AccessRole.Viewer), policy => policy.RequireAssertion(context => context.User.IsAtLeast(AccessRole.Viewer)))
-            .AddPolicy(nameof(AccessRole.Operator),
-                policy => policy.RequireAssertion(context => context.User.IsAtLeast(AccessRole.Operator)))
-            .AddPolicy(nameof(AccessRole.Admin), policy => policy.RequireAssertion(context => context.User.IsAtLeast(AccessRole.Admin)));
+        foreach (var role in Enum.GetValues<AccessRole>())
+            services.AddAuthorizationBuilder()
+                .AddPolicy(role.ToString(), policy => policy.RequireAssertion(context => context.User.IsAtLeast(role)));
     }
 
     public static TBuilder Demand<TBuilder>(this TBuilder builder, AccessRole role)

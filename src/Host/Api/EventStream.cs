@@ -11,25 +11,14 @@ internal sealed class EventStream(HttpResponse response)
         response.ContentType = ContentType;
         response.Headers.CacheControl = "no-store";
         response.Headers["X-Accel-Buffering"] = "no";
-        await response.WriteAsync("retry: 2000\n\n", cancellationToken);
-        await response.Body.FlushAsync(cancellationToken);
+        await WriteAsync("retry: 2000\n\n", cancellationToken);
     }
 
     public Task BeatAsync(CancellationToken cancellationToken) => WriteAsync(": still here\n\n", cancellationToken);
 
+    /// <summary>The JSON has no line ends, so one line of data holds it.</summary>
     public Task SendAsync(string name, string? id, object data, CancellationToken cancellationToken) =>
-        SendTextAsync(name, id, JsonSerializer.Serialize(data, ElsaJson.Options), cancellationToken);
-
-    public Task SendTextAsync(string name, string? id, string data, CancellationToken cancellationToken)
-    {
-        var text = new StringBuilder();
-        if (id is not null)
-            text.Append("id: ").Append(id).Append('\n');
-        text.Append("event: ").Append(name).Append('\n');
-        foreach (var line in data.ReplaceLineEndings("\n").Split('\n'))
-            text.Append("data: ").Append(line).Append('\n');
-        return WriteAsync(text.Append('\n').ToString(), cancellationToken);
-    }
+        WriteAsync($"{(id is null ? "" : $"id: {id}\n")}event: {name}\ndata: {RuntimeJson.Serialize(data)}\n\n", cancellationToken);
 
     private async Task WriteAsync(string text, CancellationToken cancellationToken)
     {

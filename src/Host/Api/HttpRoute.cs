@@ -4,23 +4,19 @@ using Microsoft.AspNetCore.Routing.Template;
 
 namespace Masterplan.Host.Api;
 
-internal sealed class HttpRoute
+internal sealed class HttpRoute(HttpEndpointStimulus endpoint)
 {
-    private readonly TemplateMatcher _matcher;
-    private readonly string _method;
+    private readonly TemplateMatcher _matcher = new(new RouteTemplate(RoutePatternFactory.Parse(endpoint.Path.Trim('/'))), []);
 
-    public HttpRoute(HttpEndpointStimulus endpoint)
+    /// <summary>Null if anyone may call. An unknown policy requires an admin.</summary>
+    public AccessRole? Role => (endpoint.Authorize, endpoint.Policy) switch
     {
-        _matcher = new TemplateMatcher(new RouteTemplate(RoutePatternFactory.Parse(endpoint.Path.Trim('/'))), []);
-        _method = endpoint.Method;
-        Role = RoleOf(endpoint);
-        Timeout = endpoint.RequestTimeout;
-    }
+        (false, _) => null,
+        (true, null or "") => AccessRole.Operator,
+        (true, var policy) => Enum.TryParse<AccessRole>(policy, ignoreCase: true, out var role) ? role : AccessRole.Admin,
+    };
 
-    /// <summary>Null if anyone may call.</summary>
-    public AccessRole? Role { get; }
-
-    public TimeSpan? Timeout { get; }
+    public TimeSpan? Timeout => endpoint.RequestTimeout;
 
     /// <summary>Routes with fewer parameters are more specific.</summary>
     public int FreeParts => _matcher.Template.Parameters.Count;
@@ -28,16 +24,8 @@ internal sealed class HttpRoute
     public RouteValueDictionary? Match(PathString path, string asked)
     {
         var values = new RouteValueDictionary();
-        return string.Equals(_method, asked, StringComparison.OrdinalIgnoreCase) && _matcher.TryMatch(path, values) ? values : null;
+        return endpoint.Method.Equals(asked, StringComparison.OrdinalIgnoreCase) && _matcher.TryMatch(path, values) ? values : null;
     }
-
-    /// <summary>An unknown policy requires an admin.</summary>
-    private static AccessRole? RoleOf(HttpEndpointStimulus endpoint) => (endpoint.Authorize, endpoint.Policy) switch
-    {
-        (false, _) => null,
-        (true, null or "") => AccessRole.Operator,
-        (true, var policy) => Enum.TryParse<AccessRole>(policy, ignoreCase: true, out var role) ? role : AccessRole.Admin,
-    };
 }
 
 internal sealed class HttpRoutes(IWorkflowDefinitions definitions, IHttpWaits waits)
@@ -70,13 +58,7 @@ internal static class RequestReader
     /// <summary>These identify the caller, and inputs are stored.</summary>
     private static readonly string[] Secret = ["Authorization", "Cookie", "Proxy-Authorization"];
 
-    public static async Task<HttpRequestData> ReadAsync(HttpRequest request, RouteValueDictionary route, string id)
-    {
-        request.EnableBuffering();
-        return await DataAsync(request, route, id);
-    }
-
-    private static async Task<HttpRequestData> DataAsync(HttpRequest request, RouteValueDictionary route, string id) => new()
+    public static async Task<HttpRequestData> ReadAsync(HttpRequest request, RouteValueDictionary route, string id) => new()
     {
         Id = id,
         Method = request.Method,
@@ -93,6 +75,7 @@ internal static class RequestReader
 
     private static async Task<object?> ContentAsync(HttpRequest request)
     {
+        request.EnableBuffering();
         if (request.HasFormContentType)
             return (await request.ReadFormAsync(request.HttpContext.RequestAborted))
                 .ToDictionary(pair => pair.Key, pair => pair.Value.ToString());

@@ -125,9 +125,10 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
             return null;
         try
         {
-            return isFresh ? await reader.ReadAsync(cluster, cancellationToken)
-                : await reader.ReadAsync(cluster, await _looks.GetOrAdd(cluster, _ => new LastLook())
-                    .GetAsync(() => reader.LookAsync(cluster, CancellationToken.None), clock, cancellationToken), cancellationToken);
+            var look = isFresh ? reader.LookAsync(cluster, cancellationToken)
+                : _looks.GetOrAdd(cluster, _ => new LastLook())
+                    .GetAsync(() => reader.LookAsync(cluster, CancellationToken.None), clock, cancellationToken);
+            return await reader.ReadAsync(cluster, await look, cancellationToken);
         }
         catch (ConfigurationException)
         {

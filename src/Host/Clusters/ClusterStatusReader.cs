@@ -4,9 +4,6 @@ internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
     ClusterRuns runs, ClusterObservations looks, IWorkflowInstances instances, TimeProvider clock)
 {
-    public async Task<ClusterStatus> ReadAsync(string cluster, CancellationToken cancellationToken) =>
-        await ReadAsync(cluster, await LookAsync(cluster, cancellationToken), cancellationToken);
-
     public async Task<ClusterObservation> LookAsync(string cluster, CancellationToken cancellationToken) =>
         await looks.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
             cancellationToken);

@@ -42,11 +42,12 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
     public async Task<int> FollowAsync(string run, bool resumed, CancellationToken cancellationToken)
     {
         host.Begin();
-        using var events = new RunEventReader(host, run, fromNow: resumed, TimeProvider.System, cancellationToken);
-        var view = ProgressView.Create(new StepTracker(events.NodeOf, run, TimeProvider.System), IsJson,
+        var reader = new RunEventReader(host, run, fromNow: resumed, TimeProvider.System);
+        var events = reader.Start(cancellationToken);
+        var view = ProgressView.Create(new StepTracker(reader.NodeOf, run, TimeProvider.System), IsJson,
             await ExpectedAsync(run, cancellationToken));
         view.Begin(resumed);
-        await view.ShowAsync(events.ReadAllAsync());
+        await view.ShowAsync(events);
         cancellationToken.ThrowIfCancellationRequested();
         var summary = await host.GetAsync<RunSummary>($"api/runs/{run}/summary", cancellationToken);
         summary = summary with { Server = host.Server, Seconds = Math.Round(TimeProvider.System.GetElapsedTime(_started).TotalSeconds, 3) };
@@ -77,43 +78,29 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
 }
 
 /// <summary>After a lost connection, it continues with the next event.</summary>
-internal sealed class RunEventReader : IDisposable
+internal sealed class RunEventReader(HostClient host, string run, bool fromNow, TimeProvider clock)
 {
     /// <summary>A host that restarts is back by then.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-    private readonly HostClient _host;
-    private readonly string _run;
-    private readonly string _path;
-    private readonly TimeProvider _clock;
     private readonly Channel<RunEvent> _read = Channel.CreateUnbounded<RunEvent>();
-    private readonly CancellationTokenSource _over;
     private readonly ConcurrentDictionary<string, string> _nodes = new(StringComparer.Ordinal);
     private string? _last;
 
-    public RunEventReader(HostClient host, string run, bool fromNow, TimeProvider clock, CancellationToken cancellationToken)
-    {
-        (_host, _run, _path, _clock) = (host, run, $"api/runs/{run}/events{(fromNow ? "?since=now" : "")}", clock);
-        _over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _ = PumpAsync(_over.Token);
-    }
-
     public string NodeOf(string instance) => _nodes.GetValueOrDefault(instance, "");
 
-    public IAsyncEnumerable<RunEvent> ReadAllAsync() => _read.Reader.ReadAllAsync(CancellationToken.None);
-
-    public void Dispose()
+    public IAsyncEnumerable<RunEvent> Start(CancellationToken cancellationToken)
     {
-        _over.Cancel();
-        _over.Dispose();
+        _ = PumpAsync(cancellationToken);
+        return _read.Reader.ReadAllAsync(CancellationToken.None);
     }
 
     private async Task PumpAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var seen = _clock.GetTimestamp();
-            while (!await TryReadAsync(() => seen = _clock.GetTimestamp(), () => _clock.GetElapsedTime(seen) > Patience, cancellationToken))
-                await Task.Delay(TimeSpan.FromMilliseconds(_host.Server is null ? 20 : 1000), _clock, cancellationToken);
+            var seen = clock.GetTimestamp();
+            while (!await TryReadAsync(() => seen = clock.GetTimestamp(), () => clock.GetElapsedTime(seen) > Patience, cancellationToken))
+                await Task.Delay(TimeSpan.FromMilliseconds(host.Server is null ? 20 : 1000), clock, cancellationToken);
             _read.Writer.Complete();
         }
         catch (Exception exception)
@@ -131,14 +118,14 @@ internal sealed class RunEventReader : IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or CommandException { IsTransient: true })
         {
-            return isLate() ? throw _host.Away(exception.Message, exception) : false;
+            return isLate() ? throw host.Away(exception.Message, exception) : false;
         }
     }
 
     /// <summary>True if no more events follow.</summary>
     private async Task<bool> ReadStreamAsync(Action alive, CancellationToken cancellationToken)
     {
-        using var response = await _host.StreamAsync(_path, _last, cancellationToken);
+        using var response = await host.StreamAsync($"api/runs/{run}/events{(fromNow ? "?since=now" : "")}", _last, cancellationToken);
         if (response.StatusCode == HttpStatusCode.NoContent)
             return true;
         await foreach (var item in SseParser.Create(await response.Content.ReadAsStreamAsync(cancellationToken))
@@ -154,7 +141,7 @@ internal sealed class RunEventReader : IDisposable
             if (item.EventType == "step" && JsonSerializer.Deserialize<RunEventLine>(item.Data, JsonSerializerOptions.Web) is { } line)
             {
                 _nodes[line.InstanceId] = line.Node;
-                _read.Writer.TryWrite(line.ToEvent(_run));
+                _read.Writer.TryWrite(line.ToEvent(run));
             }
         }
 

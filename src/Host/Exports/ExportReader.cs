@@ -81,7 +81,7 @@ internal sealed class ExportReader
     };
 }
 
-/// <summary>The key of a _file, and a proof that passphrase and header belong together.</summary>
+/// <summary>The key of a file, and a proof that passphrase and header belong together.</summary>
 internal sealed class ExportKey
 {
     public const int ProofLength = 32;

@@ -7,18 +7,15 @@ internal static class ActionPages
 
     public static void MapActions(this IEndpointRouteBuilder app)
     {
-        app.MapGet(New, (HttpContext context) => Show(context, NewCluster("", "", []))).Demand(AccessRole.Operator)
-            .ExcludeFromDescription();
-        app.MapPost(New, (Delegate)NewAsync).Demand(AccessRole.Operator).WithMetadata(new AuditedAttribute("New cluster"))
-            .ExcludeFromDescription();
+        app.MapGet(New, (HttpContext context) => Show(context, NewCluster("", "", []))).Demand(AccessRole.Operator);
+        app.MapPost(New, (Delegate)NewAsync).Audited("New cluster", AccessRole.Operator);
         foreach (var action in ClusterAction.All)
         {
             var path = $"/clusters/{{name}}/{action.Name}";
-            app.MapGet(path, (string name, HttpContext context) => AskAsync(action, name, context, [])).Demand(AccessRole.Operator)
-                .ExcludeFromDescription();
+            app.MapGet(path, (string name, HttpContext context) => AskAsync(action, name, context, [])).Demand(AccessRole.Operator);
             app.MapPost(path, (string name, HttpContext context) =>
                 DoAsync(action, name, context, context.Request.Path, faults => AskAsync(action, name, context, faults)))
-                    .Demand(AccessRole.Operator).WithMetadata(new AuditedAttribute(action.Label)).ExcludeFromDescription();
+                    .Audited(action.Label, AccessRole.Operator);
         }
     }
 

@@ -11,13 +11,12 @@ internal sealed record LivePage(string Title, Func<CancellationToken, Task<IRead
 
     public const string Suffix = "/live";
 
-    public static void Map(IEndpointRouteBuilder app, string path, Func<HttpContext, Task<LivePage?>> find,
-        AccessRole role = AccessRole.Viewer)
+    public static void Map(IEndpointRouteBuilder app, string path, Func<HttpContext, Task<LivePage?>> find)
     {
         app.MapGet(path, async (HttpContext context) => await find(context) is { } page ? await page.AnswerAsync(context)
-            : Missing(context)).Demand(role).ExcludeFromDescription();
+            : Missing(context)).Demand(AccessRole.Viewer);
         app.MapGet(path.TrimEnd('/') + Suffix, async (HttpContext context) =>
-            await find(context) is { } page ? page.Stream(context) : Results.NoContent()).Demand(role).ExcludeFromDescription();
+            await find(context) is { } page ? page.Stream(context) : Results.NoContent()).Demand(AccessRole.Viewer);
     }
 
     private async Task<IResult> AnswerAsync(HttpContext context)
@@ -34,16 +33,12 @@ internal sealed record LivePage(string Title, Func<CancellationToken, Task<IRead
         return HtmlPage.Of(context, Title, body.Text);
     }
 
-    private LiveResult Stream(HttpContext context)
-    {
-        var (events, clock) = (context.RequestServices.GetRequiredService<IRunEvents>(),
-            context.RequestServices.GetRequiredService<TimeProvider>());
-        return new LiveResult((stream, token) => WriteAsync(stream, events, clock, token));
-    }
+    private LiveResult Stream(HttpContext context) => new((stream, token) => WriteAsync(stream, context.RequestServices, token));
 
-    private async Task WriteAsync(EventStream stream, IRunEvents events, TimeProvider clock, CancellationToken cancellationToken)
+    private async Task WriteAsync(EventStream stream, IServiceProvider services, CancellationToken cancellationToken)
     {
-        await using var signal = new RunSignal(events, Matters, clock);
+        var clock = services.GetRequiredService<TimeProvider>();
+        await using var signal = new RunSignal(services.GetRequiredService<IRunEvents>(), Matters, clock);
         var sent = new Dictionary<string, Html>(StringComparer.Ordinal);
         var quiet = TimeSpan.Zero;
         while (true)

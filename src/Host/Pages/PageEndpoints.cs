@@ -13,9 +13,9 @@ internal static class PageEndpoints
         foreach (var action in RunAction.All)
             app.MapPost($"/runs/{{id}}/{action.Name}", (string id, HttpContext context, RunSteering steering, CancellationToken token) =>
                 ActAsync(action, id, context, steering, token))
-                .Demand(AccessRole.Operator).WithMetadata(new AuditedAttribute($"{action.Label} a run")).ExcludeFromDescription();
+                .Audited($"{action.Label} a run", AccessRole.Operator);
         app.MapGet("/audit", (HttpContext context, AuditLog log, string? cluster) => AuditPage.ShowAsync(context, log, cluster))
-            .Demand(AccessRole.Admin).ExcludeFromDescription();
+            .Demand(AccessRole.Admin);
     }
 
     /// <summary>Null for an invalid query.</summary>

@@ -8,7 +8,7 @@ internal static class ReferencePage
     public static void MapReference(this IEndpointRouteBuilder app)
     {
         app.MapOpenApi("/api/{documentName}.json").Demand(AccessRole.Viewer);
-        app.MapGet("/api", ShowAsync).Demand(AccessRole.Viewer).ExcludeFromDescription();
+        app.MapGet("/api", ShowAsync).Demand(AccessRole.Viewer);
     }
 
     private static async Task<IResult> ShowAsync(

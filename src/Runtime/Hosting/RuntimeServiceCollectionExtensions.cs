@@ -58,7 +58,6 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<HostLease>();
         services.AddSingleton<HostMeter>();
         services.AddSingleton<IHostLease>(provider => provider.GetRequiredService<HostLease>());
-        services.TryAddSingleton<IHostMessages, NoHostMessages>();
         services.AddSingleton<HostNotifications>();
         services.AddSingleton<IHostMessageReceiver, HostMessageReceiver>();
         services.AddSingleton<ExecutionServices>();

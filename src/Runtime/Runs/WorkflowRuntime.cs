@@ -36,10 +36,15 @@ internal sealed partial class WorkflowRuntime(
         return started;
     }
 
-    public Task<int> PublishEventAsync(
+    public async Task<int> PublishEventAsync(
         string eventName, object? payload = null, string? correlationId = null, string? instanceId = null,
-        CancellationToken cancellationToken = default) =>
-        PublishAsync(EventPublication.Of(eventName, payload, correlationId, instanceId));
+        CancellationToken cancellationToken = default)
+    {
+        var (published, now) = (EventPublication.Of(eventName, payload, correlationId, instanceId), time.GetUtcNow());
+        var outcome = await store.WriteAsync(session => EventPublication.Publish(session, published, now));
+        notifications.Notify(outcome);
+        return outcome.Resumed.Count + outcome.Started.Count;
+    }
 
     public async Task<WorkflowInstance> WaitAsync(string instanceId, CancellationToken cancellationToken = default)
     {
@@ -53,14 +58,6 @@ internal sealed partial class WorkflowRuntime(
                 return settled;
             await ChangeAsync(subscription.Reader, cancellationToken);
         }
-    }
-
-    private async Task<int> PublishAsync(PublishedEvent published)
-    {
-        var now = time.GetUtcNow();
-        var outcome = await store.WriteAsync(session => EventPublication.Publish(session, published, now));
-        notifications.Notify(outcome);
-        return outcome.Resumed.Count + outcome.Started.Count;
     }
 
     private async Task<T> LimitStartsAsync<T>(Func<Task<T>> start, CancellationToken cancellationToken)

@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using Masterplan.Host.Clusters.Messaging;
 using Masterplan.Runtime.Activities.Http;
-using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Services;
@@ -108,7 +107,7 @@ public sealed class BrokerTests
         [
             new RunEvent
             {
-                EventName = "Completed", InstanceId = "instance", RootInstanceId = "root", DefinitionId = "definition", Status = WorkflowStatus.Running, SubStatus = WorkflowSubStatus.Executing,
+                EventName = "Completed", InstanceId = "instance", RootInstanceId = "root", DefinitionId = "definition",
                 Timestamp = new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero), Data = new Dictionary<string, object?> { ["Attempt"] = 3 },
             },
         ],

@@ -23,28 +23,13 @@ internal static class Body
     {
         try
         {
-            var node = await JsonNode.ParseAsync(request.Body, cancellationToken: request.HttpContext.RequestAborted) as JsonObject
+            var strict = new JsonDocumentOptions { AllowDuplicateProperties = false };
+            return await JsonNode.ParseAsync(request.Body, null, strict, request.HttpContext.RequestAborted) as JsonObject
                 ?? throw new RequestRefusedException(RequestRefusedException.General, "The request is not a JSON object.");
-            CheckNames(node);
-            return node;
         }
         catch (JsonException exception)
         {
             throw Refused(exception);
-        }
-    }
-
-    /// <summary>JSON objects are parsed lazily: a duplicate member throws when the members are read.</summary>
-    private static void CheckNames(JsonNode? node)
-    {
-        try
-        {
-            foreach (var child in node switch { JsonObject json => json.Select(member => member.Value), JsonArray list => list, _ => [] })
-                CheckNames(child);
-        }
-        catch (ArgumentException exception)
-        {
-            throw new RequestRefusedException(RequestRefusedException.General, exception.Message, exception);
         }
     }
 

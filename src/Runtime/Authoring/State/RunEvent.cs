@@ -14,17 +14,9 @@ public sealed record RunEvent
 
     public required string RootInstanceId { get; init; }
 
-    public string? ParentInstanceId { get; init; }
-
     public required string DefinitionId { get; init; }
 
-    public string? InstanceName { get; init; }
-
     public string? CorrelationId { get; init; }
-
-    public WorkflowStatus Status { get; init; }
-
-    public WorkflowSubStatus SubStatus { get; init; }
 
     /// <summary>Null for events of the whole run, like the other members about an activity.</summary>
     public string? ActivityInstanceId { get; init; }
@@ -60,12 +52,8 @@ public sealed record RunEvent
         EventName = eventName,
         InstanceId = instance.Id,
         RootInstanceId = instance.RootInstanceId,
-        ParentInstanceId = instance.ParentInstanceId,
         DefinitionId = instance.DefinitionId,
-        InstanceName = instance.Name,
         CorrelationId = instance.CorrelationId,
-        Status = instance.Status,
-        SubStatus = instance.SubStatus,
         Timestamp = timestamp,
     };
 }

@@ -53,12 +53,3 @@ public interface IHostMessages
     /// <summary>Returns at once and never throws.</summary>
     void Send(HostMessage message);
 }
-
-/// <summary>For a single host, and for processes that only read the store.</summary>
-internal sealed class NoHostMessages : IHostMessages
-{
-    public void Send(HostMessage message)
-    {
-        // No other host exists.
-    }
-}

@@ -6,7 +6,7 @@ internal sealed class HostNotifications : IAsyncDisposable
     private const int MaxEvents = 500;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private readonly Lock _lock = new();
-    private readonly IHostMessages _messages;
+    private readonly IHostMessages? _messages;
     private readonly RuntimeOptions _options;
     private readonly ITimer? _timer;
     private readonly List<RunEvent> _events = [];
@@ -14,7 +14,7 @@ internal sealed class HostNotifications : IAsyncDisposable
     private bool _areDefinitionsChanged;
     private bool _isSet;
 
-    public HostNotifications(IHostMessages messages, RuntimeOptions options, TimeProvider time)
+    public HostNotifications(RuntimeOptions options, TimeProvider time, IHostMessages? messages = null)
     {
         (_messages, _options) = (messages, options);
         if (!options.IsExclusive)
@@ -37,7 +37,7 @@ internal sealed class HostNotifications : IAsyncDisposable
     {
         if (_timer is null)
             return false;
-        _messages.Send(new HostMessage { Host = _options.HostName, RequestId = requestId, Answer = answer });
+        _messages?.Send(new HostMessage { Host = _options.HostName, RequestId = requestId, Answer = answer });
         return true;
     }
 
@@ -72,6 +72,6 @@ internal sealed class HostNotifications : IAsyncDisposable
             _areDefinitionsChanged = false;
         }
 
-        _messages.Send(message);
+        _messages?.Send(message);
     }
 }
