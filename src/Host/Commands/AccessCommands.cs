@@ -55,10 +55,9 @@ internal static class AuditCommand
         new("--cluster") { Description = "Only what concerned this cluster.", HelpName = "NAME" };
     private static readonly Option<bool> Verify = new("--verify") { Description = "Check that no line was changed or removed." };
 
-    public static Command Create()
-    {
-        var command = new Command("audit", "Show who did what to which cluster, newest first.") { Cluster, Verify, CommonOptions.Server };
-        command.SetAction(async (parsed, cancellationToken) =>
+    public static Command Create() =>
+        new Command("audit", "Show who did what to which cluster, newest first.") { Cluster, Verify, CommonOptions.Server }
+        .Running(async (parsed, cancellationToken) =>
         {
             await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
             if (parsed.GetValue(Verify))
@@ -66,8 +65,6 @@ internal static class AuditCommand
             Write(await ReadAsync(host, parsed.GetValue(Cluster), cancellationToken), parsed.GetValue(CommonOptions.Json));
             return ExitCodes.Success;
         });
-        return command;
-    }
 
     private static int Write(AuditCheck check, bool json)
     {

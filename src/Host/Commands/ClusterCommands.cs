@@ -90,11 +90,7 @@ internal static class ClusterCommands
 
     /// <summary>Starts a workflow, unless the options ask for something else.</summary>
     public static Command Starting(string name, string description, IEnumerable<Symbol> more, string definitionId,
-        Func<ParseResult, (string Name, object? Value)[]> read, Func<ParseResult, CancellationToken, Task<int>?>? other = null)
-    {
-        var command = CommonOptions.Create(name, description, [CommonOptions.Cluster, .. more, CommonOptions.Webhook]).WithRehearsal();
-        command.SetAction((parsed, cancellationToken) =>
-            other?.Invoke(parsed, cancellationToken) ?? RunSession.RunAsync(parsed, definitionId, cancellationToken, read(parsed)));
-        return command;
-    }
+        Func<ParseResult, (string Name, object? Value)[]> read, Func<ParseResult, CancellationToken, Task<int>?>? other = null) =>
+        CommonOptions.Create(name, description, [CommonOptions.Cluster, .. more, CommonOptions.Webhook]).WithRehearsal()
+            .Running((parsed, token) => other?.Invoke(parsed, token) ?? RunSession.RunAsync(parsed, definitionId, token, read(parsed)));
 }

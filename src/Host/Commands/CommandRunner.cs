@@ -57,10 +57,8 @@ internal static class CommandRunner
 
 internal static class RootCommandFactory
 {
-    public static RootCommand Create()
-    {
-        var root = new RootCommand(
-            "Masterplan builds, grows, upgrades and looks after multi-master Kubernetes clusters on Exoscale, as durable workflows.")
+    public static RootCommand Create() =>
+        new("Masterplan builds, grows, upgrades and looks after multi-master Kubernetes clusters on Exoscale, as durable workflows.")
         {
             ClusterCommands.Bootstrap(),
             ClusterCommands.WorkerAdd(),
@@ -89,9 +87,7 @@ internal static class RootCommandFactory
             RegistryCommands.Login(),
             RegistryCommands.Logout(),
             CompletionCommand.Create(),
+            CommonOptions.Data,
+            CommonOptions.Json,
         };
-        root.Options.Add(CommonOptions.Data);
-        root.Options.Add(CommonOptions.Json);
-        return root;
-    }
 }

@@ -70,18 +70,21 @@ internal static class CommonOptions
         return command;
     }
 
+    public static Command Running(this Command command, Func<ParseResult, CancellationToken, Task<int>> act)
+    {
+        command.SetAction(act);
+        return command;
+    }
+
     /// <summary>Opens the host for one answer.</summary>
     public static Command Asking(this Command command, Func<HostClient, ParseResult, CancellationToken, Task> act,
-        bool writesFolder = false)
-    {
-        command.SetAction(async (parsed, cancellationToken) =>
+        bool writesFolder = false) =>
+        command.Running(async (parsed, cancellationToken) =>
         {
             await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken, writesFolder);
             await act(host, parsed, cancellationToken);
             return ExitCodes.Success;
         });
-        return command;
-    }
 
     public static DataFolder Folder(this ParseResult parsed) => new(DataFolder.Choose(parsed.GetValue(Data)));
 

@@ -9,24 +9,17 @@ internal static class DataCommands
         "Read the passphrase from this file (default: MASTERPLAN_EXPORT_PASSPHRASE, else asked for).");
     private static readonly Option<bool> Force = CommonOptions.Of<bool>("--force", null, "Replace the file if it exists.");
 
-    public static Command Export() => Create(ExportAsync, "export",
+    public static Command Export() => CommonOptions.Create("export",
         "Write everything that Masterplan keeps into one file, encrypted with a passphrase. Hosts may work meanwhile.",
-        File, PassphraseFile, Force);
+        File, PassphraseFile, Force).Running(ExportAsync);
 
-    public static Command Import() => Create(ImportAsync, "import",
-        "Fill an empty data folder, or PostgreSQL database, from a file that `export` wrote; all or nothing.", File, PassphraseFile);
+    public static Command Import() => CommonOptions.Create("import",
+        "Fill an empty data folder, or PostgreSQL database, from a file that `export` wrote; all or nothing.",
+        File, PassphraseFile).Running(ImportAsync);
 
-    public static Command Migrate() => Create(MigrateAsync, "migrate",
+    public static Command Migrate() => CommonOptions.Create("migrate",
         "Copy a data folder into the database of MASTERPLAN_POSTGRES, runs under way included. The folder stays as it was.",
-        Choice("--from", "sqlite"), Choice("--to", "postgres"));
-
-    private static Command Create(Func<ParseResult, CancellationToken, Task<int>> act, string name, string description,
-        params IEnumerable<Symbol> more)
-    {
-        var command = CommonOptions.Create(name, description, more);
-        command.SetAction(act);
-        return command;
-    }
+        Choice("--from", "sqlite"), Choice("--to", "postgres")).Running(MigrateAsync);
 
     private static async Task<int> ExportAsync(ParseResult parsed, CancellationToken cancellationToken)
     {

@@ -4,13 +4,9 @@ namespace Masterplan.Host.Commands;
 
 internal static class PlanCommand
 {
-    public static Command Create()
-    {
-        var command = new Command("plan", "Show what a bootstrap would "
-            + "make, and the longest chain of waits. Changes nothing.") { CommonOptions.Cluster, ClusterCommands.Spec }.WithRehearsal();
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public static Command Create() =>
+        CommonOptions.Create("plan", "Show what a bootstrap would make, and the longest chain of waits. Changes nothing.",
+            CommonOptions.Cluster, ClusterCommands.Spec).WithRehearsal().Running(RunAsync);
 
     public static Command Artifacts() => new("artifacts", "Show what to copy to a mirror.")
     {

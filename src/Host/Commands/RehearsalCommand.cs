@@ -53,10 +53,8 @@ internal static class RehearsalCommand
         });
 
     /// <summary>The rehearsal's own process runs this command.</summary>
-    private static Command Serve()
-    {
-        var command = new Command("serve", "Serve the rehearsal in this process.") { Hidden = true }.WithRehearsal();
-        command.SetAction((parsed, cancellationToken) => RehearsalServer.RunAsync(new RehearsalOptions
+    private static Command Serve() => new Command("serve", "Serve the rehearsal in this process.") { Hidden = true }.WithRehearsal()
+        .Running((parsed, cancellationToken) => RehearsalServer.RunAsync(new RehearsalOptions
         {
             DataFolder = DataFolder.Choose(parsed.GetValue(CommonOptions.Data)),
             Speed = parsed.GetValue(CommonOptions.Speed) ?? RehearsalOptions.DefaultSpeed,
@@ -65,21 +63,15 @@ internal static class RehearsalCommand
         },
             new SimulatedNodesModule(),
             cancellationToken));
-        return command;
-    }
 
     private static Command Create(
-        string name, string description, Func<RehearsalProcess, ParseResult, CancellationToken, Task<(object Json, string Text)>> act)
-    {
-        var command = new Command(name, description);
-        command.SetAction(async (parsed, cancellationToken) =>
+        string name, string description, Func<RehearsalProcess, ParseResult, CancellationToken, Task<(object Json, string Text)>> act) =>
+        new Command(name, description).Running(async (parsed, cancellationToken) =>
         {
             var (json, text) = await act(new(parsed.Folder().Root, TimeProvider.System), parsed, cancellationToken);
             parsed.Print(json, text);
             return ExitCodes.Success;
         });
-        return command;
-    }
 
     private static string Words(IReadOnlyList<string> faults) => faults.Count == 0 ? "none" : string.Join(", ", faults);
 }

@@ -31,10 +31,8 @@ internal static class RunsCommand
             parsed.Print([detail], () => RunDetailText.Write(detail));
         });
 
-    private static Command Steer(RunAction action)
-    {
-        var command = new Command(action.Name, action.Summary) { Id }.WithRehearsal();
-        command.SetAction(async (parsed, cancellationToken) =>
+    private static Command Steer(RunAction action) =>
+        new Command(action.Name, action.Summary) { Id }.WithRehearsal().Running(async (parsed, cancellationToken) =>
         {
             await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
             var run = await ResolveAsync(host, parsed, cancellationToken);
@@ -42,8 +40,6 @@ internal static class RunsCommand
             var code = await new RunSession(host, parsed).FollowAsync(run, resumed: true, cancellationToken);
             return action.Name == "cancel" && code == ExitCodes.Cancelled ? ExitCodes.Success : code;
         });
-        return command;
-    }
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {

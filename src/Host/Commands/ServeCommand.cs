@@ -14,16 +14,12 @@ internal static class ServeCommand
     private static readonly Option<int?> AutoscalerPort = CommonOptions.Of<int?>("--autoscaler-port", "PORT",
         "Serve the autoscalers of clusters on this port, with TLS. Their spec's addOns.autoscaler names it.");
 
-    public static Command Create()
-    {
-        var command = new Command("serve",
+    public static Command Create() =>
+        new Command("serve",
             "Work the queue until stopped; serves clusters, runs, Studio, their APIs, and /health/live and /health/ready.")
         {
             Urls, Certificate, Key, InsecureHttp, AutoscalerPort,
-        }.WithRehearsal();
-        command.SetAction(RunAsync);
-        return command;
-    }
+        }.WithRehearsal().Running(RunAsync);
 
     /// <summary>Stops without waiting for a database that does not answer.</summary>
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)

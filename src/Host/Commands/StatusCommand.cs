@@ -10,14 +10,9 @@ internal static class StatusCommand
         CompletionSources = { context => CompletionCommand.Clusters(context.ParseResult).Select(name => new CompletionItem(name)) },
     };
 
-    public static Command Create()
-    {
-        var command = new Command("status",
-            "Show the clusters, or one cluster's nodes, certificates and runs.") { Name, CommonOptions.Server };
-        command.SetAction((parsed, cancellationToken) => parsed.GetValue(Name) is { } name ? ShowAsync(parsed, name, cancellationToken)
-            : ListAsync(parsed, cancellationToken));
-        return command;
-    }
+    public static Command Create() =>
+        new Command("status", "Show the clusters, or one cluster's nodes, certificates and runs.") { Name, CommonOptions.Server }
+            .Running((parsed, token) => parsed.GetValue(Name) is { } name ? ShowAsync(parsed, name, token) : ListAsync(parsed, token));
 
     private static async Task<int> ShowAsync(ParseResult parsed, string name, CancellationToken cancellationToken)
     {
