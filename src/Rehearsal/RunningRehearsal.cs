@@ -85,7 +85,7 @@ public sealed class RunningRehearsal : IAsyncDisposable
         var services = app.Services;
         var running = services.GetRequiredService<InstanceEffects>().Running();
         await services.GetRequiredService<IMachines>().RestoreAsync(running, cancellationToken);
-        services.GetRequiredService<Forwarders>().Refresh();
+        services.GetRequiredService<Forwarders>().Start();
         var queue = services.GetRequiredService<OperationQueue>();
         if (services.GetServices<IFirewall>().Any())
             queue.Changed += services.GetRequiredService<SecurityPolicy>().Apply;

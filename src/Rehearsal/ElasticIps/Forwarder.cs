@@ -1,45 +1,26 @@
-using System.Buffers;
 using System.Net.Sockets;
 
 namespace Masterplan.Rehearsal.ElasticIps;
 
-internal sealed class Forwarder : IDisposable
+internal sealed class Forwarder(string address, HealthCheckRecord check, Pace pace, ILogger log) : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
-    private readonly Socket _listener;
-    private readonly string _address;
-    private readonly HealthCheckRecord _check;
-    private readonly Pace _pace;
-    private readonly ILogger _log;
+    private readonly TcpListener _listener = new(IPAddress.Parse(address), check.Port);
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private readonly Dictionary<Guid, TargetHealth> _targets = [];
     private int _turn;
 
-    private Forwarder(Socket listener, ForwarderSpec spec, Pace pace, ILogger log) =>
-        (_listener, _address, _check, _pace, _log) = (listener, spec.Address, spec.Check, pace, log);
-
     internal static Forwarder Start(ForwarderSpec spec, Pace pace, ILogger log)
     {
-        var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            listener.Bind(new IPEndPoint(IPAddress.Parse(spec.Address), spec.Check.Port));
-            listener.Listen(512);
-        }
-        catch (SocketException)
-        {
-            listener.Dispose();
-            throw;
-        }
-
-        var forwarder = new Forwarder(listener, spec, pace, log);
+        var forwarder = new Forwarder(spec.Address, spec.Check, pace, log);
+        forwarder._listener.Start(512);
         _ = forwarder.AcceptAsync(forwarder._stopping.Token);
         return forwarder;
     }
 
     /// <summary>Ignores the targets, which <see cref="Update"/> changes.</summary>
-    internal bool Serves(ForwarderSpec spec) => spec.Address == _address && spec.Check == _check;
+    internal bool Serves(ForwarderSpec spec) => spec.Address == address && spec.Check == check;
 
     internal void Update(ForwarderSpec spec)
     {
@@ -53,7 +34,7 @@ internal sealed class Forwarder : IDisposable
             }
 
             foreach (var target in spec.Targets.Where(t => !_targets.ContainsKey(t.Id)))
-                _targets[target.Id] = TargetHealth.Watch(target, _check, _pace);
+                _targets[target.Id] = TargetHealth.Watch(target, check, pace);
         }
     }
 
@@ -76,16 +57,16 @@ internal sealed class Forwarder : IDisposable
         {
             try
             {
-                var client = await _listener.AcceptAsync(cancellationToken);
+                var client = await _listener.AcceptSocketAsync(cancellationToken);
                 _ = ServeAsync(client, cancellationToken);
             }
-            catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+            catch (Exception e) when (e is OperationCanceledException or InvalidOperationException)
             {
                 return;
             }
             catch (SocketException e)
             {
-                _log.LogWarning(e, "Elastic IP {Address} could not accept a connection", _address);
+                log.LogWarning(e, "Elastic IP {Address} could not accept a connection", address);
             }
         }
     }
@@ -109,7 +90,7 @@ internal sealed class Forwarder : IDisposable
     private async Task<Socket?> ConnectAsync()
     {
         foreach (var target in Candidates())
-            if (await QuietConnection.TryAsync(target.Address, _check.Port, ConnectTimeout, _pace.Clock) is { } server)
+            if (await QuietConnection.TryAsync(target.Address, check.Port, ConnectTimeout, pace.Clock) is { } server)
                 return server;
         return null;
     }
@@ -131,38 +112,24 @@ internal sealed record ForwarderSpec(Guid Id, string Address, HealthCheckRecord 
 
 internal static class Relay
 {
-    private const int BufferSize = 16 * 1024;
-
     internal static async Task RunAsync(Socket a, Socket b, CancellationToken cancellationToken)
     {
         using var broken = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         a.NoDelay = true;
-        await Task.WhenAll(CopyAsync(a, b, broken), CopyAsync(b, a, broken));
+        await using NetworkStream one = new(a), other = new(b);
+        await Task.WhenAll(CopyAsync(one, other, broken), CopyAsync(other, one, broken));
     }
 
-    private static async Task CopyAsync(Socket from, Socket to, CancellationTokenSource broken)
+    private static async Task CopyAsync(NetworkStream from, NetworkStream to, CancellationTokenSource broken)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
         try
         {
-            while (true)
-            {
-                var count = await from.ReceiveAsync(buffer, broken.Token);
-                if (count == 0)
-                    break;
-                for (var sent = 0; sent < count;)
-                    sent += await to.SendAsync(buffer.AsMemory(sent, count - sent), broken.Token);
-            }
-
-            to.Shutdown(SocketShutdown.Send);
+            await from.CopyToAsync(to, broken.Token);
+            to.Socket.Shutdown(SocketShutdown.Send);
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException or OperationCanceledException)
+        catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException or OperationCanceledException)
         {
             await broken.CancelAsync();
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
         }
     }
 }

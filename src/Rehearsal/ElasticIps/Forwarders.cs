@@ -1,21 +1,17 @@
 namespace Masterplan.Rehearsal.ElasticIps;
 
-internal sealed class Forwarders : IAsyncDisposable
+internal sealed class Forwarders(CloudState state, OperationQueue queue, Pace pace, ILogger<Forwarders> log) : IDisposable
 {
-    private readonly CloudState _state;
-    private readonly OperationQueue _queue;
-    private readonly Pace _pace;
-    private readonly ILogger<Forwarders> _log;
     private readonly Lock _gate = new();
     private readonly Dictionary<Guid, Forwarder> _forwarders = [];
 
-    public Forwarders(CloudState state, OperationQueue queue, Pace pace, ILogger<Forwarders> log)
+    internal void Start()
     {
-        (_state, _queue, _pace, _log) = (state, queue, pace, log);
         queue.Changed += Refresh;
+        Refresh();
     }
 
-    internal void Refresh()
+    private void Refresh()
     {
         lock (_gate)
         {
@@ -32,17 +28,15 @@ internal sealed class Forwarders : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync()
+    public void Dispose()
     {
-        _queue.Changed -= Refresh;
+        queue.Changed -= Refresh;
         lock (_gate)
         {
             foreach (var forwarder in _forwarders.Values)
                 forwarder.Dispose();
             _forwarders.Clear();
         }
-
-        return ValueTask.CompletedTask;
     }
 
     private Forwarder? Find(ForwarderSpec spec)
@@ -51,31 +45,31 @@ internal sealed class Forwarders : IAsyncDisposable
             return forwarder;
         try
         {
-            return _forwarders[spec.Id] = Forwarder.Start(spec, _pace, _log);
+            return _forwarders[spec.Id] = Forwarder.Start(spec, pace, log);
         }
         catch (System.Net.Sockets.SocketException e)
         {
-            _log.LogError(e, "Elastic IP {Address} cannot listen on port {Port}", spec.Address, spec.Check.Port);
+            log.LogError(e, "Elastic IP {Address} cannot listen on port {Port}", spec.Address, spec.Check.Port);
             return null;
         }
     }
 
     private List<ForwarderSpec> Specs()
     {
-        lock (_state.Gate)
+        lock (state.Gate)
         {
             return
             [
-                .. _state.ElasticIps.All.Where(e => e.HealthCheck is not null)
+                .. state.ElasticIps.All.Where(e => e.HealthCheck is not null)
                     .Select(e => new ForwarderSpec(e.Id, e.Address, e.HealthCheck!, [.. Targets(e.Id, e.HealthCheck!.Port)])),
             ];
         }
     }
 
-    private IEnumerable<ForwarderTarget> Targets(Guid elasticIp, int port) => _state.Instances.All
+    private IEnumerable<ForwarderTarget> Targets(Guid elasticIp, int port) => state.Instances.All
         .Where(i => i.State == InstanceStates.Running && i.ElasticIps.Contains(elasticIp))
         .Select(i => new ForwarderTarget(i.Id, i.Address,
-            Firewall.Admits(i.SecurityGroups.Select(_state.SecurityGroups.Find).OfType<SecurityGroupRecord>(), port)));
+            Firewall.Admits(i.SecurityGroups.Select(state.SecurityGroups.Find).OfType<SecurityGroupRecord>(), port)));
 }
 
 /// <summary>Loopback has no outside addresses, so any rule that names a network admits traffic.</summary>

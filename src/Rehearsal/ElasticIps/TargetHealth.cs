@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Masterplan.Rehearsal.ElasticIps;
 
-internal sealed class TargetHealth : IDisposable
+internal sealed class TargetHealth(ForwarderTarget target, HealthCheckRecord check) : IDisposable
 {
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(100);
 
@@ -12,13 +12,10 @@ internal sealed class TargetHealth : IDisposable
     // A TLS handshake takes real time on a busy machine, however fast simulated time passes.
     private static readonly TimeSpan ShortestTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly HealthCheckRecord _check;
     private readonly CancellationTokenSource _stopping = new();
     private int _strikes;
 
-    private TargetHealth(ForwarderTarget target, HealthCheckRecord check) => (Target, _check) = (target, check);
-
-    internal ForwarderTarget Target { get; }
+    internal ForwarderTarget Target => target;
 
     internal bool IsHealthy { get; private set; }
 
@@ -33,7 +30,7 @@ internal sealed class TargetHealth : IDisposable
     {
         if (success == IsHealthy)
             _strikes = 0;
-        else if (++_strikes >= (success ? _check.StrikesOk : _check.StrikesFail))
+        else if (++_strikes >= (success ? check.StrikesOk : check.StrikesFail))
             (IsHealthy, _strikes) = (success, 0);
     }
 
@@ -46,9 +43,9 @@ internal sealed class TargetHealth : IDisposable
 
     private async Task RunAsync(Pace pace, CancellationToken cancellationToken)
     {
-        var interval = pace.ToReal(TimeSpan.FromSeconds(_check.Interval));
-        var timeout = Longer(pace.ToReal(TimeSpan.FromSeconds(_check.Timeout)), ShortestTimeout);
-        using var probe = new HealthProbe(Target.Address, _check, timeout, pace.Clock);
+        var interval = pace.ToReal(TimeSpan.FromSeconds(check.Interval));
+        var timeout = Longer(pace.ToReal(TimeSpan.FromSeconds(check.Timeout)), ShortestTimeout);
+        using var probe = new HealthProbe(Target.Address, check, timeout, pace.Clock);
         try
         {
             await Task.Yield();
@@ -72,21 +69,11 @@ internal sealed class TargetHealth : IDisposable
 internal sealed record ForwarderTarget(Guid Id, string Address, bool IsOpen);
 
 /// <summary>HTTP checks keep their connection, because a TLS handshake for each check is expensive.</summary>
-internal sealed class HealthProbe : IDisposable
+internal sealed class HealthProbe(string address, HealthCheckRecord check, TimeSpan timeout, TimeProvider clock) : IDisposable
 {
-    private readonly string _address;
-    private readonly HealthCheckRecord _check;
-    private readonly TimeSpan _timeout;
-    private readonly TimeProvider _clock;
-    private readonly HttpClient? _http;
+    private readonly HttpClient? _http = check.Mode == "tcp" ? null
+        : new(Handler(check)) { Timeout = timeout, BaseAddress = new($"{check.Mode}://{address}:{check.Port}") };
     private bool _isConnected;
-
-    internal HealthProbe(string address, HealthCheckRecord check, TimeSpan timeout, TimeProvider clock)
-    {
-        (_address, _check, _timeout, _clock) = (address, check, timeout, clock);
-        if (check.Mode != "tcp")
-            _http = new(Handler(check)) { Timeout = timeout, BaseAddress = new($"{check.Mode}://{address}:{check.Port}") };
-    }
 
     internal async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
@@ -101,7 +88,7 @@ internal sealed class HealthProbe : IDisposable
 
     private async Task<bool> IsOpenAsync()
     {
-        using var socket = await QuietConnection.TryAsync(_address, _check.Port, _timeout, _clock);
+        using var socket = await QuietConnection.TryAsync(address, check.Port, timeout, clock);
         return socket is not null;
     }
 
@@ -109,7 +96,7 @@ internal sealed class HealthProbe : IDisposable
     {
         try
         {
-            using var response = await client.GetAsync(new Uri(_check.Uri ?? "/", UriKind.Relative), cancellationToken);
+            using var response = await client.GetAsync(new Uri(check.Uri ?? "/", UriKind.Relative), cancellationToken);
             return response.IsSuccessStatusCode;
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
