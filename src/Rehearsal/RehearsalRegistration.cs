@@ -3,23 +3,16 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Rehearsal;
 
-internal sealed class RehearsalRegistration
+internal sealed class RehearsalRegistration(
+    StateFolder folder, TimeProvider clock, RehearsalAddresses addresses, RehearsalDescription description)
 {
-    private readonly StateFolder _folder;
-    private readonly TimeProvider _clock;
-    private readonly long _started;
+    private readonly long _started = clock.GetTimestamp();
 
-    private RehearsalRegistration(StateFolder folder, TimeProvider clock, RehearsalAddresses addresses, RehearsalDescription description)
-    {
-        (_folder, _clock, Addresses, Description) = (folder, clock, addresses, description);
-        _started = clock.GetTimestamp();
-    }
+    internal RehearsalAddresses Addresses => addresses;
 
-    internal RehearsalAddresses Addresses { get; }
+    internal RehearsalDescription Description { get; private set; } = description;
 
-    internal RehearsalDescription Description { get; private set; }
-
-    internal TimeSpan Uptime => _clock.GetElapsedTime(_started);
+    internal TimeSpan Uptime => clock.GetElapsedTime(_started);
 
     internal static async Task<RehearsalRegistration> OfAsync(StateFolder folder, RehearsalOptions options, TimeProvider clock,
         CancellationToken cancellationToken)
@@ -40,7 +33,7 @@ internal sealed class RehearsalRegistration
             process.StartTime.ToUniversalTime()));
     }
 
-    internal void Publish() => DescriptionFile.Write(_folder.Description, Description);
+    internal void Publish() => DescriptionFile.Write(folder.Description, Description);
 
     internal void Update(Func<RehearsalDescription, RehearsalDescription> change)
     {

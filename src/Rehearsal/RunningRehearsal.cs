@@ -123,12 +123,10 @@ internal static class RehearsalEndpoints
     {
         foreach (var pattern in new[] { "/v2/{**path}", "/{zone}/v2/{**path}" })
             routes.Map(pattern, (HttpContext context, CloudEndpoint endpoint) => endpoint.HandleAsync(context));
-        routes.MapGet("/rehearsal/status", (RehearsalRegistration registration, CloudState state, FaultPlan faults, LatencyLog latencies) =>
-            Status(registration, state, faults, latencies));
+        routes.MapGet("/rehearsal/status", Status);
         routes.MapGet("/rehearsal/latencies", (LatencyLog latencies, int? since) => Page(latencies, Math.Max(0, since ?? 0)));
         routes.MapGet("/rehearsal/mutations", (CloudState state) => Mutations.Of(state));
-        routes.MapPost("/rehearsal/faults",
-            (FaultSwitch wanted, FaultPlan faults, RehearsalRegistration registration) => Switch(wanted, faults, registration));
+        routes.MapPost("/rehearsal/faults", Switch);
     }
 
     private static RehearsalStatus Status(RehearsalRegistration registration, CloudState state, FaultPlan faults,

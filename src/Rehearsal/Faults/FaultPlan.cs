@@ -6,7 +6,7 @@ namespace Masterplan.Rehearsal.Faults;
 public sealed class FaultPlan
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string Name, string Subject), Count> _counts = [];
+    private readonly Dictionary<(string Name, string Subject), (int Asked, int Struck)> _counts = [];
     private HashSet<string> _names = [];
 
     public FaultPlan(IEnumerable<string> names, int seed) => Switch(names, seed);
@@ -40,7 +40,7 @@ public sealed class FaultPlan
         {
             var (asked, struck) = _counts.GetValueOrDefault((name, subject));
             var strikes = struck < atMost && Roll(name, subject, asked + 1) < chance;
-            _counts[(name, subject)] = new(asked + 1, strikes ? struck + 1 : struck);
+            _counts[(name, subject)] = (asked + 1, strikes ? struck + 1 : struck);
             return strikes;
         }
     }
@@ -48,8 +48,6 @@ public sealed class FaultPlan
     /// <summary>A repeatable number in [0, 1).</summary>
     public double Roll(string name, string subject, int count) =>
         XxHash64.HashToUInt64(Encoding.UTF8.GetBytes($"{name}\n{subject}\n{count}"), Seed) / (ulong.MaxValue + 1.0);
-
-    private readonly record struct Count(int Asked, int Struck);
 }
 
 /// <summary>docs/getting-started.md describes each fault.</summary>

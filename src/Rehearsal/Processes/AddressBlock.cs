@@ -12,11 +12,6 @@ internal static class AddressBlock
     internal static async Task<int> ClaimAsync(string folder, int? before, TimeProvider clock, CancellationToken cancellationToken)
     {
         await using var turn = await FileLock.TakeAsync(ClaimPath($"{Environment.UserName}.lock"), clock, cancellationToken);
-        return Claim(folder, before);
-    }
-
-    private static int Claim(string folder, int? before)
-    {
         if (before is { } block)
         {
             if (!TryClaim(folder, block))

@@ -48,14 +48,12 @@ internal static class ServingProcess
         using var process = Find(description);
         if (process is null)
             return false;
-        using var timer = new CancellationTokenSource(StopTimeout, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellationToken);
         _ = Kill(process.Id, SigTerm);
         try
         {
-            await process.WaitForExitAsync(either.Token);
+            await process.WaitForExitAsync(cancellationToken).WaitAsync(StopTimeout, clock, cancellationToken);
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (TimeoutException)
         {
             process.Kill();
             await process.WaitForExitAsync(cancellationToken);

@@ -12,7 +12,7 @@ internal sealed class LineFile : IDisposable
         _path = path;
         var bytes = File.Exists(path) ? File.ReadAllBytes(path) : [];
         var whole = bytes.AsSpan().LastIndexOf(NewLine) + 1;
-        Lines = Split(bytes, whole);
+        Lines = WholeLines(bytes);
         _stream = Open(path, FileMode.OpenOrCreate);
         _stream.SetLength(whole);
         _stream.Position = whole;
@@ -65,37 +65,24 @@ internal sealed class LineFile : IDisposable
     private static FileStream Open(string path, FileMode mode)
     {
         var options = new FileStreamOptions { Mode = mode, Access = FileAccess.ReadWrite, Share = FileShare.Read, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows() && mode is not FileMode.Open)
+        if (mode is not FileMode.Open)
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         return new(path, options);
     }
 
-    private static List<ReadOnlyMemory<byte>> Split(byte[] bytes, int length)
+    private static List<ReadOnlyMemory<byte>> WholeLines(byte[] bytes)
     {
         var lines = new List<ReadOnlyMemory<byte>>();
-        for (var start = 0; start < length;)
-        {
-            var end = Array.IndexOf(bytes, NewLine, start);
-            lines.Add(bytes.AsMemory(start, end - start));
-            start = end + 1;
-        }
-
-        return lines;
+        foreach (var line in bytes.AsSpan().Split(NewLine))
+            lines.Add(bytes.AsMemory(line));
+        return lines[..^1];
     }
 }
 
-internal sealed class StateFolder
+internal sealed class StateFolder(string path)
 {
-    public StateFolder(string path)
-    {
-        Path = System.IO.Path.GetFullPath(path);
-        if (OperatingSystem.IsWindows())
-            Directory.CreateDirectory(Path);
-        else
-            Directory.CreateDirectory(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-    }
-
-    public string Path { get; }
+    public string Path { get; } =
+        Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute).FullName;
 
     public string Journal => System.IO.Path.Combine(Path, "cloud.jsonl");
 

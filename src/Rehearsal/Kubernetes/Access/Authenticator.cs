@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Masterplan.Rehearsal.Kubernetes.Access;
@@ -37,9 +38,9 @@ public sealed class Authenticator(X509Certificate2Collection? clientRoots, IRead
         try
         {
             var signed = System.Text.Encoding.ASCII.GetBytes($"{parts[0]}.{parts[1]}");
-            if (!tokenKeys.Any(k => k.VerifyData(signed, ServiceAccountTokens.Decode(parts[2]), HashAlgorithmName.SHA256)))
+            if (!tokenKeys.Any(k => k.VerifyData(signed, Base64Url.DecodeFromChars(parts[2]), HashAlgorithmName.SHA256)))
                 return null;
-            using var claims = JsonDocument.Parse(ServiceAccountTokens.Decode(parts[1]));
+            using var claims = JsonDocument.Parse(Base64Url.DecodeFromChars(parts[1]));
             var subject = claims.RootElement.GetProperty("sub").GetString()!;
             if (claims.RootElement.TryGetProperty("exp", out var end)
                 && DateTimeOffset.FromUnixTimeSeconds(end.GetInt64()) < clock.GetUtcNow())
@@ -92,7 +93,5 @@ public static class ServiceAccountTokens
         return $"{body}.{Encode(key.SignData(Encoding.ASCII.GetBytes(body), HashAlgorithmName.SHA256))}";
     }
 
-    public static byte[] Decode(string text) => System.Buffers.Text.Base64Url.DecodeFromChars(text);
-
-    private static string Encode(byte[] bytes) => System.Buffers.Text.Base64Url.EncodeToString(bytes);
+    private static string Encode(byte[] bytes) => Base64Url.EncodeToString(bytes);
 }

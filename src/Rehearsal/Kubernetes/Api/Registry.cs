@@ -28,7 +28,7 @@ public sealed class Registry(ApiCluster cluster)
         CheckIdentity(type, scope, value);
         var metadata = value.Make("metadata");
         if (value.Name().Length == 0 && value.Text("metadata", "generateName") is { } start)
-            metadata["name"] = start + Suffix();
+            metadata["name"] = start + RandomNumberGenerator.GetString("bcdfghjklmnpqrstvwxz2456789", 5);
         var name = value.Name();
         Checks.Name(type, name);
         if (type.IsNamespaced)
@@ -147,9 +147,6 @@ public sealed class Registry(ApiCluster cluster)
 
     private static bool IsFree(ResourceType type, JsonObject value) =>
         !value.Texts("metadata", "finalizers").Any() && (type.Plural != "namespaces" || !value.Texts("spec", "finalizers").Any());
-
-    private static string Suffix() =>
-        string.Concat(Enumerable.Range(0, 5).Select(_ => "bcdfghjklmnpqrstvwxz2456789"[Random.Shared.Next(27)]));
 
     private JsonObject Save(ResourceType type, string scope, string name, JsonObject before, JsonObject after, WriteOptions options)
     {

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
 public static class Selectors
@@ -61,22 +63,7 @@ public static class Selectors
         return term[0] == '!' ? l => l.Text(term[1..].Trim()) is null : l => l.Text(term.Trim()) is not null;
     }
 
-    private static IEnumerable<string> Split(string? selector)
-    {
-        var depth = 0;
-        var start = 0;
-        var text = selector ?? "";
-        for (var i = 0; i <= text.Length; i++)
-        {
-            if (i < text.Length && (text[i] != ',' || depth > 0))
-            {
-                depth += text[i] == '(' ? 1 : text[i] == ')' ? -1 : 0;
-                continue;
-            }
-
-            if (text[start..i].Trim() is { Length: > 0 } term)
-                yield return term;
-            start = i + 1;
-        }
-    }
+    /// <summary>Commas inside parentheses separate values, not terms.</summary>
+    private static IEnumerable<string> Split(string? selector) =>
+        Regex.Split(selector ?? "", @",(?![^(]*\))").Select(term => term.Trim()).Where(term => term.Length > 0);
 }

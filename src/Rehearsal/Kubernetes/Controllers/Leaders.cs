@@ -83,17 +83,12 @@ public sealed class Leaders
 
     private void Record(string component, string identity)
     {
-        var type = Catalogue.Of("leases");
         try
         {
-            if (_cluster.Objects.Find(type, "kube-system", component) is null)
-                _cluster.Objects.Create(type, "kube-system", Json.Of(("metadata", Json.Of(("name", component))), ("spec", Spec())));
+            if (_cluster.Objects.Find("leases", "kube-system", component) is { } known)
+                _cluster.Objects.Change("leases", known, lease => lease["spec"] = Spec());
             else
-                _cluster.Objects.Modify(type, "kube-system", component, WriteOptions.Plain, lease =>
-                {
-                    lease["spec"] = Spec();
-                    return lease;
-                });
+                _cluster.Objects.Create("leases", "kube-system", Json.Of(("metadata", Json.Of(("name", component))), ("spec", Spec())));
         }
         catch (ApiException)
         {

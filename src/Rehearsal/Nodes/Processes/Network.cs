@@ -35,16 +35,11 @@ public sealed class Network
         return listener.Service switch
         {
             T service => service,
-            IForwarder forwarder => forwarder.Backends(port).Select(b => Connect<T>(machine, b.Host, b.Port))
+            Pods.HaproxyConfig proxy => proxy.Backends(port).Select(b => Connect<T>(machine, b.Host, b.Port))
                 .FirstOrDefault(s => s is not null),
             _ => null,
         };
     }
-}
-
-public interface IForwarder
-{
-    IEnumerable<(string Host, int Port)> Backends(int port);
 }
 
 /// <summary>A port stays taken until its process has ended.</summary>

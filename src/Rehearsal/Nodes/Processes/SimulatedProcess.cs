@@ -1,22 +1,13 @@
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
-public sealed class SimulatedProcess : IDisposable
+public sealed class SimulatedProcess(ProcessContext context, CancellationToken power) : IDisposable
 {
-    private readonly CancellationTokenSource _stop;
-    private readonly CancellationToken _power;
+    private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(power);
 
-    private SimulatedProcess(ProcessContext context, CancellationToken power)
-    {
-        Context = context;
-        _power = power;
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(power);
-        Exit = Task.FromResult(0);
-    }
-
-    public ProcessContext Context { get; }
+    public ProcessContext Context => context;
 
     /// <summary>Completes with the exit code, after all ports are released.</summary>
-    public Task<int> Exit { get; private set; }
+    public Task<int> Exit { get; private set; } = Task.FromResult(0);
 
     public static SimulatedProcess Start(ProcessContext context, CancellationToken power)
     {
@@ -56,7 +47,7 @@ public sealed class SimulatedProcess : IDisposable
         }
         finally
         {
-            if (_stop.IsCancellationRequested && !_power.IsCancellationRequested)
+            if (_stop.IsCancellationRequested && !power.IsCancellationRequested)
                 await Linger();
             Context.Release();
         }
@@ -66,7 +57,7 @@ public sealed class SimulatedProcess : IDisposable
     {
         try
         {
-            await Context.World.Impose(Context.Machine.Name, LatencySteps.Stop, TimeSpan.FromSeconds(4), _power);
+            await Context.World.Impose(Context.Machine.Name, LatencySteps.Stop, TimeSpan.FromSeconds(4), power);
         }
         catch (OperationCanceledException)
         {

@@ -154,12 +154,9 @@ public sealed class Unit(SimulatedMachine machine, string name)
     private async Task<bool> IsNotified(UnitFile file, SimulatedProcess process)
     {
         var limit = file.All("TimeoutStartSec").Count == 0 ? TimeSpan.FromSeconds(90) : file.Seconds("TimeoutStartSec");
-        using var enough = new CancellationTokenSource();
-        var timeout = machine.World.Pace.Wait(limit ?? TimeSpan.FromDays(365), enough.Token);
-        var first = await Task.WhenAny(process.Context.WhenReady, process.Exit, timeout);
-        await enough.CancelAsync();
-        if (first != timeout)
-            return first == process.Context.WhenReady;
+        var first = Task.WhenAny(process.Context.WhenReady, process.Exit);
+        if (await machine.World.Await(first, limit ?? TimeSpan.FromDays(365), CancellationToken.None))
+            return await first == process.Context.WhenReady;
         Log.Add($"{name}: start operation timed out. Terminating.");
         await process.StopAsync();
         return false;
