@@ -22,6 +22,8 @@ internal static class ClusterEndpoints
             "Stores a password for a registry or mirror. Nodes get it with the next bootstrap. The cluster may not exist yet.", 400);
         api.MapDelete("/clusters/{name}/registries/{host}", LogOut).Audited("Log out of a registry")
             .Does("Deletes the password for a registry or mirror. Nodes lose it with the next bootstrap.", 404);
+        api.MapPost("/clusters/{name}/backups/fetch", FetchAsync).Audited("Fetch a backup")
+            .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster with it if it is unknown here.", 400);
         MapKnown(api.MapGroup("/clusters/{name}").AddEndpointFilter(RefuseUnknownAsync));
     }
 
@@ -117,6 +119,16 @@ internal static class ClusterEndpoints
     private static async Task<IResult> BackupsAsync(string name, EtcdBackups backups, CancellationToken cancellationToken) =>
         Results.Ok(await backups.ListAsync(name, cancellationToken));
 
+    private static async Task<IResult> FetchAsync(string name, FetchRequest request, HttpContext context, BackupCopies copies)
+    {
+        context.Concerns(name);
+        var address = BucketAddress.Parse(request.Url ?? "") ?? throw new ConfigurationException("The bucket",
+            "url", $"'{request.Url}' is not a bucket's address; one is https://sos-ch-gva-2.exo.io/my-backups.");
+        using var bucket = new Bucket(address, context.RequestServices.GetService<BucketKey>());
+        var (id, isNew) = await copies.FetchAsync(bucket, name, request.Backup ?? EtcdBackups.Latest, context.RequestAborted);
+        return Results.Ok(new FetchedBackup(id, isNew));
+    }
+
     private static async Task<IResult> VolumesAsync(
         string name, ClusterRegistry registry, IClouds clouds, CancellationToken cancellationToken)
     {
@@ -175,6 +187,12 @@ internal static class ClusterEndpoints
 
 /// <summary>A cluster with the run under way.</summary>
 internal sealed record ClusterLine(string Name, string Version, DateTimeOffset CreatedAt, RunLine? Run);
+
+internal sealed record FetchRequest(
+    [property: Description("The bucket's address.")] string? Url,
+    [property: Description("The backup's id; the latest if unset.")] string? Backup = null);
+
+internal sealed record FetchedBackup(string Backup, bool IsNew);
 
 internal sealed record PlanRequest(
     [property: Description("The cluster's spec, as an object or as YAML in a text; the one known, or the "

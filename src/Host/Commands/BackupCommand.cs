@@ -22,23 +22,13 @@ internal static class BackupCommand
         return command;
     }
 
-    /// <summary>Writes into the database directly, because no host knows the cluster yet.</summary>
     private static async Task<int> FetchAsync(ParseResult parsed, string url, CancellationToken cancellationToken)
     {
-        if (parsed.GetValue(CommonOptions.Server) is not null)
-            throw new ConfigurationException("The option --fetch", "--server", "Fetch the backup on the server's own machine.");
-        var address = BucketAddress.Parse(url) ?? throw new ConfigurationException("The option --fetch",
-            "", $"'{url}' is not a bucket's address; one is https://sos-ch-gva-2.exo.io/my-backups.");
-        using var bucket = new Bucket(address, Settings.BucketKey());
         var cluster = parsed.GetValue(CommonOptions.Cluster)!;
-        var folder = parsed.Folder();
-        var settings = StoreSettings.Read(folder);
-        using var hold = settings.IsShared ? null : folder.Take("backup", TimeProvider.System);
-        await using var services = new ServiceCollection().AddStores(folder, settings).AddClusters().BuildServiceProvider();
-        services.GetRequiredService<ISharedStore>().Open();
-        var (id, isNew) = await services.GetRequiredService<BackupCopies>()
-            .FetchAsync(bucket, cluster, parsed.GetValue(ClusterCommands.Backup)!, cancellationToken);
-        await services.GetRequiredService<AuditLog>().AddCommandAsync($"fetch backup {id} from {address}", cluster);
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
+        host.Patience = TimeSpan.FromHours(1);
+        var (id, isNew) = await host.PostAsync<FetchedBackup>(parsed.ClusterPath("/backups/fetch"),
+            new FetchRequest(url, parsed.GetValue(ClusterCommands.Backup)), cancellationToken);
         var more = !isNew ? ""
             : $", and so are the records and keys of cluster '{cluster}'. First make sure that no other Masterplan works on it";
         parsed.Print(new { backup = id, isNew }, $"Backup {id} is here{more}. Next: masterplan restore {cluster} --backup {id}");

@@ -19,8 +19,6 @@ internal sealed class HostClient : IAsyncDisposable
     /// <summary>Not an option, because other users of the machine can read arguments.</summary>
     private const string KeySetting = "MASTERPLAN_API_KEY";
 
-    /// <summary>For an answer. Streams have no limit.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(100);
     private readonly HttpClient _http;
     private readonly FolderConnection? _folder;
 
@@ -41,6 +39,9 @@ internal sealed class HostClient : IAsyncDisposable
 
     /// <summary>Null for the data folder.</summary>
     public Uri? Server { get; }
+
+    /// <summary>For an answer. Streams have no limit.</summary>
+    public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(100);
 
     public static async Task<HostClient> OpenAsync(ParseResult parsed, HostRole role, CloudNeed cloud, CancellationToken cancellationToken,
         bool writesFolder = false)

@@ -92,6 +92,16 @@ public sealed class ClusterEndpointsTests(BuiltCluster built) : IClassFixture<Bu
     }
 
     [Fact]
+    public async Task Fetching_a_backup_is_for_admins_and_recorded()
+    {
+        const string path = "/api/clusters/lost/backups/fetch";
+        (await Server.SendAsync(HttpMethod.Post, path, "{}", await Server.TokenAsync(AccessRole.Operator))).StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+        using var refused = await Server.SendAsync(HttpMethod.Post, path, """{"url":"nowhere"}""", await Server.TokenAsync(AccessRole.Admin));
+        JsonNode.Parse(await refused.Content.ReadAsStringAsync(Token))!["errors"]!["url"]![0]!.ToString().ShouldStartWith("'nowhere' is not");
+        (await GetAsync("/api/audit", AccessRole.Admin)).AsArray().ShouldContain(entry => (string)entry!["what"]! == "Fetch a backup");
+    }
+
+    [Fact]
     public async Task A_registry_login_is_for_admins_recorded_without_its_password_and_possible_before_the_cluster_exists()
     {
         const string path = "/api/clusters/next/registries/registry.example.org%3A5000";
