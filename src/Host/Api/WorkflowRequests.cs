@@ -4,7 +4,7 @@ using Masterplan.Runtime.Execution.Triggers;
 namespace Masterplan.Host.Api;
 
 internal sealed class WorkflowRequests(
-    HttpRoutes routes, FirstExecution burst, WaitingRuns waiting, RunAnswers answers, ClusterRequests clusters)
+    HttpRoutes routes, FirstExecution first, WaitingRuns waiting, RunAnswers answers, ClusterRequests clusters)
 {
     private const string Base = "/workflows";
 
@@ -32,7 +32,7 @@ internal sealed class WorkflowRequests(
         if (ClusterWorkflows.Find(found.Start.DefinitionId) is { } workflow)
             return await clusters.AnswerAsync(workflow, Start(found.Start, request, context.Request), request, context);
         return await answers.AnswerAsync(context, request.Id,
-            () => burst.StartAsync(Start(found.Start, request, context.Request), context.RequestAborted, found.Route.Timeout));
+            () => first.StartAsync(Start(found.Start, request, context.Request), context.RequestAborted, found.Route.Timeout));
     }
 
     private static StartRequest Start(HttpStart start, HttpRequestData data, HttpRequest request) => new(start.DefinitionId)
@@ -49,7 +49,7 @@ internal sealed class WorkflowRequests(
             : request.Query[parameter].FirstOrDefault() is { Length: > 0 } asked ? asked : null;
 }
 
-internal sealed class WaitingRuns(IHttpWaits waits, FirstExecution burst, RunAnswers answers)
+internal sealed class WaitingRuns(IHttpWaits waits, FirstExecution first, RunAnswers answers)
 {
     public async Task<IResult?> AnswerAsync(HttpContext context, PathString path, string? instanceId, string? correlationId)
     {
@@ -68,7 +68,7 @@ internal sealed class WaitingRuns(IHttpWaits waits, FirstExecution burst, RunAns
             throw new RequestRefusedException(RequestRefusedException.General,
                 "More than one run waits for this request. Name the one that is meant: X-Workflow-Instance-ID, or X-Correlation-ID.");
         var data = await RequestReader.ReadAsync(context.Request, values!, IdentityGenerator.GenerateId());
-        return await answers.AnswerAsync(context, data.Id, () => burst.ResumeAsync(
+        return await answers.AnswerAsync(context, data.Id, () => first.ResumeAsync(
             wait.InstanceId, wait.BookmarkId, new Dictionary<string, object?> { [HttpRequestData.InputKey] = data }, route.Timeout,
             context.RequestAborted));
     }

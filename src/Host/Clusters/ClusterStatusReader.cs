@@ -2,10 +2,10 @@ namespace Masterplan.Host.Clusters;
 
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
-    ClusterRuns runs, ClusterObservations looks, IWorkflowInstances instances, TimeProvider clock)
+    ClusterRuns runs, ClusterObservations observer, IWorkflowInstances instances, TimeProvider clock)
 {
     public async Task<ClusterObservation> LookAsync(string cluster, CancellationToken cancellationToken) =>
-        await looks.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
+        await observer.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
             cancellationToken);
 
     public async Task<ClusterStatus> ReadAsync(string cluster, ClusterObservation look, CancellationToken cancellationToken)

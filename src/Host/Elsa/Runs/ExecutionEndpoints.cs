@@ -8,24 +8,24 @@ internal static class ExecutionEndpoints
     {
         var steering = api.MapGroup("").Demand(AccessRole.Operator);
         steering.MapGet("/workflow-definitions/{definitionId}/execute",
-            (string definitionId, HttpContext context, Starter starter, FirstExecution burst, IWorkflowInstances instances) =>
-            ExecuteAsync(definitionId, ExecuteRequest.Of(context.Request), context, starter, burst, instances))
+            (string definitionId, HttpContext context, Starter starter, FirstExecution first, IWorkflowInstances instances) =>
+            ExecuteAsync(definitionId, ExecuteRequest.Of(context.Request), context, starter, first, instances))
                 .WithMetadata(new AuditedAttribute());
         steering.MapPost("/workflow-definitions/{definitionId}/execute",
-            async (string definitionId, HttpContext context, Starter starter, FirstExecution burst, IWorkflowInstances instances) =>
-            await ExecuteAsync(definitionId, await Body.ReadAsync<ExecuteRequest>(context.Request), context, starter, burst, instances));
+            async (string definitionId, HttpContext context, Starter starter, FirstExecution first, IWorkflowInstances instances) =>
+            await ExecuteAsync(definitionId, await Body.ReadAsync<ExecuteRequest>(context.Request), context, starter, first, instances));
         steering.MapPost("/workflow-definitions/{definitionId}/dispatch", DispatchAsync);
         steering.MapPost("/workflow-definitions/{definitionId}/bulk-dispatch", DispatchManyAsync);
     }
 
     /// <summary>Studio reads the two headers. The state is for other clients.</summary>
     private static async Task<IResult> ExecuteAsync(string definitionId, ExecuteRequest body, HttpContext context, Starter starter,
-        FirstExecution burst, IWorkflowInstances instances)
+        FirstExecution first, IWorkflowInstances instances)
     {
         context.Response.Headers["x-elsa-workflow-cannot-start"] = bool.TrueString;
         if (await starter.PrepareAsync(definitionId, body, context) is not { } request)
             return Results.NotFound();
-        var id = await burst.StartAsync(request, context.RequestAborted);
+        var id = await first.StartAsync(request, context.RequestAborted);
         context.Concerns(request.CorrelationId, id);
         context.Response.Headers["x-elsa-workflow-instance-id"] = id;
         context.Response.Headers["x-elsa-workflow-cannot-start"] = bool.FalseString;
