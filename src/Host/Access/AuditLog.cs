@@ -16,8 +16,7 @@ internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISh
         AddAsync(new() { At = Now, Who = who, What = "Log in", From = AddressOf(context), Outcome = isLetIn ? "done" : "refused" });
 
     /// <summary>For commands that use the database themselves.</summary>
-    public Task AddCommandAsync(string what, string? cluster = null) =>
-        AddAsync(new() { At = Now, Who = Principals.CommandLine, What = what, Cluster = cluster, Outcome = "done" });
+    public AuditEntry Command(string what) => new() { At = Now, Who = Principals.CommandLine, What = what, Outcome = "done" };
 
     public static string? AddressOf(HttpContext context) => context.Connection.RemoteIpAddress?.ToString();
 
@@ -33,20 +32,21 @@ internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISh
     public async Task<AuditCheck> CheckAsync(CancellationToken cancellationToken)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var (count, hash) = (0L, "");
-        await foreach (var row in database.Audit.AsNoTracking().OrderBy(row => row.Id).AsAsyncEnumerable()
+        // One query reads both, so that lines which are added meanwhile do not count.
+        var end = await database.Documents.Where(row => row.Name == Last)
+            .Select(row => new { Hash = row.Json, Id = database.Audit.Max(line => (long?)line.Id) }).FirstOrDefaultAsync(cancellationToken);
+        var (count, hash, last) = (0L, "", end?.Id ?? long.MaxValue);
+        await foreach (var row in database.Audit.AsNoTracking().Where(row => row.Id <= last).OrderBy(row => row.Id).AsAsyncEnumerable()
             .WithCancellation(cancellationToken))
         {
             if (row.Id != count + 1)
                 return new(count, $"Line {count + 1} was removed.");
-            if (row.Hash != HashOf(hash, row.Intent, row.Json))
+            if (row.Hash != HashOf(hash, row.Intent, row.Json) || row.Cluster != RuntimeJson.Deserialize<AuditEntry>(row.Json)!.Cluster)
                 return new(count, $"Line {row.Id} was changed: {row.Json}");
             (count, hash) = (row.Id, row.Hash);
         }
 
-        var last = await database.Documents.Where(row => row.Name == Last).Select(row => row.Json)
-            .FirstOrDefaultAsync(cancellationToken) ?? "";
-        return new(count, hash == last ? null : $"Lines after line {count} were removed.");
+        return new(count, hash == (end?.Hash ?? "") ? null : $"Lines after line {count} were removed.");
     }
 
     public Task<long> AddAsync(AuditEntry entry, long? intent = null)

@@ -28,8 +28,11 @@ internal static class DataCommands
         DataExport.Check(file, force);
         var passphrase = Passphrase.Ask(parsed.GetValue(PassphraseFile), isNew: true);
         await using var place = await DataPlace.OpenAsync(folder, StoreSettings.Read(folder), cancellationToken);
+        await place.RefuseEmptyAsync(cancellationToken);
+        var entry = place.Audit.Command($"export {file.FullName}");
+        var intent = await place.Audit.BeginAsync(entry);
         var (rows, underWay) = await new DataExport(place, TimeProvider.System).WriteAsync(file, passphrase, force, cancellationToken);
-        await place.RecordAsync($"export {file.FullName}");
+        await place.Audit.AddAsync(entry, intent);
         var bytes = new FileInfo(file.FullName).Length;
         parsed.Print(
             new { file = file.FullName, rows, runsUnderWay = underWay, bytes },
@@ -47,7 +50,7 @@ internal static class DataCommands
         await using var place = await DataPlace.OpenAsync(folder, settings, cancellationToken);
         var (rows, header) = await new DataImport(place)
             .ReadAsync(file, () => Passphrase.Ask(parsed.GetValue(PassphraseFile), isNew: false), cancellationToken);
-        await place.RecordAsync($"import {file.FullName} of {header.MadeAt:u}");
+        await place.Audit.AddAsync(place.Audit.Command($"import {file.FullName} of {header.MadeAt:u}"));
         parsed.Print(
             new { file = file.FullName, rows, runsUnderWay = header.RunsUnderWay, madeAt = header.MadeAt },
             $"{rows} rows of {header.MadeAt:u} are in "
@@ -65,6 +68,7 @@ internal static class DataCommands
         await using var from = await DataPlace.OpenAsync(folder, StoreSettings.Embedded, cancellationToken);
         await using var to = await DataPlace.OpenAsync(folder, new StoreSettings(postgres, null), cancellationToken);
         var copied = await to.FillAsync((await from.SnapshotAsync(cancellationToken)).Tables, cancellationToken);
+        await to.Audit.AddAsync(to.Audit.Command($"migrate {folder.Root}"));
         Console.WriteLine($"{copied} rows were "
             + $"copied; '{folder.Root}' stays as it was. With MASTERPLAN_POSTGRES set, the next start continues the runs under way.");
         return ExitCodes.Success;

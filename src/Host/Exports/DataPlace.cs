@@ -10,6 +10,8 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
 
     public string Name => database.Name;
 
+    public AuditLog Audit => services.GetRequiredService<AuditLog>();
+
     public static async Task<DataPlace> OpenAsync(DataFolder folder, StoreSettings settings, CancellationToken cancellationToken)
     {
         if (settings.Postgres is { } postgres)
@@ -28,10 +30,15 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
 
     public Task<IReadOnlyList<string>> HeldAsync(CancellationToken cancellationToken) => database.HeldAsync(cancellationToken);
 
-    public async Task<(long RunsUnderWay, IAsyncEnumerable<TableRows> Tables)> SnapshotAsync(CancellationToken cancellationToken)
+    public async Task RefuseEmptyAsync(CancellationToken cancellationToken)
     {
         if (await HeldAsync(cancellationToken) is { Count: 0 })
             throw new DataFolderException($"'{Name}' holds nothing of Masterplan's. Name another folder with --data.");
+    }
+
+    public async Task<(long RunsUnderWay, IAsyncEnumerable<TableRows> Tables)> SnapshotAsync(CancellationToken cancellationToken)
+    {
+        await RefuseEmptyAsync(cancellationToken);
         var underWay = await database.BeginSnapshotAsync(cancellationToken);
         return (underWay, database.ReadAsync(cancellationToken).Select(table => WithSecrets(table, Unprotect)));
     }
@@ -48,8 +55,6 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
         if (await HeldAsync(cancellationToken) is { Count: > 0 } held)
             throw Full(held);
     }
-
-    public Task RecordAsync(string what) => services.GetRequiredService<AuditLog>().AddCommandAsync(what);
 
     public Exception Explain(DbException error) => database.Explain(error);
 

@@ -50,7 +50,25 @@ public sealed class AuditLogTests : IAsyncDisposable
         (await Log.ReadAsync("cluster-3", 0, 1_000, Token)).Select(entry => entry.What).ShouldBe(Enumerable.Range(0, 25).Reverse().Select(i => $"step {i}"));
     }
 
+    [Fact]
+    public async Task Lines_that_are_added_during_a_check_are_no_fault()
+    {
+        await Log.AddAsync(Entry("first", "one"));
+        await Log.CheckAsync(Token);
+        var writing = Task.Run(
+            async () =>
+            {
+                for (var i = 0; i < 300; i++)
+                    await Log.AddAsync(Entry($"step {i}", "one"));
+            },
+            Token);
+        while (!writing.IsCompleted)
+            (await Log.CheckAsync(Token)).Fault.ShouldBeNull();
+        await writing;
+    }
+
     [Theory]
+    [InlineData("UPDATE Audit SET Cluster='one' WHERE Id=2", 1, "Line 2 was changed")]
     [InlineData("UPDATE Audit SET Json=replace(Json, 'two', 'one') WHERE Id=2", 1, "Line 2 was changed")]
     [InlineData("DELETE FROM Audit WHERE Id=2", 1, "Line 2 was removed")]
     [InlineData("DELETE FROM Audit WHERE Id=3", 2, "Lines after line 2 were removed")]
