@@ -35,6 +35,8 @@ internal sealed class TestHost : IAsyncDisposable
 
     public FakeKubernetes Kubernetes { get; } = new();
 
+    public Etcd.ScriptedNode Node { get; } = new();
+
     public ProbeScript Script { get; } = new();
 
     public FakeClusterRuns Runs { get; } = new();
@@ -82,6 +84,14 @@ internal sealed class TestHost : IAsyncDisposable
         services = null;
         Clock.ForgetTimers();
         SqliteConnection.ClearAllPools();
+    }
+
+    /// <summary>Records the cluster 'demo' with the instances of three masters.</summary>
+    public async Task LaunchMastersAsync()
+    {
+        await Registry.AcceptAsync("demo", "masters: {count: 3}", Token);
+        foreach (var number in new[] { 1, 2, 3 })
+            await Ledger.RecordAsync("demo", ResourceKinds.Instance, $"demo-master-{number}", "run", $"id-{number}", $"192.0.2.{number}", cancellationToken: Token);
     }
 
     /// <summary>Starts a workflow of one activity.</summary>
@@ -134,6 +144,7 @@ internal sealed class TestHost : IAsyncDisposable
         .AddSingleton<TimeProvider>(Clock)
         .AddSingleton(new Tempo(Speed))
         .AddSingleton(Script)
+        .AddSingleton<Masterplan.Activities.Nodes.INodeConnector>(Node)
         .AddSingleton<IClouds>(Cloud)
         .AddSingleton<IKubernetesClients>(Kubernetes)
         .AddSingleton<IArtifactSource, FakeArtifacts>()

@@ -3,13 +3,16 @@ using Masterplan.Activities.Nodes;
 namespace Masterplan.Activities.Tests.Etcd;
 
 /// <summary>A node that answers commands from a script; what it does not know fails.</summary>
-internal sealed class ScriptedNode : INode
+internal sealed class ScriptedNode : INode, INodeConnector
 {
     private readonly List<(string Part, CommandResult Result)> answers = [];
 
     public string Name => "demo-master-1";
 
     public List<NodeCommand> Commands { get; } = [];
+
+    /// <summary>Every file exists, and has this content.</summary>
+    public TaskCompletionSource<string> Content { get; } = new();
 
     public ScriptedNode Answers(string part, string output, int exitCode = 0, string error = "")
     {
@@ -24,7 +27,13 @@ internal sealed class ScriptedNode : INode
         return Task.FromResult(found ?? new(1, "", "context deadline exceeded"));
     }
 
-    public Task<IReadOnlyDictionary<string, FileFact>> InspectAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+    public Task<INode> OpenAsync(NodeTarget target, CancellationToken cancellationToken = default) => Task.FromResult<INode>(this);
+
+    public async Task<IReadOnlyDictionary<string, FileFact>> InspectAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default)
+    {
+        var content = System.Text.Encoding.UTF8.GetBytes(await Content.Task);
+        return paths.ToDictionary(path => path, path => new NodeFile(path, content, "0600").Fact);
+    }
 
     public Task UploadAsync(IReadOnlyCollection<NodeFile> files, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
