@@ -14,12 +14,12 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
     public async Task<EtcdObservation> ObserveAsync(CancellationToken cancellationToken = default)
     {
         var list = await RunAsync(MemberList, cancellationToken);
-        var status = Parse((await RunAsync(Status, cancellationToken)).Output) as JsonArray ?? [];
-        var statuses = status.OfType<JsonObject>().Select(item => Read(item["Status"]!))
-            .ToDictionary(item => item.MemberId, StringComparer.Ordinal);
         if (Parse(list.Output)?["members"] is not JsonArray listed)
             return new([.. masters.Select(master => new EtcdMember(master.Key, IsLearner: false, Status: null))],
                 LinearizableRead: false, []);
+        var status = Parse((await RunAsync(Status, cancellationToken)).Output) as JsonArray ?? [];
+        var statuses = status.OfType<JsonObject>().Select(item => Read(item["Status"]!))
+            .ToDictionary(item => item.MemberId, StringComparer.Ordinal);
         var members = listed.OfType<JsonObject>().Select(member => Member(member, statuses.GetValueOrDefault(Number(member["ID"]))));
         var read = await RunAsync(Health, cancellationToken);
         var alarms = (await RunAsync(Alarms, cancellationToken)).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
