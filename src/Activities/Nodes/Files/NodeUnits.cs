@@ -74,6 +74,8 @@ internal static class NodeUnits
         Restart=always
         RestartSec=5s
         TimeoutStartSec=infinity
+        # After a restore of etcd, it ignores SIGTERM for minutes. It has nothing to save.
+        TimeoutStopSec=5s
 
         [Install]
         WantedBy=multi-user.target
