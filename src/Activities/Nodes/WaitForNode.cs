@@ -25,7 +25,7 @@ public sealed class WaitForNode : NodeActivity
     /// <summary>For a mirror that asks for a password, which the first boot did not have.</summary>
     private static async Task<string> DownloadAsync(ClusterScope scope, INode node)
     {
-        foreach (var url in NodeArtifacts.Urls(scope.Plan.Spec, await scope.VersionAsync(node.Name)))
+        foreach (var url in NodeArtifacts.Urls(scope.Plan.Spec, await scope.VersionAsync(node.Name), scope.Plan.Node(node.Name).Role))
             await PrepareNodes.FetchAsync(scope, node, await PrepareNodes.ArtifactAsync(scope, url, NodeArtifacts.Path(url)));
         await node.MustRunAsync(scope.CancellationToken, "systemctl", "start", NodeArtifacts.UnpackUnit);
         return await UnpackingAsync(scope, node);
@@ -36,7 +36,7 @@ public sealed class WaitForNode : NodeActivity
 
     /// <summary>After a reboot, the unit stays inactive because the binaries exist.</summary>
     private static async Task<bool> WasUnpackedAsync(ClusterScope scope, INode node) =>
-        (await node.RunAsync(new("test", "-x", $"{NodePaths.Binaries}/etcdctl"), scope.CancellationToken)).Succeeded
+        (await node.RunAsync(new("test", "-x", NodeArtifacts.Unpacked(scope.Plan.Node(node.Name).Role)), scope.CancellationToken)).Succeeded
             && await UnpackingAsync(scope, node) == "inactive";
 
     protected override async Task<Progress> ExpireAsync(ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause,

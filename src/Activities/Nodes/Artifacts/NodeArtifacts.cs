@@ -28,6 +28,13 @@ public static class NodeArtifacts
         ? [KubeletUrl(version), EtcdUrl(spec), FlanneldUrl(spec), CniPluginsUrl(spec), FlannelCniPluginUrl(spec)]
         : [KubeletUrl(version), EtcdUrl(spec), CniPluginsUrl(spec)];
 
+    public static IEnumerable<string> Urls(ClusterSpec spec, KubernetesVersion version, NodeRole role) =>
+        Urls(spec, version).Where(url => role == NodeRole.Master || url != EtcdUrl(spec));
+
+    /// <summary>A program from the last archive that a node unpacks.</summary>
+    public static string Unpacked(NodeRole role) =>
+        role == NodeRole.Master ? $"{NodePaths.Binaries}/etcdctl" : $"{NodePaths.CniBinaries}/portmap";
+
     public static string Path(string url) => url switch
     {
         _ when url.EndsWith("/kubelet", StringComparison.Ordinal) => $"{NodePaths.Binaries}/kubelet",

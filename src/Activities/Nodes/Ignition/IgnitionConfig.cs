@@ -22,7 +22,7 @@ public static class IgnitionConfig
                 ["users"] = new JsonArray(new JsonObject { ["name"] = "core", ["sshAuthorizedKeys"] = new JsonArray(sshPublicKey) }),
             },
             ["storage"] = new JsonObject { ["files"] = Files(plan, node, version, checksums), ["links"] = new JsonArray(withoutDocker) },
-            ["systemd"] = new JsonObject { ["units"] = Units(plan.Spec) },
+            ["systemd"] = new JsonObject { ["units"] = Units(plan.Spec, node.Role) },
         };
         var text = config.ToJsonString(
             new JsonSerializerOptions { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
@@ -33,12 +33,12 @@ public static class IgnitionConfig
                 + $"cloud takes at most {MaximumBytes}. Shorten the texts that go into it (mirror address, SSH key comment).");
     }
 
-    /// <summary>Keys and checksums have fixed lengths, so placeholders stand in for them.</summary>
+    /// <summary>Keys and checksums have fixed lengths, so placeholders stand in for them. Masters have the most downloads.</summary>
     public static void CheckSize(ClusterPlan plan)
     {
         var version = KubernetesVersion.Parse(plan.Spec.Kubernetes.Version);
         var checksums = NodeArtifacts.Urls(plan.Spec, version).ToDictionary(url => url, _ => new string('0', 128), StringComparer.Ordinal);
-        Render(plan, plan.AllNodes.MaxBy(node => node.Name.Length)!, version, new string('x', 160), checksums);
+        Render(plan, plan.Masters[0], version, new string('x', 160), checksums);
     }
 
     private static JsonArray Files(
@@ -51,33 +51,33 @@ public static class IgnitionConfig
             "net.ipv4.ip_forward=1\nnet.bridge.bridge-nf-call-iptables=1\nvm.overcommit_memory=1\nvm.panic_on_oom=0\n"
                 + "kernel.panic=10\nkernel.panic_on_oops=1\n"),
         Text("/etc/systemd/logind.conf.d/90-kubelet.conf", "[Login]\nInhibitDelayMaxSec=60\n"),
-        .. checksums is null ? [] : NodeArtifacts.Urls(plan.Spec, version)
+        .. checksums is null ? [] : NodeArtifacts.Urls(plan.Spec, version, node.Role)
             .Select(url => Remote(NodeArtifacts.Path(url), NodeArtifacts.Download(plan.Spec, url), checksums[url])),
     ];
 
-    private static JsonArray Units(ClusterSpec spec) =>
+    private static JsonArray Units(ClusterSpec spec, NodeRole role) =>
     [
         new JsonObject { ["name"] = "locksmithd.service", ["mask"] = true },
-        new JsonObject { ["name"] = NodeArtifacts.UnpackUnit, ["enabled"] = true, ["contents"] = UnpackUnit(spec) },
+        new JsonObject { ["name"] = NodeArtifacts.UnpackUnit, ["enabled"] = true, ["contents"] = UnpackUnit(spec, role) },
     ];
 
-    private static string UnpackUnit(ClusterSpec spec)
+    private static string UnpackUnit(ClusterSpec spec, NodeRole role)
     {
         var etcd = NodeArtifacts.Path(NodeArtifacts.EtcdUrl(spec));
         var plugins = NodeArtifacts.Path(NodeArtifacts.CniPluginsUrl(spec));
         var members = string.Join(' ', NodeArtifacts.EtcdPrograms.Select(program => $"{NodeArtifacts.EtcdFolder(spec)}/{program}"));
+        var unpackEtcd = $"\nExecStart=/usr/bin/tar -xzf {etcd} -C {NodePaths.Binaries} --strip-components=1 {members}";
         var cni = string.Join(' ', NodeArtifacts.CniPlugins.Select(plugin => $"./{plugin}"));
         return $"""
             [Unit]
             Description=Unpack the binaries that were downloaded as archives
-            ConditionPathExists={etcd}
-            ConditionPathExists=!{NodePaths.Binaries}/etcdctl
+            ConditionPathExists={plugins}
+            ConditionPathExists=!{NodeArtifacts.Unpacked(role)}
 
             [Service]
             Type=oneshot
             RemainAfterExit=yes
-            ExecStart=/usr/bin/tar -xzf {plugins} -C {NodePaths.CniBinaries} {cni}
-            ExecStart=/usr/bin/tar -xzf {etcd} -C {NodePaths.Binaries} --strip-components=1 {members}
+            ExecStart=/usr/bin/tar -xzf {plugins} -C {NodePaths.CniBinaries} {cni}{(role == NodeRole.Master ? unpackEtcd : "")}
 
             [Install]
             WantedBy=multi-user.target
