@@ -89,6 +89,11 @@ public sealed class RebootNode : NodeActivity
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
     private const string BootBefore = "BootBefore";
 
+    /// <summary>The kubelet delays a shutdown while it ends its pods. Meanwhile, logind refuses another reboot.</summary>
+    private static readonly NodeCommand IsShuttingDown = new(
+        "busctl", "get-property", "org.freedesktop.login1", "/org/freedesktop/login1", "org.freedesktop.login1.Manager",
+        "PreparingForShutdown");
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         await using var node = await scope.OpenAsync(name);
@@ -113,8 +118,9 @@ public sealed class RebootNode : NodeActivity
         if (before != boot)
             throw new NodeException($"Node '{node.Name}' has rebooted (boot {boot} after {before}) and asks for "
                 + $"another reboot: {Flag} exists. Look at `journalctl -u update-engine` there, then retry the step.", isTransient: false);
-        await scope.ChangeAsync([new(ChangeKind.Restart, $"{node.Name}: reboot")],
-            () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
+        if ((await node.RunAsync(IsShuttingDown, scope.CancellationToken)).Output.Trim() != "b true")
+            await scope.ChangeAsync([new(ChangeKind.Restart, $"{node.Name}: reboot")],
+                () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
         return Progress.NotYet($"Node '{node.Name}' is rebooting", TimeSpan.FromSeconds(5));
     }
 
