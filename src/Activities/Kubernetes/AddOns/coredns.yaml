@@ -1,3 +1,9 @@
+# CoreDNS as kubeadm 1.36 installs it, except that:
+# - pods prefer workers, and have a spread constraint instead of an anti-affinity
+# - a PodDisruptionBudget keeps one of them running
+# - readiness is checked every two seconds, so that drains wait less
+# - the Service has no port for metrics, and all answers are cached
+# - nodes are not selected by operating system, because all run Linux
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -141,10 +147,15 @@ spec:
           httpGet:
             path: /health
             port: 8080
+          initialDelaySeconds: 60
+          timeoutSeconds: 5
+          failureThreshold: 5
         readinessProbe:
           httpGet:
             path: /ready
             port: 8181
+          periodSeconds: 2
+          failureThreshold: 15
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

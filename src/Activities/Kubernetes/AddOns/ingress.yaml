@@ -1,3 +1,9 @@
+# F5's NGINX Ingress Controller 5.5.4 as its folder deployments has it, except that:
+# - it serves Ingress objects only, without its custom resources, and its class is the default one
+# - haproxy on the workers reaches it on fixed NodePorts with the PROXY protocol, so it has no address to report
+# - it may change no Services or ConfigMaps, and pods only in its own namespace
+# - it sends no telemetry to F5, and has no port for metrics
+# - there are as many replicas as workers, two at the most, spread over the nodes and with a PodDisruptionBudget
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -45,6 +51,31 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
+  name: nginx-ingress
+subjects:
+- kind: ServiceAccount
+  name: nginx-ingress
+  namespace: nginx-ingress
+---
+# The controller labels its own pod with its versions.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: nginx-ingress
+  namespace: nginx-ingress
+rules:
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: nginx-ingress
+  namespace: nginx-ingress
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
   name: nginx-ingress
 subjects:
 - kind: ServiceAccount
@@ -122,6 +153,7 @@ spec:
         - -nginx-configmaps=$(POD_NAMESPACE)/nginx-config
         - -ingress-class=nginx
         - -enable-custom-resources=false
+        - -enable-telemetry-reporting=false
         - -report-ingress-status=false
         - -leader-election-lock-name=nginx-ingress-leader
         env:
@@ -151,6 +183,7 @@ spec:
           httpGet:
             path: /nginx-ready
             port: readiness
+          periodSeconds: 1
         securityContext:
           allowPrivilegeEscalation: false
           runAsNonRoot: true

@@ -1,3 +1,10 @@
+# metrics-server as its manifests/base has it, except that:
+# - Masterplan issues its certificate, and the API servers verify it
+# - it verifies the kubelets' certificates, and reaches them on their default port
+# - it prefers workers, and runs on a master if there is none
+# - readiness is checked from the start and every two seconds, so that runs wait less
+# - the roles view, edit and admin get no right to read metrics
+# - nodes are not selected by operating system, because all run Linux
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -137,6 +144,8 @@ spec:
             path: /readyz
             port: 10250
             scheme: HTTPS
+          periodSeconds: 2
+          failureThreshold: 15
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

@@ -9,7 +9,7 @@ internal sealed class IngressOptions
 {
     private static readonly HashSet<string> Known = new(StringComparer.Ordinal)
     {
-        "default-server-tls-secret", "enable-custom-resources", "enable-leader-election", "enable-prometheus-metrics", "enable-snippets", "external-service", "health-status", "ingress-class",
+        "default-server-tls-secret", "enable-custom-resources", "enable-leader-election", "enable-prometheus-metrics", "enable-snippets", "enable-telemetry-reporting", "external-service", "health-status", "ingress-class",
         "leader-election-lock-name", "nginx-configmaps", "nginx-status", "ready-status", "ready-status-port", "report-ingress-status", "watch-namespace", "wildcard-tls-secret",
     };
 
