@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Lab.Linux;
@@ -17,6 +18,7 @@ internal static class LabCommand
         ./lab artifacts list [VERSION]           what belongs into the folder: binaries and container images
         ./lab artifacts check FOLDER [VERSION]   what the folder lacks
         ./lab artifacts fetch FOLDER [VERSION]   downloads that
+                                                 all three also take a SPEC in place of VERSION
         ./lab run NAME ARGUMENTS…                masterplan on that cluster's cloud
         ./lab kubectl NAME ARGUMENTS…            kubectl through its elastic IP
         ./lab ssh NODE COMMAND…                  a command on one of its nodes, as root over SSH
@@ -61,14 +63,20 @@ internal static class LabCommand
                 _ => Say(Usage, 2),
             };
         }
-        catch (Exception e) when (e is MasterplanException or LabException)
+        catch (Exception e) when (e is MasterplanException or LabException or YamlDotNet.Core.YamlException)
         {
             return Say(e.Message, 1);
         }
     }
 
-    private static ClusterPlan PlanOf(params string[] version) =>
-        new(ClusterSpecReader.Read($"addOns: {{ autoscaler: '{Autoscaler}' }}\nkubernetes: {{ version: '{version.FirstOrDefault() ?? SupportedVersions.Kubernetes}' }}", "lab"));
+    private static ClusterPlan PlanOf(string[] versionOrSpec)
+    {
+        var text = versionOrSpec is [var version] && KubernetesVersion.TryParse(version, out _) ? $"kubernetes: {{ version: {version} }}" : SpecOf(versionOrSpec);
+        var name = YamlObjects.Parse(text ?? throw new LabException(Usage)) is [var spec, ..] ? spec["name"]?.ToString() : null;
+        return WithAutoscaler(ClusterSpecReader.Read(text, name ?? "lab"));
+    }
+
+    private static ClusterPlan WithAutoscaler(ClusterSpec spec) => new(spec with { AddOns = spec.AddOns with { Autoscaler = Autoscaler } });
 
     private static async Task<int> FetchAsync(Artifacts artifacts, ClusterPlan plan)
     {
@@ -84,7 +92,7 @@ internal static class LabCommand
             return Say(Usage, 2);
         var plan = new ClusterPlan(ClusterSpecReader.Read(text, name));
         if (artifacts == Downloaded)
-            await FetchAsync(artifacts, new(plan.Spec with { AddOns = plan.Spec.AddOns with { Autoscaler = Autoscaler } }));
+            await FetchAsync(artifacts, WithAutoscaler(plan.Spec));
         if (!Switch.IsInside)
         {
             if (!await LabDescription.TryClaimAsync(name))
@@ -98,7 +106,7 @@ internal static class LabCommand
             signal.Cancel = true;
             end.Cancel();
         });
-        await using (var cloud = await LabCloud.StartAsync(new(plan.Spec with { AddOns = plan.Spec.AddOns with { Autoscaler = Autoscaler } }), artifacts))
+        await using (var cloud = await LabCloud.StartAsync(WithAutoscaler(plan.Spec), artifacts))
         {
             var description = await LabDescription.OfAsync(name, cloud) with { StandIns = artifacts is null ? StandIns.Names : [] };
             description.Write();
