@@ -45,7 +45,8 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
         await firewall.OpenAsync(space);
         Space = space;
         var disk = software.Real is null ? image.Disk : $"{software.Real}/disk:{image.Disk}";
-        await Tool.RunAsync("mount", "-t", "overlay", "overlay", "-o", $"lowerdir={disk},upperdir={folder}/up,workdir={folder}/work", Root);
+        // Volatile, because the page cache outlives a node's power cut. A flush would only make all nodes wait for the one disk.
+        await Tool.RunAsync("mount", "-t", "overlay", "overlay", "-o", $"volatile,lowerdir={disk},upperdir={folder}/up,workdir={folder}/work", Root);
         await File.WriteAllTextAsync($"{Root}/etc/hosts", $"127.0.0.1 localhost\n{machine.Address} {machine.Name}\n");
         await File.WriteAllTextAsync($"{Root}/etc/ssh/lab_keys", $"{authorizedKey}\n");
         if (software.Real is not null)
@@ -122,7 +123,7 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
         [
             "systemd-nspawn", "--quiet", "--register=no", "--keep-unit", $"--directory={Root}", $"--machine={lab.MachineOf(Group)}", $"--hostname={machine.Name}", $"--uuid={machine.Id:N}",
             $"--network-namespace-path={Space}", "--console=pipe", "--resolv-conf=off", "--timezone=off", "--link-journal=no",
-            $"--bind={folder}/containerd:/var/lib/containerd", $"--bind={Disks}:/dev/disk/by-id", "--capability=all", "--system-call-filter=@keyring bpf", .. software.Binds,
+            $"--bind={folder}/containerd:/var/lib/containerd", $"--bind={Disks}:/dev/disk/by-id", "--capability=all", "--system-call-filter=@keyring bpf perf_event_open", .. software.Binds,
             .. software.Real is null ? (string[])["--boot"] : ["--bind=/dev/kmsg", "/usr/lib/lab/init"],
         ];
         return Cgroup.Start(
