@@ -20,7 +20,7 @@ internal sealed class FlowVisitor(
             return;
         }
 
-        var mode = target is FlowJoin join ? Mode(join) : FlowJoinMode.WaitAllActive;
+        var mode = Mode(target);
         if (mode == FlowJoinMode.WaitAny)
             Race(target, round, followed);
         else
@@ -57,7 +57,8 @@ internal sealed class FlowVisitor(
         if (followed)
         {
             scope.Visit(target.Id);
-            CancelLosers(target.Id);
+            if (MergeMode(target) != "cascade")
+                CancelLosers(target.Id);
             schedule(target, false);
         }
         else if (graph.ForwardInbound(target.Id).All(connection => scope.Visits(connection) >= round))
@@ -77,8 +78,17 @@ internal sealed class FlowVisitor(
         }
     }
 
-    private FlowJoinMode Mode(FlowJoin join) =>
-        (FlowJoinMode)(context.Evaluate(join.Mode.Expression, typeof(FlowJoinMode)) ?? FlowJoinMode.WaitAny);
+    private FlowJoinMode Mode(Activity target) => (target, MergeMode(target)) switch
+    {
+        (FlowJoin join, _) => (FlowJoinMode)(context.Evaluate(join.Mode.Expression, typeof(FlowJoinMode)) ?? FlowJoinMode.WaitAny),
+        (_, "merge" or "converge") => FlowJoinMode.WaitAll,
+        (_, "race" or "cascade") => FlowJoinMode.WaitAny,
+        _ => FlowJoinMode.WaitAllActive,
+    };
+
+    /// <summary>In Elsa's token-based flowcharts, every activity can be a join.</summary>
+    private static string? MergeMode(Activity target) =>
+        target.CustomProperties.TryGetValue("mergeMode", out var mode) ? mode.ToString()?.ToLowerInvariant() : null;
 }
 
 public enum FlowJoinMode

@@ -88,6 +88,17 @@ public sealed class Start : CodeActivity, IStart;
 [Activity("Elsa", "Flow", "A milestone activity that marks the end of a flowchart.")]
 public sealed class End : CodeActivity, ITerminal;
 
+[Activity("Elsa", "Flow", "Runs the activity that it contains.", DisplayName = "Container")]
+public sealed class FlowNode : Activity
+{
+    public Activity? Body { get; set; }
+
+    protected override ValueTask ExecuteAsync(ActivityExecutionContext context) =>
+        context.ScheduleOrCompleteAsync(Body, OnBodyCompletedAsync);
+
+    private static ValueTask OnBodyCompletedAsync(ActivityCompletedContext completed) => completed.TargetContext.CompleteActivityAsync();
+}
+
 internal static class ConnectionReader
 {
     public static List<Connection> Read(

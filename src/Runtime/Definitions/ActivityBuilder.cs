@@ -35,6 +35,8 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
             user.DeclaredOutcomes = [.. descriptor.Ports.Where(port => port.Type == PortType.Flow).Select(port => port.Name)];
             user.Workflow = reader.ReadUsed(found.Document, _parent, path, Scope);
         }
+        else if (activity is WorkflowDefinitionActivity)
+            Scope.Fault($"{path}.type", $"The activity names no version of '{type}' that is usable as an activity.");
 
         _parent = parent;
         return activity;

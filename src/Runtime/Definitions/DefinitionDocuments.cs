@@ -14,6 +14,9 @@ internal static class DefinitionDocuments
         copy["isLatest"] = true;
         copy["isPublished"] = false;
         copy.TryAdd("createdAt", JsonValue.Create(createdAt));
+        // Elsa's first versions had this setting outside the options.
+        if (References.IsTrue(copy["usableAsActivity"]) && (copy["options"] ??= new JsonObject()) is JsonObject options)
+            options["usableAsActivity"] ??= true;
         return new DefinitionRow
         {
             Id = id,

@@ -11,7 +11,7 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
 
     public ActivityDescriptor? Find(string typeName) => ByType().GetValueOrDefault(typeName);
 
-    /// <summary>Finds the version that the activity names, or else the published one.</summary>
+    /// <summary>Finds the version that the activity names, or else the published one. If its ids are unknown, its type decides.</summary>
     public (JsonObject Document, ActivityDescriptor Descriptor)? Resolve(JsonObject activity)
     {
         var type = References.Text(activity["type"]) ?? "";
@@ -24,7 +24,8 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
         var rows = context.Definitions.AsNoTracking();
         var row = rows.FirstOrDefault(candidate => candidate.Id == versionId)
             ?? rows.FirstOrDefault(candidate => candidate.DefinitionId == definitionId && candidate.Version == version)
-            ?? rows.FirstOrDefault(candidate => candidate.DefinitionId == definitionId && candidate.IsPublished);
+            ?? rows.FirstOrDefault(candidate => candidate.DefinitionId == definitionId && candidate.IsPublished)
+            ?? (Find(type)?.WorkflowDefinitionVersionId is { } named ? rows.FirstOrDefault(candidate => candidate.Id == named) : null);
         if (row is null)
             return null;
         var document = DefinitionReader.Parse(row.Json, row.DefinitionId);

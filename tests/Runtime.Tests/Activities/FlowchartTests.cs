@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Masterplan.Runtime.Authoring;
 using static Masterplan.Runtime.Tests.Flow;
 
@@ -37,6 +38,46 @@ public sealed class FlowchartTests
 
         run.SubStatus.ShouldBe(WorkflowSubStatus.Finished);
         runtime.Lines.Count(line => line == "after").ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("Stream", "a joined")]
+    [InlineData("Merge", "a")]
+    [InlineData("Converge", "a")]
+    public async Task Merge_mode_decides_whether_a_branch_may_be_left_out(string mode, string lines)
+    {
+        await using var runtime = await TestRuntime.StartAsync();
+        var meeting = Write("M", "joined");
+        meeting["customProperties"] = new JsonObject { ["mergeMode"] = mode };
+        await runtime.RunAsync(Definition("merge", Chart(
+            [Decision("D", "true"), Write("A", "a"), Write("B", "b"), meeting], "D:True->A", "D:False->B", "A->M", "B->M")));
+
+        runtime.Lines.ShouldBe(lines.Split(' '));
+    }
+
+    [Theory]
+    [InlineData("Race", false)]
+    [InlineData("Cascade", true)]
+    public async Task Merge_mode_decides_whether_the_slower_branch_continues(string mode, bool continues)
+    {
+        await using var runtime = await TestRuntime.StartAsync();
+        var meeting = Write("M", "joined");
+        meeting["customProperties"] = new JsonObject { ["mergeMode"] = mode };
+        await runtime.RunAsync(Definition("first", Chart(
+            [Fork("F", "x", "y"), Write("A", "a"), Write("B", "b"), Write("C", "c"), Write("D", "d"), meeting],
+            "F:x->A", "F:y->B", "A->M", "B->C", "C->D", "D->M")));
+
+        runtime.Lines.Where(line => line is "joined" or "d").ShouldBe(continues ? ["joined", "d"] : ["joined"]);
+    }
+
+    [Fact]
+    public async Task Container_runs_its_body_before_the_next_activity()
+    {
+        await using var runtime = await TestRuntime.StartAsync();
+        await runtime.RunAsync(Definition("container", Chart(
+            [Activity("Elsa.FlowNode", "N", ("body", Write("A", "a"))), Activity("Elsa.FlowNode", "Empty"), Write("B", "b")], "N->Empty", "Empty->B")));
+
+        runtime.Lines.ShouldBe(["a", "b"]);
     }
 
     [Fact]

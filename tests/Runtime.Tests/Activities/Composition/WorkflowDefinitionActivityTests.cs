@@ -38,6 +38,30 @@ public sealed class WorkflowDefinitionActivityTests
     }
 
     [Fact]
+    public async Task Definitions_of_an_older_Elsa_with_other_ids_find_each_other()
+    {
+        await using var runtime = await TestRuntime.StartAsync();
+        var child = Greeting();
+        child.Remove("options");
+        child["usableAsActivity"] = true;
+        await PublishAsync(runtime, child);
+        await runtime.RunAsync(User(("workflowDefinitionId", "elsewhere"), ("workflowDefinitionVersionId", "elsewhere-7")));
+        runtime.Lines.ShouldBe(["nobody there"]);
+    }
+
+    [Fact]
+    public async Task Version_that_is_no_activity_is_refused_before_it_runs()
+    {
+        await using var runtime = await TestRuntime.StartAsync(works: false);
+        var plain = Greeting();
+        plain.Remove("options");
+        var first = await runtime.Definitions.ImportAsync(plain.ToJsonString(), TestContext.Current.CancellationToken);
+        await PublishAsync(runtime, Greeting());
+        runtime.Definitions.Validate(User(("workflowDefinitionVersionId", first.Id)).ToJsonString())
+            .ShouldContain(fault => fault.Message.Contains("names no version of 'SayHello'"));
+    }
+
+    [Fact]
     public async Task Its_outcome_decides_where_the_flow_goes_on()
     {
         await using var runtime = await TestRuntime.StartAsync();
