@@ -123,7 +123,7 @@ public sealed class ReplicaControllers(ApiCluster cluster)
         Tolerate(spec);
         var nodes = cluster.Objects.List("nodes").Where(n => Scheduler.Fits(spec, n)).ToList();
         var pods = Owned("pods", set);
-        foreach (var node in nodes.Where(n => pods.TrueForAll(p => p.NodeName() != n.Name())))
+        foreach (var node in nodes.ExceptBy(pods.Select(p => p.NodeName()), n => n.Name()))
             CreatePod(set, Json.Of(("generateName", set.Name() + "-"), ("labels", Json.Of(("controller-revision-hash", hash)))), pod =>
             {
                 Tolerate(pod);

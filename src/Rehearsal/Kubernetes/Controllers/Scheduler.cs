@@ -37,15 +37,14 @@ public sealed class Scheduler(ApiCluster cluster)
 
     private void Place(JsonObject pod)
     {
-        var pods = cluster.Objects.List("pods").ToList();
+        var pods = cluster.Objects.List("pods").ToLookup(p => p.NodeName());
         var owner = pod.Owners().FirstOrDefault().Text("uid");
         var ports = HostPorts(pod);
         var isUnbound = HasUnboundClaim(pod);
         var chosen = cluster.Objects.List("nodes").Where(n => !isUnbound && Fits(pod["spec"], n))
-            .Where(n => ports.Count == 0 || pods.TrueForAll(p => p.NodeName() != n.Name() || !HostPorts(p).Overlaps(ports)))
-            .OrderBy(n => pods.Count(
-                p => p.NodeName() == n.Name() && owner is not null && p.Owners().FirstOrDefault().Text("uid") == owner))
-            .ThenBy(n => pods.Count(p => p.NodeName() == n.Name())).FirstOrDefault();
+            .Where(n => ports.Count == 0 || pods[n.Name()].All(p => !HostPorts(p).Overlaps(ports)))
+            .OrderBy(n => pods[n.Name()].Count(p => owner is not null && p.Owners().FirstOrDefault().Text("uid") == owner))
+            .ThenBy(n => pods[n.Name()].Count()).FirstOrDefault();
         cluster.Objects.Change("pods", pod, value =>
         {
             if (chosen is not null)
