@@ -69,7 +69,7 @@ public sealed partial class WorkflowExecutionContext
     {
         var context = AddContext(owner, Graph.NodeOf(activity), new ContextState
         {
-            Id = IdentityGenerator.GenerateId(),
+            Id = IdentityGenerator.NextId(),
             ParentId = owner.Id,
             NodeId = activity.NodeId,
             Sequence = Instance.NextWork(),
@@ -116,7 +116,7 @@ public sealed partial class WorkflowExecutionContext
     {
         var activity = context.Activity;
         var entry = new JournalEntry(
-            IdentityGenerator.GenerateId(), Id, ++Instance.LogSequence, Now, eventName, message, source, context.Id, context.State.ParentId,
+            IdentityGenerator.NextId(), Id, ++Instance.LogSequence, Now, eventName, message, source, context.Id, context.State.ParentId,
             activity.Id, activity.Type, activity.Version, activity.Name, context.NodeId, payload is null ? null : Values.JsonOf(payload));
         Checkpoint.Journal.Add(entry);
         Checkpoint.Events.Add(RunEvent.Of(Instance, context, entry));

@@ -57,10 +57,12 @@ internal sealed class SqliteEngine(string path) : StoreEngine
             connection = Connect();
             if (!isNew && new FileInfo(path).Length <= LargestChecked && Execute(connection, "PRAGMA quick_check(1)") is not "ok")
                 throw new SqliteException("database disk image is malformed", 11);
+            // Each checkpoint writes whole pages for a few index entries, so smaller pages mean less to flush.
             CreateTables(
-                connection, "PRAGMA user_version", "PRAGMA journal_mode=WAL; BEGIN IMMEDIATE", $"PRAGMA user_version={Schema}", tables);
+                connection, "PRAGMA user_version", "PRAGMA page_size=2048; PRAGMA journal_mode=WAL; BEGIN IMMEDIATE",
+                $"PRAGMA user_version={Schema}", tables);
             Execute(connection, "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16000; "
-                + "PRAGMA wal_autocheckpoint=4000;");
+                + "PRAGMA wal_autocheckpoint=8000;");
             return connection;
         }
         catch (Exception e) when (e is not StoreException)
