@@ -13,7 +13,7 @@ public sealed class PrepareNodes : ClusterActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var version = KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "");
-        var kubelet = await ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), Prepared(version));
+        var kubelet = await KubeletAsync(scope, version);
         return await scope.OnEachAsync(scope.Plan.AllNodes, async node =>
         {
             foreach (var pod in (await scope.ConfigurationAsync(node.Name, version)).StaticPods)
@@ -28,16 +28,17 @@ public sealed class PrepareNodes : ClusterActivity
         scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {artifact.Path}")], () => node.FetchAsync(artifact, scope.CancellationToken),
             isMade => isMade);
 
-    /// <summary>Downloads the kubelet only if the prepared one is missing or damaged.</summary>
+    /// <summary>A missing or damaged download is repeated before it replaces the working kubelet.</summary>
     internal static async Task InstallKubeletAsync(ClusterScope scope, INode node, KubernetesVersion version)
     {
-        var kubelet = await ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), $"{NodePaths.Binaries}/kubelet");
-        await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {kubelet.Path}")],
-            () => node.RunAsync(new("mv", "-T", Prepared(version), kubelet.Path), scope.CancellationToken), moved => moved.Succeeded);
-        await FetchAsync(scope, node, kubelet);
+        var (prepared, installed) = (await KubeletAsync(scope, version), $"{NodePaths.Binaries}/kubelet");
+        await FetchAsync(scope, node, prepared);
+        await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {installed}")],
+            () => node.MustRunAsync(scope.CancellationToken, "mv", "-T", prepared.Path, installed));
     }
 
-    private static string Prepared(KubernetesVersion version) => $"{NodePaths.Downloads}/kubelet-{version}";
+    private static Task<NodeArtifact> KubeletAsync(ClusterScope scope, KubernetesVersion version) =>
+        ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), $"{NodePaths.Downloads}/kubelet-{version}");
 
     internal static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
     {
