@@ -48,6 +48,38 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    public async Task Kubelet_gets_only_tokens_bound_to_its_pods_and_creates_only_mirror_pods_that_its_node_owns()
+    {
+        await using var cluster = new TestCluster(masters: 1, workers: 0);
+        var node = await (await Ready(cluster)).Run("get", "node", "demo-master-1", "-o", "jsonpath={.metadata.uid}");
+        var kubelet = new Kubectl(cluster.Folder, cluster.KubernetesCa.Kubeconfig($"https://{cluster.Masters[0].Address}:6443", "system:node:demo-master-1", "system:nodes"));
+
+        (await Mirror("")).ShouldContain("owner reference");
+        (await Mirror(Reference("Node", "demo-master-1", "other"))).ShouldContain("owner reference");
+        (await Mirror(Reference("Node", "demo-master-1", node))).ShouldBeEmpty();
+        var pod = await kubelet.Run("get", "pod", "mirror", "-o", "jsonpath={.metadata.uid}");
+        (await Token("null")).ShouldContain("not bound to a pod");
+        (await Token(Reference("Pod", "mirror", "other"))).ShouldContain("not bound to a pod");
+        (await Token(Reference("Pod", "mirror", pod))).ShouldBeEmpty();
+
+        static string Reference(string kind, string name, string uid) => $"{{apiVersion: v1, kind: {kind}, name: {name}, uid: '{uid}', controller: true}}";
+
+        Task<string> Token(string bound) => Create("serviceaccounts/default/token", $"spec: {{boundObjectRef: {bound}}}");
+
+        Task<string> Mirror(string owners) => Create("pods", $$"""
+            metadata: {name: mirror, annotations: {kubernetes.io/config.mirror: hash}, finalizers: [test/keep], ownerReferences: [{{owners}}]}
+            spec: {nodeName: demo-master-1, containers: [{name: web, image: nginx}]}
+            """);
+
+        async Task<string> Create(string path, string body)
+        {
+            var file = Path.Combine(cluster.Folder, "body.yaml");
+            await File.WriteAllTextAsync(file, body);
+            return (await kubelet.Try("create", "--raw", $"/api/v1/namespaces/default/{path}", "-f", file)).Error;
+        }
+    }
+
+    [Fact]
     public async Task Kubectl_top_works_once_the_metrics_api_is_registered()
     {
         await using var cluster = new TestCluster(masters: 1, workers: 0);

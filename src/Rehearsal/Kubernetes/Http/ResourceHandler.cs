@@ -20,11 +20,11 @@ public sealed class ResourceHandler(ApiServer server)
         else if (info.Verb == "watch")
             await _watches.Serve(context, type, scope, info.Name);
         else if (info.Subresource.Length > 0 && info.Subresource != "status" && Subresources.Serves(type, info.Subresource))
-            await _subresources.Serve(context, type, info);
+            await _subresources.Serve(context, type, info, user);
         else if (info.Subresource.Length > 0 && !type.Subresources.Contains(info.Subresource))
             throw ApiException.UnknownResource();
         else
-            await Store(context, type, scope, info);
+            await Store(context, type, scope, info, user);
     }
 
     public static async Task<JsonObject?> ReadBody(HttpContext context) => await ReadNode(context) as JsonObject;
@@ -32,22 +32,23 @@ public sealed class ResourceHandler(ApiServer server)
     public static WriteOptions OptionsOf(HttpContext context, string subresource) =>
         new(ManagerOf(context), IsDryRun(context), subresource);
 
-    private Task Store(HttpContext context, ResourceType type, string scope, RequestInfo info) => info.Verb switch
+    private Task Store(HttpContext context, ResourceType type, string scope, RequestInfo info, UserInfo user) => info.Verb switch
     {
         "list" => List(context, type, scope),
         "delete" => Delete(context, type, scope, info.Name),
         "deletecollection" => DeleteAll(context, type, scope),
         "create" when type.IsNamespaced && scope.Length == 0 =>
             throw new ApiException(405, "MethodNotAllowed", "the server does not allow this method on the requested resource"),
-        _ => Answer(context, type, scope, info, OptionsOf(context, info.Subresource)),
+        _ => Answer(context, type, scope, info, user, OptionsOf(context, info.Subresource)),
     };
 
-    private async Task Answer(HttpContext context, ResourceType type, string scope, RequestInfo info, WriteOptions options)
+    private async Task Answer(HttpContext context, ResourceType type, string scope, RequestInfo info, UserInfo user, WriteOptions options)
     {
         var objects = Cluster.Objects;
         var (value, isNew) = info.Verb switch
         {
-            "create" => (objects.Create(type, scope, await Need(context), options), true),
+            "create" =>
+                (objects.Create(type, scope, NodeRestriction.Admit(objects, user, info.ToAccess(), await Need(context)), options), true),
             "update" => (objects.Update(type, scope, info.Name, await Need(context), options), false),
             "patch" => Patcher.Patch(Cluster, type, scope, info.Name, context.Request, await ReadNode(context), options),
             _ => (objects.Get(type, scope, info.Name), false),

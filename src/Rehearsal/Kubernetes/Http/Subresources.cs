@@ -10,7 +10,7 @@ public sealed class Subresources(ApiServer server)
         type.Subresources.Contains(name)
             && name is "eviction" or "scale" or "finalize" or "token" or "log" or "exec" or "attach" or "portforward";
 
-    public async Task Serve(HttpContext context, ResourceType type, RequestInfo info)
+    public async Task Serve(HttpContext context, ResourceType type, RequestInfo info, UserInfo user)
     {
         if (info.Subresource is "log" or "exec" or "attach" or "portforward")
             throw new ApiException(405, "MethodNotAllowed", "No container runs in this simulated cluster.");
@@ -19,7 +19,7 @@ public sealed class Subresources(ApiServer server)
         {
             "eviction" => Evictions.Evict(Cluster, info.Scope, info.Name, body, ResourceHandler.OptionsOf(context, "").DryRun),
             "scale" => Scale(context, type, info, body),
-            "token" => Token(info, body),
+            "token" => Token(info, NodeRestriction.Admit(Cluster.Objects, user, info.ToAccess(), body)),
             _ => Cluster.Objects.Update(type, info.Scope, info.Name, body, ResourceHandler.OptionsOf(context, "")),
         };
         await RequestHandler.Write(context, info.Verb == "create" ? 201 : 200, answer);

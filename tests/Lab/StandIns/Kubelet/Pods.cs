@@ -18,13 +18,22 @@ internal sealed class Pods(ApiClient api, KubeletOptions options, StaticPods sta
         foreach (var mirror in found.Where(IsMirror).Where(mirror => !statics.Running.Any(pod => IsMirrorOf(mirror, pod))))
             await api.SendAsync(HttpMethod.Delete, PathOf(mirror), new JsonObject { ["gracePeriodSeconds"] = 0 }, stop);
         foreach (var pod in statics.Running.Where(pod => !found.Exists(mirror => IsMirrorOf(mirror, pod))))
-            await api.SendAsync(HttpMethod.Post, $"/api/v1/namespaces/{pod.Pod.Namespace()}/pods", pod.Pod.Clone(), stop);
+            await MirrorAsync(pod.Pod.Clone(), stop);
         var bound = found.Where(pod => !IsMirror(pod)).ToList();
         await EndAsync(bound, stop);
         var states = await PodUnit.StatesAsync();
         foreach (var pod in bound.Where(pod => pod.Text("metadata", "deletionTimestamp") is null && !states.ContainsKey(PodUnit.UnitOf(pod.Uid()))))
             await Loop.TryAsync("pods", () => StartAsync(pod, stop), stop: stop);
         await ReportAsync(found, stop);
+    }
+
+    private async Task MirrorAsync(JsonObject pod, CancellationToken stop)
+    {
+        if (await api.GetAsync($"/api/v1/nodes/{options.NodeName}", stop) is not { } node)
+            return;
+        pod.Make("metadata")["ownerReferences"] =
+            new JsonArray(new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Node", ["name"] = node.Name(), ["uid"] = node.Uid(), ["controller"] = true });
+        await api.SendAsync(HttpMethod.Post, $"/api/v1/namespaces/{pod.Namespace()}/pods", pod, stop);
     }
 
     /// <summary>Ends the pods that are to be deleted, and those that the API server has no more.</summary>

@@ -28,7 +28,8 @@ internal sealed class ServiceAccount(ApiClient api, string authority)
         if (File.Exists($"{folder}/token") && TimeProvider.System.GetUtcNow() - File.GetLastWriteTimeUtc($"{folder}/token") < RenewAfter)
             return;
         var path = $"/api/v1/namespaces/{pod.Namespace()}/serviceaccounts/{pod.Text("spec", "serviceAccountName")}/token";
-        var (code, answer) = await api.SendAsync(HttpMethod.Post, path, new JsonObject { ["spec"] = new JsonObject { ["expirationSeconds"] = Seconds } }, stop);
+        var bound = new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Pod", ["name"] = pod.Name(), ["uid"] = pod.Uid() };
+        var (code, answer) = await api.SendAsync(HttpMethod.Post, path, new JsonObject { ["spec"] = new JsonObject { ["expirationSeconds"] = Seconds, ["boundObjectRef"] = bound } }, stop);
         var token = ApiClient.Demand(code, answer, path).Text("status", "token");
         Directory.CreateDirectory(folder);
         await File.WriteAllTextAsync($"{folder}/namespace", pod.Namespace(), stop);
