@@ -3,9 +3,9 @@ namespace Masterplan.Rehearsal.Nodes;
 /// <summary>Survives a kill of the process.</summary>
 public sealed class MachineState
 {
+    private const int MostLines = 100;
     private readonly Lock _gate = new();
-    private string _file = "";
-    private bool _isFrozen;
+    private LineFile? _journal;
 
     public enum Phases
     {
@@ -39,8 +39,9 @@ public sealed class MachineState
 
     public static MachineState Load(string file)
     {
-        var state = File.Exists(file) ? JsonSerializer.Deserialize<MachineState>(File.ReadAllText(file))! : new MachineState();
-        state._file = file;
+        var journal = new LineFile(file);
+        var state = journal.Lines is [.., var last] ? JsonSerializer.Deserialize<MachineState>(last.Span)! : new MachineState();
+        state._journal = journal;
         return state;
     }
 
@@ -54,7 +55,10 @@ public sealed class MachineState
     public void Freeze()
     {
         lock (_gate)
-            _isFrozen = true;
+        {
+            _journal?.Dispose();
+            _journal = null;
+        }
     }
 
     public void Change(Action<MachineState> change)
@@ -62,10 +66,10 @@ public sealed class MachineState
         lock (_gate)
         {
             change(this);
-            if (_isFrozen || !Directory.Exists(Path.GetDirectoryName(_file)))
-                return;
-            File.WriteAllText(_file + ".new", JsonSerializer.Serialize(this));
-            File.Move(_file + ".new", _file, overwrite: true);
+            if (_journal?.Count > MostLines)
+                _journal.Replace([JsonSerializer.SerializeToUtf8Bytes(this)]);
+            else
+                _journal?.Append(JsonSerializer.SerializeToUtf8Bytes(this));
         }
     }
 }

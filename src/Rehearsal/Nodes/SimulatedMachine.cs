@@ -20,7 +20,7 @@ public sealed class SimulatedMachine : IDisposable
         Addresses = [.. machine.PrivateAddresses.Prepend(machine.Address).Distinct()];
         _folder = FolderOf(world, machine.Id);
         Disk = new Disk(_folder);
-        State = MachineState.Load(Path.Combine(_folder, "machine.json"));
+        State = MachineState.Load(Path.Combine(_folder, "machine.jsonl"));
         Artifacts = new Artifacts(Disk);
         Ports = new PortTable(world.Network.Changed);
         Units = new UnitManager(this);
@@ -135,30 +135,8 @@ public sealed class SimulatedMachine : IDisposable
     public async Task Destroy()
     {
         State.Change(s => s.Phase = MachineState.Phases.Off);
-        await PowerOff();
-        // Move the folder first, so that late writes do not reach it.
-        if (!Directory.Exists(_folder))
-            return;
-        var gone = $"{_folder}.gone";
-        Directory.Move(_folder, gone);
-        DeleteWhole(gone);
-        DeleteWhole(_folder);
-    }
-
-    /// <summary>Repeats the deletion if a late write has added a file.</summary>
-    private static void DeleteWhole(string path)
-    {
-        for (var attempt = 1; Directory.Exists(path); attempt++)
-        {
-            try
-            {
-                Directory.Delete(path, recursive: true);
-            }
-            catch (IOException) when (attempt < 10)
-            {
-                // A file was added meanwhile.
-            }
-        }
+        await Abandon();
+        Directory.Delete(_folder, recursive: true);
     }
 
     public void Dispose()

@@ -1,67 +1,55 @@
 namespace Masterplan.Rehearsal.Nodes.Disks;
 
-/// <summary>Each change is on disk before the call returns, so that a kill of the process loses nothing.</summary>
+/// <summary>Each change is one line of the journal before the call returns, so that a kill of the process loses nothing.</summary>
 public sealed class Disk : IDisposable
 {
+    private const int MostWastedBytes = 4 << 20;
+    private const int MostLinks = 40;
     private readonly Lock _gate = new();
-    private readonly string _root;
     private readonly LineFile _journal;
-    private readonly SortedDictionary<string, DiskEntry> _index = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DiskEntry> _entries = new(StringComparer.Ordinal);
+    private long _wastedBytes;
 
     public Disk(string folder)
     {
-        _root = Path.Combine(folder, "disk");
-        Directory.CreateDirectory(_root);
-        _journal = new(Path.Combine(folder, "index.jsonl"));
+        Directory.CreateDirectory(folder);
+        _journal = new(Path.Combine(folder, "disk.jsonl"));
         foreach (var line in _journal.Lines)
-            Apply(JsonSerializer.Deserialize<KeyValuePair<string, DiskEntry?>>(line.Span));
-        _journal.Replace(_index.Select(e => JsonSerializer.SerializeToUtf8Bytes(e)));
+            Apply(JsonSerializer.Deserialize<Change[]>(line.Span)!);
+        if (_journal.Count > 0)
+            Compact();
     }
 
     public event Action<string>? Changed;
 
     public void Dispose() => _journal.Dispose();
 
-    public bool Exists(string path) => ReadLink(path) is not null || File.Exists(Real(path)) || Directory.Exists(Real(path));
+    public bool Exists(string path) => ReadLink(path) is not null || Find(path) is not null;
 
-    public bool IsFolder(string path) => Directory.Exists(Real(path));
+    public bool IsFolder(string path) => Find(path) is { Content: null };
 
-    public bool IsFile(string path) => File.Exists(Real(path));
+    public bool IsFile(string path) => Read(path) is not null;
 
-    public byte[]? Read(string path)
-    {
-        var real = Real(path);
-        lock (_gate)
-            return File.Exists(real) ? File.ReadAllBytes(real) : null;
-    }
+    /// <summary>The bytes are shared. Copy them before changing them.</summary>
+    public byte[]? Read(string path) => Find(path)?.Content;
 
     public string? ReadText(string path) => Read(path) is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
 
-    public DiskEntry Entry(string path)
-    {
-        lock (_gate)
-            return _index.GetValueOrDefault(Resolve(path)) ?? DiskEntry.Plain;
-    }
+    public DiskEntry Entry(string path) => Find(path) ?? DiskEntry.Plain;
 
     public string? ReadLink(string path)
     {
         lock (_gate)
-            return _index.GetValueOrDefault(Clean(path))?.Link;
+            return _entries.GetValueOrDefault(Clean(path))?.Link;
     }
 
     public void Write(string path, ReadOnlySpan<byte> content, string mode = "0644", string owner = "root:root", string? sha512 = null)
     {
         lock (_gate)
         {
-            var target = Resolve(path);
-            var real = _root + target;
-            if (Directory.Exists(real))
+            if (IsFolder(path))
                 throw new IOException($"{path}: is a directory");
-            Directory.CreateDirectory(Path.GetDirectoryName(real)!);
-            var beside = real + ".masterplan-new";
-            File.WriteAllBytes(beside, content);
-            File.Move(beside, real, overwrite: true);
-            Note(target, new DiskEntry(mode, owner, sha512));
+            Commit(new Change(Resolve(path), new(mode, owner, sha512, Content: content.ToArray())));
         }
 
         Changed?.Invoke(Clean(path));
@@ -73,156 +61,134 @@ public sealed class Disk : IDisposable
     public void SetEntry(string path, Func<DiskEntry, DiskEntry> change)
     {
         lock (_gate)
-        {
-            var target = Resolve(path);
-            Note(target, change(_index.GetValueOrDefault(target) ?? DiskEntry.Plain));
-        }
+            Commit(new Change(Resolve(path), change(Entry(path))));
     }
 
     public void MakeFolder(string path, string mode = "0755", string owner = "root:root")
     {
         lock (_gate)
         {
-            var target = Resolve(path);
-            if (Directory.Exists(_root + target))
-                return;
-            Directory.CreateDirectory(_root + target);
-            Note(target, new DiskEntry(mode, owner));
+            if (IsFile(path))
+                throw new IOException($"{path}: File exists");
+            if (!IsFolder(path))
+                Commit(new Change(Resolve(path), new(mode, owner)));
         }
     }
 
     public void MakeLink(string path, string target)
     {
         lock (_gate)
-        {
-            var clean = Clean(path);
-            Directory.CreateDirectory(Path.GetDirectoryName(_root + clean)!);
-            if (File.Exists(_root + clean))
-                File.Delete(_root + clean);
-            Note(clean, new DiskEntry("0777", "root:root", Link: target));
-        }
-
+            Commit(new Change(Clean(path), new("0777", "root:root", Link: target)));
         Changed?.Invoke(Clean(path));
     }
 
     public bool Delete(string path)
     {
-        bool was;
         lock (_gate)
         {
-            var clean = Clean(path);
-            var real = _index.GetValueOrDefault(clean)?.Link is null ? _root + Resolve(path) : _root + clean;
-            was = _index.ContainsKey(clean) || File.Exists(real) || Directory.Exists(real);
-            if (File.Exists(real))
-                File.Delete(real);
-            else if (Directory.Exists(real))
-                Directory.Delete(real, recursive: true);
-            foreach (var known in _index.Keys.Where(k => k == clean || k.StartsWith(clean + "/", StringComparison.Ordinal)).ToList())
-                Note(known, null);
+            if (!Exists(path))
+                return false;
+            Commit([.. Tree(ReadLink(path) is null ? Resolve(path) : Clean(path)).Select(known => new Change(known, null))]);
         }
 
-        if (was)
-            Changed?.Invoke(Clean(path));
-        return was;
+        Changed?.Invoke(Clean(path));
+        return true;
     }
 
     public void Move(string from, string to)
     {
-        if (IsFolder(from))
-        {
-            MoveFolder(from, to);
-            return;
-        }
-
-        var entry = Entry(from);
-        Write(to, Read(from) ?? throw new IOException($"cannot stat '{from}': No such file or directory"), entry.Mode, entry.Owner,
-            entry.Sha512);
-        Delete(from);
-    }
-
-    private void MoveFolder(string from, string to)
-    {
         lock (_gate)
         {
+            if (Find(from) is null)
+                throw new IOException($"cannot stat '{from}': No such file or directory");
+            if (IsFolder(to) || (IsFolder(from) && Exists(to)))
+                throw new IOException($"cannot move '{from}' to '{to}': File exists");
             var (source, target) = (Resolve(from), Resolve(to));
-            foreach (var (path, entry) in _index.Where(e => e.Key == source || e.Key.StartsWith(source + "/", StringComparison.Ordinal))
-                .ToList())
-                Note(target + path[source.Length..], entry);
-            Directory.CreateDirectory(Path.GetDirectoryName(_root + target)!);
-            Directory.Move(_root + source, _root + target);
+            Commit([.. Tree(source)
+                .SelectMany(path => new Change[] { new(path, null), new(target + path[source.Length..], _entries[path]) })]);
         }
 
-        Delete(from);
         Changed?.Invoke(Clean(to));
+        Changed?.Invoke(Clean(from));
     }
 
     public IReadOnlyList<string> List(string path)
     {
         lock (_gate)
         {
-            var target = Resolve(path);
-            var names = new SortedSet<string>(StringComparer.Ordinal);
-            if (Directory.Exists(_root + target))
-                names.UnionWith(Directory.EnumerateFileSystemEntries(_root + target).Select(Path.GetFileName).OfType<string>()
-                    .Where(n => !n.EndsWith(".masterplan-new", StringComparison.Ordinal)));
-            names.UnionWith(_index.Where(e => e.Value.Link is not null && Path.GetDirectoryName(e.Key) == target)
-                .Select(e => Path.GetFileName(e.Key)));
-            return [.. names];
+            var folder = Resolve(path);
+            return [.. Tree(folder).Where(known => Path.GetDirectoryName(known) == folder).Select(known => Path.GetFileName(known))
+                .Order(StringComparer.Ordinal)];
         }
     }
 
-    private static string Clean(string path)
-    {
-        if (!path.StartsWith('/'))
-            throw new ArgumentException($"The path '{path}' is not absolute.", nameof(path));
-        return Path.GetFullPath(path);
-    }
+    private static string Clean(string path) => path.StartsWith('/')
+        ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))
+        : throw new ArgumentException($"The path '{path}' is not absolute.", nameof(path));
 
-    private string Real(string path)
+    private DiskEntry? Find(string path)
     {
         lock (_gate)
-            return _root + Resolve(path);
+            return _entries.GetValueOrDefault(Resolve(path));
     }
 
-    private string Resolve(string path)
+    private IEnumerable<string> Tree(string root)
     {
-        var resolved = "";
-        var rest = new Stack<string>(Clean(path).Split('/', StringSplitOptions.RemoveEmptyEntries).Reverse());
-        for (var steps = 0; rest.TryPop(out var part) && steps < 100; steps++)
+        var below = root.TrimEnd('/') + "/";
+        return _entries.Keys.Where(path => path == root || path.StartsWith(below, StringComparison.Ordinal));
+    }
+
+    /// <summary>Returns the path itself if it has an entry, or else the closest one above it.</summary>
+    private string Closest(string path) => path == "/" || _entries.ContainsKey(path) ? path : Closest(Path.GetDirectoryName(path)!);
+
+    private string Resolve(string path, int links = 0)
+    {
+        path = Clean(path);
+        var closest = Closest(path);
+        return _entries.GetValueOrDefault(closest)?.Link is not { } link ? path
+            : links < MostLinks ? Resolve(Path.GetFullPath(link, Path.GetDirectoryName(closest)!) + path[closest.Length..], links + 1)
+            : throw new IOException($"{path}: Too many levels of symbolic links");
+    }
+
+    private void Commit(params Change[] changes)
+    {
+        if (Array.Find(changes, change => IsFile(Closest(Path.GetDirectoryName(change.Path) ?? "/"))) is { } misplaced)
+            throw new IOException($"{misplaced.Path}: Not a directory");
+        _journal.Append(JsonSerializer.SerializeToUtf8Bytes(changes));
+        Apply(changes);
+        if (_wastedBytes > MostWastedBytes)
+            Compact();
+    }
+
+    private void Apply(Change[] changes)
+    {
+        foreach (var (path, entry) in changes)
         {
-            var next = $"{resolved}/{part}";
-            if (_index.GetValueOrDefault(next)?.Link is not { } link)
-            {
-                resolved = next;
-                continue;
-            }
-
-            foreach (var step in Path.GetFullPath(link, resolved.Length == 0 ? "/" : resolved)
-                .Split('/', StringSplitOptions.RemoveEmptyEntries).Reverse())
-                rest.Push(step);
-            resolved = "";
+            if (_entries.Remove(path, out var before))
+                _wastedBytes += before.Content?.Length ?? 0;
+            if (entry is not null)
+                Add(path, entry);
         }
-
-        return resolved.Length == 0 ? "/" : resolved;
     }
 
-    private void Note(string path, DiskEntry? entry)
+    private void Add(string? path, DiskEntry entry)
     {
-        Apply(new(path, entry));
-        _journal.Append(JsonSerializer.SerializeToUtf8Bytes(new KeyValuePair<string, DiskEntry?>(path, entry)));
+        if (path is not null && _entries.TryAdd(path, entry))
+            Add(Path.GetDirectoryName(path), DiskEntry.Plain);
     }
 
-    private void Apply(KeyValuePair<string, DiskEntry?> change)
+    private void Compact()
     {
-        if (change.Value is null)
-            _index.Remove(change.Key);
-        else
-            _index[change.Key] = change.Value;
+        _journal.Replace([JsonSerializer.SerializeToUtf8Bytes(_entries.Select(entry => new Change(entry.Key, entry.Value)))]);
+        _wastedBytes = 0;
     }
+
+    /// <summary>Without an entry, the path was deleted.</summary>
+    private sealed record Change(string Path, DiskEntry? Entry);
 }
 
-/// <summary>Owner is <c>user:group</c>. Sha512 is the declared hash of a download.</summary>
-public sealed record DiskEntry(string Mode, string Owner, string? Sha512 = null, string? Link = null)
+/// <summary>Owner is <c>user:group</c>. Sha512 is the declared hash of a download. A folder has neither link nor content.</summary>
+public sealed record DiskEntry(string Mode, string Owner, string? Sha512 = null, string? Link = null, byte[]? Content = null)
 {
     public static DiskEntry Plain { get; } = new("0644", "root:root");
 
