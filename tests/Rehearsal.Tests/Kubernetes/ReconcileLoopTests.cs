@@ -12,7 +12,7 @@ public sealed class ReconcileLoopTests
     {
         var passed = new TaskCompletionSource();
         var passes = 0;
-        var loop = new ReconcileLoop(new Pace(600, TimeProvider.System), () =>
+        var loop = new ReconcileLoop(new Pace(600, TimeProvider.System), nodes: () => 1, () =>
         {
             if (++passes < 3)
                 throw new HttpRequestException("etcdserver: no leader");

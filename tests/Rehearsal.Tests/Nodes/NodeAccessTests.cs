@@ -12,7 +12,7 @@ namespace Masterplan.Rehearsal.Tests.Nodes;
 public sealed class NodeAccessTests : IAsyncLifetime
 {
     private readonly TestCluster cluster = new(masters: 1, workers: 0);
-    private readonly Dictionary<string, string> pins = [];
+    private readonly List<string> checkedKeys = [];
     private WebApplication app = null!;
     private HttpClient http = null!;
 
@@ -54,12 +54,13 @@ public sealed class NodeAccessTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Changed_host_key_is_refused()
+    public async Task Host_key_is_checked_once_for_each_connection()
     {
         await cluster.BootAsync();
-        pins[cluster.Masters[0].Address] = "ssh-ed25519 of another machine";
-        var fault = await Should.ThrowAsync<NodeException>(() => Node().RunAsync(new NodeCommand("true"), Stop));
-        fault.IsTransient.ShouldBeFalse();
+        var first = Node();
+        foreach (var node in new[] { first, first, Node() })
+            await node.RunAsync(new NodeCommand("true"), Stop);
+        checkedKeys.Select(key => key.Split(' ')[0]).ShouldBe(["ssh-ed25519", "ssh-ed25519"]);
     }
 
     [Fact]
@@ -148,9 +149,9 @@ public sealed class NodeAccessTests : IAsyncLifetime
         (await node.RunAsync(new NodeCommand("systemctl", "is-enabled", "locksmithd.service"), Stop)).Output.ShouldBe("masked\n");
     }
 
-    private RehearsalNode Node(string key = TestCluster.Key) => new(http, cluster.Masters[0].Name, cluster.Masters[0].Address, key, (address, presented, _) =>
+    private RehearsalNode Node(string key = TestCluster.Key) => new(http, cluster.Masters[0].Name, cluster.Masters[0].Address, key, (presented, _) =>
     {
-        pins.TryAdd(address, presented);
-        return Task.FromResult(pins[address]);
+        checkedKeys.Add(presented);
+        return Task.CompletedTask;
     });
 }

@@ -222,7 +222,7 @@ public sealed class Stage : IAsyncDisposable
         await using var records = Records;
         var address = (await records.Ledger.FindAsync("demo", ResourceKinds.Instance, name))!.Address!;
         var http = new HttpClient { BaseAddress = Rehearsal.BaseAddress };
-        return new RehearsalNode(http, name, address, records.SshPublicKey("demo"), (_, presented, _) => Task.FromResult(presented));
+        return new RehearsalNode(http, name, address, records.SshPublicKey("demo"), (_, _) => Task.CompletedTask);
     }
 
     /// <summary>SIGKILL to the rehearsal's process; the program's next command starts it again.</summary>

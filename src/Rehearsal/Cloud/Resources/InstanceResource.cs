@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 internal sealed class InstanceResource(CloudState state, OperationQueue queue, UserDataCheck userDataCheck) : IResource
@@ -36,7 +38,7 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
         var instances = state.Instances.All.Where(i =>
             i.Zone == call.Zone && (address.Length == 0 || (i.HasAddress && i.Address == address)
                 || (holders is { } id && i.ElasticIps.Contains(id))));
-        return Json.Of(("instances", Json.Array(instances.Select(InstanceShape.Thin))));
+        return Json.Of(("instances", Json.Array(instances.Select(InstanceShape.Listed))));
     }
 
     private JsonObject Update(Call call)
@@ -94,6 +96,12 @@ internal sealed record InstanceChange(string? Name, string? UserData, IReadOnlyD
 /// <summary>The API shows more of an instance when it is requested by id.</summary>
 internal static class InstanceShape
 {
+    private static readonly ConditionalWeakTable<InstanceRecord, object> Written = [];
+
+    /// <summary>Each launch lists all instances, and few have changed since the last list.</summary>
+    internal static JsonObject Listed(InstanceRecord instance) =>
+        JsonObject.Create((JsonElement)Written.GetValue(instance, one => JsonSerializer.SerializeToElement(Thin(one))))!;
+
     internal static JsonObject Thin(InstanceRecord instance) => Json.Of(
         ("id", instance.Id),
         ("name", instance.Name),

@@ -7,7 +7,7 @@ public sealed class ObjectStore
     private const int HistoryKept = 5000;
     private readonly Lock _gate = new();
     private readonly IKeyspace _keys;
-    private readonly SortedDictionary<string, SortedDictionary<string, StoredObject>> _byType = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SortedList<string, StoredObject>> _byType = new(StringComparer.Ordinal);
     private readonly Queue<StoreEvent> _history = new();
     private readonly Dictionary<Channel<StoreEvent>, string> _watchers = [];
     private long _historyBegins;
@@ -44,9 +44,7 @@ public sealed class ObjectStore
 
     public StoredObject Put(string key, JsonObject value)
     {
-        var bare = value.Clone();
-        (bare["metadata"] as JsonObject)?.Remove("resourceVersion");
-        _keys.Put(key, JsonSerializer.SerializeToUtf8Bytes(bare));
+        _keys.Put(key, JsonSerializer.SerializeToUtf8Bytes(value));
         return Get(key)!;
     }
 
@@ -82,9 +80,9 @@ public sealed class ObjectStore
 
     private static StoredObject Parse(KeyValue key)
     {
-        var value = (JsonObject)JsonNode.Parse(Encoding.UTF8.GetString(key.Value))!;
+        using var document = JsonDocument.Parse(key.Value);
+        var value = (JsonObject)Json.ParseFully(document.RootElement)!;
         value.Make("metadata")["resourceVersion"] = key.ModRevision.ToString();
-        value.ParseFully();
         return new StoredObject(key.Key, key.ModRevision, value);
     }
 
@@ -97,7 +95,7 @@ public sealed class ObjectStore
     private void Keep(StoredObject stored)
     {
         if (!_byType.TryGetValue(TypeOf(stored.Key), out var objects))
-            _byType[TypeOf(stored.Key)] = objects = new SortedDictionary<string, StoredObject>(StringComparer.Ordinal);
+            _byType[TypeOf(stored.Key)] = objects = new SortedList<string, StoredObject>(StringComparer.Ordinal);
         objects[stored.Key] = stored;
     }
 
@@ -136,4 +134,7 @@ public sealed class ObjectStore
 public sealed record StoreEvent(long Revision, string Key, StoredObject? Before, StoredObject? After);
 
 /// <summary>Shared between threads. Clone the value before changing it.</summary>
-public sealed record StoredObject(string Key, long Revision, JsonObject Value);
+public sealed record StoredObject(string Key, long Revision, JsonObject Value)
+{
+    public string? NodeName { get; } = Value.NodeName();
+}

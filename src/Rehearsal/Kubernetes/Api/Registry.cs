@@ -21,6 +21,9 @@ public sealed class Registry(ApiCluster cluster)
 
     public IEnumerable<JsonObject> List(string plural, string? scope = null) => List(Catalogue.Of(plural), scope);
 
+    public IEnumerable<JsonObject> PodsOn(string? node) =>
+        cluster.Store.List(Catalogue.Of("pods").KeyPrefix(null)).Where(s => s.NodeName == node).Select(s => s.Value);
+
     public JsonObject Create(ResourceType type, string scope, JsonObject given, WriteOptions? options = null) => Decide(() =>
     {
         options ??= WriteOptions.Plain;
@@ -162,18 +165,12 @@ public sealed class Registry(ApiCluster cluster)
         return cluster.Store.Put(type.Key(scope, name), after).Value;
     }
 
-    private static bool IsSame(JsonObject before, JsonObject after, bool comparesOwners)
-    {
-        var (one, other) = (before.Clone(), after.Clone());
-        foreach (var metadata in new[] { one.Make("metadata"), other.Make("metadata") })
-        {
-            if (!comparesOwners)
-                metadata.Remove("managedFields");
-            metadata.Remove("resourceVersion");
-        }
+    private static bool IsSame(JsonObject before, JsonObject after, bool comparesOwners) =>
+        IsSameExcept("metadata", before, after)
+        && IsSameExcept(comparesOwners ? null : "managedFields", before["metadata"]!.AsObject(), after["metadata"]!.AsObject());
 
-        return JsonNode.DeepEquals(one, other);
-    }
+    private static bool IsSameExcept(string? ignored, JsonObject one, JsonObject other) =>
+        one.Select(m => m.Key).Union(other.Select(m => m.Key)).All(key => key == ignored || JsonNode.DeepEquals(one[key], other[key]));
 
     private static void Preserve(ResourceType type, JsonObject before, JsonObject after, WriteOptions options)
     {

@@ -15,10 +15,12 @@ public sealed class Leaders
         _cluster = cluster;
         _loops = new Dictionary<string, ReconcileLoop>(StringComparer.Ordinal)
         {
-            ["kube-controller-manager"] = new(cluster.World.Pace, new WorkloadControllers(cluster).Reconcile),
-            ["kube-scheduler"] = new(cluster.World.Pace, new Scheduler(cluster).Reconcile),
+            ["kube-controller-manager"] = new(cluster.World.Pace, Nodes, new WorkloadControllers(cluster).Reconcile),
+            ["kube-scheduler"] = new(cluster.World.Pace, Nodes, new Scheduler(cluster).Reconcile),
         };
-        _volumes = new(cluster.World.Pace, new VolumeDriver(cluster).ReconcileAsync) { IsOn = true };
+        _volumes = new(cluster.World.Pace, Nodes, new VolumeDriver(cluster).ReconcileAsync) { IsOn = true };
+
+        int Nodes() => cluster.Kubelets.Count;
     }
 
     public string ServiceRange { get; set; } = "10.100.0.0/16";
@@ -106,13 +108,12 @@ public sealed class Leaders
 }
 
 /// <summary>Combines changes into one pass, and does nothing without changes.</summary>
-public sealed class ReconcileLoop(Pace pace, Func<Task> pass)
+public sealed class ReconcileLoop(Pace pace, Func<int> nodes, Func<Task> pass)
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(20);
     private int _state;
 
-    public ReconcileLoop(Pace pace, Action pass)
-        : this(pace, () =>
+    public ReconcileLoop(Pace pace, Func<int> nodes, Action pass)
+        : this(pace, nodes, () =>
         {
             pass();
             return Task.CompletedTask;
@@ -133,8 +134,10 @@ public sealed class ReconcileLoop(Pace pace, Func<Task> pass)
         do
         {
             Volatile.Write(ref _state, 2);
+            // A pass reads all objects, so it waits for more changes in a large cluster.
+            var shortest = TimeSpan.FromMilliseconds(Math.Max(20, nodes() * 2));
             var rest = pace.ToReal(TimeSpan.FromSeconds(0.5));
-            await Task.Delay(rest > Shortest ? rest : Shortest, pace.Clock);
+            await Task.Delay(rest > shortest ? rest : shortest, pace.Clock);
             Interlocked.Exchange(ref _state, 1);
             try
             {

@@ -42,7 +42,7 @@ public sealed class NodeLifecycle(ApiCluster cluster)
                 condition["lastTransitionTime"] = Json.Stamp(cluster.World.Now);
             }
         });
-        foreach (var pod in cluster.Objects.List("pods").Where(p => p.NodeName() == node.Name()).ToList())
+        foreach (var pod in cluster.Objects.PodsOn(node.Name()))
             SetPodUnready(pod);
     }
 

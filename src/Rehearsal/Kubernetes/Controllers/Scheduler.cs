@@ -5,8 +5,7 @@ public sealed class Scheduler(ApiCluster cluster)
 {
     public void Reconcile()
     {
-        var waiting = cluster.Objects.List("pods").Where(p => p.NodeName() is null && !p.IsEnding()).ToList();
-        foreach (var pod in waiting)
+        foreach (var pod in cluster.Objects.PodsOn(null).Where(p => !p.IsEnding()))
             Place(pod);
     }
 

@@ -4,6 +4,9 @@ namespace Masterplan.Rehearsal.Kubernetes.Objects;
 
 public static class Json
 {
+    /// <summary>A node without options asks all its parents for theirs.</summary>
+    private static JsonNodeOptions Options => new();
+
     public static JsonNode? At(this JsonNode? node, params ReadOnlySpan<string> path)
     {
         foreach (var step in path)
@@ -77,20 +80,15 @@ public static class Json
 
     public static JsonArray Texts(IEnumerable<string> items) => new([.. items.Select(i => (JsonNode)i)]);
 
-    /// <summary>Parses everything once. JsonNode parses lazily, which is not safe for parallel readers.</summary>
-    public static void ParseFully(this JsonNode? node)
+    /// <summary>JsonNode.Parse is lazy, which is not safe for parallel readers, and decodes a text each time it is read.</summary>
+    public static JsonNode? ParseFully(JsonElement element) => element.ValueKind switch
     {
-        if (node is JsonObject map)
-        {
-            foreach (var (_, value) in map)
-                value.ParseFully();
-        }
-        else if (node is JsonArray list)
-        {
-            foreach (var item in list)
-                item.ParseFully();
-        }
-    }
+        JsonValueKind.Object => new JsonObject(
+            element.EnumerateObject().Select(member => KeyValuePair.Create(member.Name, ParseFully(member.Value))), Options),
+        JsonValueKind.Array => new JsonArray(Options, [.. element.EnumerateArray().Select(ParseFully)]),
+        JsonValueKind.String => JsonValue.Create(element.GetString(), Options),
+        _ => JsonValue.Create(element.Clone(), Options),
+    };
 }
 
 public static class Yaml

@@ -6,8 +6,11 @@ using CloudEndpoint = Masterplan.Activities.Composition.CloudEndpoint;
 namespace Masterplan.Rehearsal.Nodes.Client;
 
 public sealed class RehearsalNode(
-    HttpClient http, string name, string address, string publicKey, HostKeyPin pin, Action? leave = null, string through = "") : INode
+    HttpClient http, string name, string address, string publicKey, Func<string, CancellationToken, Task> checkHostKey,
+    Action? leave = null, string through = "") : INode
 {
+    private string? _hostKey;
+
     public string Name => name;
 
     public Task<CommandResult> RunAsync(NodeCommand command, CancellationToken cancellationToken = default) =>
@@ -62,15 +65,10 @@ public sealed class RehearsalNode(
 
     private async Task CheckHostKey(HttpResponseMessage response, CancellationToken cancellationToken)
     {
-        if (!response.Headers.TryGetValues(NodeAccessMessages.HostKeyHeader, out var values))
+        if (!response.Headers.TryGetValues(NodeAccessMessages.HostKeyHeader, out var values) || values.First() == _hostKey)
             return;
-        var presented = values.First();
-        var pinned = await pin(address, presented, cancellationToken);
-        if (pinned != presented)
-            throw new NodeException(
-                $"Node '{name}' ({address}) shows another host key than at first contact. If the machine was replaced on purpose, forget "
-                    + "its old key; otherwise do not trust it.",
-                isTransient: false);
+        await checkHostKey(values.First(), cancellationToken);
+        _hostKey = values.First();
     }
 
     private async Task CheckStatus(HttpResponseMessage response, string verb, CancellationToken cancellationToken)
@@ -88,9 +86,6 @@ public sealed class RehearsalNode(
         };
     }
 }
-
-/// <summary>Records the first key of an address, and returns the recorded one.</summary>
-public delegate Task<string> HostKeyPin(string address, string presented, CancellationToken cancellationToken);
 
 public static class RehearsalCloud
 {
@@ -113,13 +108,8 @@ internal sealed class RehearsalConnector(CloudEndpoint cloud, HostKeys hostKeys)
         var turn = _turns.GetOrAdd(target.Address, _ => new(1, 1));
         await turn.WaitAsync(cancellationToken);
         var through = string.Join(',', target.Masters.Select(master => master.Address));
-        return new RehearsalNode(_http, target.Name, target.Address, target.Key.PublicKey, PinAsync, () => turn.Release(), through);
-
-        async Task<string> PinAsync(string _, string presented, CancellationToken token)
-        {
-            await hostKeys.CheckAsync(target, presented, token);
-            return presented;
-        }
+        return new RehearsalNode(_http, target.Name, target.Address, target.Key.PublicKey,
+            (key, token) => hostKeys.CheckAsync(target, key, token), () => turn.Release(), through);
     }
 
     public void Dispose() => _http.Dispose();

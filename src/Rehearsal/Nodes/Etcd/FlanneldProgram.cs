@@ -60,7 +60,7 @@ public static class FlanneldProgram
         var (_, subnet) = keys.Transact(k =>
         {
             var leases = k.WithPrefix($"{prefix}/subnets/");
-            var own = leases.FirstOrDefault(l => JsonNode.Parse(Encoding.UTF8.GetString(l.Value)).Text("PublicIP") == address);
+            var own = leases.FirstOrDefault(l => Encoding.UTF8.GetString(l.Value).Contains($"\"{address}\"", StringComparison.Ordinal));
             if (own is not null)
                 return (true, int.Parse(own.Key.Split('/')[^1].Split('.')[2].Split('-')[0]));
             var used = leases.Select(l => l.Key).ToHashSet();

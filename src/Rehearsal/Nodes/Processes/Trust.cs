@@ -12,12 +12,17 @@ public static class Trust
     /// <summary>Caches faults by host name, or by authorities and usage. Null means that there is none.</summary>
     private static readonly ConditionalWeakTable<X509Certificate2, ConcurrentDictionary<string, string?>> Known = [];
 
-    public static X509Certificate2Collection Pool(byte[] pem, string path)
+    private static readonly ConcurrentDictionary<string, X509Certificate2Collection> Pools = new(StringComparer.Ordinal);
+
+    /// <summary>All nodes of a cluster share the result.</summary>
+    public static X509Certificate2Collection Pool(byte[] pem, string path) => Pools.GetOrAdd(Encoding.UTF8.GetString(pem), Import, path);
+
+    private static X509Certificate2Collection Import(string pem, string path)
     {
         var pool = new X509Certificate2Collection();
         try
         {
-            pool.ImportFromPem(Encoding.UTF8.GetString(pem));
+            pool.ImportFromPem(pem);
         }
         catch (CryptographicException)
         {
