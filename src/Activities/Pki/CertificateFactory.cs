@@ -1,20 +1,12 @@
 using System.Net;
 using Org.BouncyCastle.Asn1;
-using Org.BouncyCastle.Asn1.Sec;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.Crypto;
-using Org.BouncyCastle.Crypto.Generators;
 using Org.BouncyCastle.Crypto.Operators;
-using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Math;
-using Org.BouncyCastle.OpenSsl;
-using Org.BouncyCastle.Pkcs;
 using Org.BouncyCastle.Security;
-using Org.BouncyCastle.Utilities.IO.Pem;
 using Org.BouncyCastle.X509;
 using Org.BouncyCastle.X509.Extension;
-using PemReader = Org.BouncyCastle.OpenSsl.PemReader;
-using PemWriter = Org.BouncyCastle.OpenSsl.PemWriter;
 
 namespace Masterplan.Activities.Pki;
 
@@ -40,26 +32,26 @@ public sealed class CertificateFactory(TimeProvider clock)
     {
         var issuer = Pem.ReadCertificate(authority.Certificate);
         var keys = CreateKeys();
-        var generator = Begin(issuer.SubjectDN, Name(profile.CommonName, profile.Organization), keys.Public, issuer.GetPublicKey(),
-            lifetime ?? LeafLifetime);
+        var generator = Begin(issuer.SubjectDN, Name(profile.CommonName, profile.Organization), keys.Public,
+            issuer.SubjectPublicKeyInfo, lifetime ?? LeafLifetime);
         generator.AddExtension(X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: false));
         generator.AddExtension(X509Extensions.KeyUsage, critical: true, new KeyUsage(KeyUsage.DigitalSignature));
         generator.AddExtension(X509Extensions.ExtendedKeyUsage, critical: false, new ExtendedKeyUsage([.. Usages(profile.Purposes)]));
         if (profile.DnsNames.Count + profile.Addresses.Count > 0)
             generator.AddExtension(X509Extensions.SubjectAlternativeName, critical: false, AlternativeNames(profile));
-        return Finish(generator, keys.Private, Pem.ReadPrivateKey(authority.PrivateKey));
+        return Finish(generator, keys.Private, authority.PrivateKey);
     }
 
     public TimeSpan Left(CertificateFacts facts) => facts.NotAfter - clock.GetUtcNow();
 
-    public KeyPair CreateKeyPair()
+    public static KeyPair CreateKeyPair()
     {
         var keys = CreateKeys();
-        return new(Pem.Write(keys.Public), Pem.Write(keys.Private));
+        return new(Pem.Write("PUBLIC KEY", keys.Public.GetDerEncoded()), keys.Private);
     }
 
-    private X509V3CertificateGenerator Begin(X509Name issuer, X509Name subject, AsymmetricKeyParameter key,
-        AsymmetricKeyParameter issuerKey, TimeSpan lifetime)
+    private X509V3CertificateGenerator Begin(X509Name issuer, X509Name subject, SubjectPublicKeyInfo key,
+        SubjectPublicKeyInfo issuerKey, TimeSpan lifetime)
     {
         var now = clock.GetUtcNow().UtcDateTime;
         var generator = new X509V3CertificateGenerator();
@@ -68,7 +60,7 @@ public sealed class CertificateFactory(TimeProvider clock)
         generator.SetSubjectDN(subject);
         generator.SetNotBefore(now - Backdating);
         generator.SetNotAfter(now - Backdating + lifetime);
-        generator.SetPublicKey(key);
+        generator.SetSubjectPublicKeyInfo(key);
         generator.AddExtension(X509Extensions.SubjectKeyIdentifier, critical: false,
             X509ExtensionUtilities.CreateSubjectKeyIdentifier(key));
         generator.AddExtension(X509Extensions.AuthorityKeyIdentifier, critical: false,
@@ -76,14 +68,17 @@ public sealed class CertificateFactory(TimeProvider clock)
         return generator;
     }
 
-    private IssuedCertificate Finish(X509V3CertificateGenerator generator, AsymmetricKeyParameter key, AsymmetricKeyParameter signingKey) =>
-        new(Pem.Write(generator.Generate(new Asn1SignatureFactory("SHA256WITHECDSA", signingKey, _random))), Pem.Write(key));
-
-    private AsymmetricCipherKeyPair CreateKeys()
+    private IssuedCertificate Finish(X509V3CertificateGenerator generator, string key, string signingKey)
     {
-        var generator = new ECKeyPairGenerator();
-        generator.Init(new ECKeyGenerationParameters(SecObjectIdentifiers.SecP256r1, _random));
-        return generator.GenerateKeyPair();
+        var certificate = generator.Generate(new Asn1SignatureFactory("SHA256WITHECDSA", Pem.ReadPrivateKey(signingKey), _random));
+        return new(Pem.Write("CERTIFICATE", certificate.GetEncoded()), key);
+    }
+
+    /// <summary>The system's library creates keys faster than BouncyCastle.</summary>
+    private static (SubjectPublicKeyInfo Public, string Private) CreateKeys()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return (SubjectPublicKeyInfo.GetInstance(key.ExportSubjectPublicKeyInfo()), Pem.Write("PRIVATE KEY", key.ExportPkcs8PrivateKey()));
     }
 
     private static X509Name Name(string commonName, string organization) => organization.Length == 0
@@ -120,23 +115,11 @@ public sealed record KeyPair(string PublicKey, string PrivateKey)
 
 internal static class Pem
 {
-    public static string Write(X509Certificate certificate) => WriteObject(certificate);
+    public static string Write(string label, byte[] content) => PemEncoding.WriteString(label, content) + "\n";
 
-    public static string Write(AsymmetricKeyParameter key) => WriteObject(key.IsPrivate
-        ? new PemObject("PRIVATE KEY", PrivateKeyInfoFactory.CreatePrivateKeyInfo(key).GetDerEncoded())
-        : key);
+    public static X509Certificate ReadCertificate(string pem) => new(Read(pem));
 
-    public static X509Certificate ReadCertificate(string pem) => (X509Certificate)new PemReader(new StringReader(pem)).ReadObject();
+    public static AsymmetricKeyParameter ReadPrivateKey(string pem) => PrivateKeyFactory.CreateKey(Read(pem));
 
-    public static AsymmetricKeyParameter ReadPrivateKey(string pem) =>
-        (AsymmetricKeyParameter)new PemReader(new StringReader(pem)).ReadObject();
-
-    private static string WriteObject(object value)
-    {
-        using var text = new StringWriter { NewLine = "\n" };
-        using var writer = new PemWriter(text);
-        writer.WriteObject(value is PemObject pem ? pem : new MiscPemGenerator(value));
-        writer.Writer.Flush();
-        return text.ToString();
-    }
+    private static byte[] Read(string pem) => Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
 }

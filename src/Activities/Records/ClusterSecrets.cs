@@ -35,7 +35,7 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     /// <summary>The autoscalers of all clusters trust it, because one certificate of Masterplan's server serves them all.</summary>
     public IssuedCertificate ServerAuthority() => GetOrCreate("server/authority", () => factory.CreateAuthority("masterplan"));
 
-    public KeyPair ServiceAccountKeys(string cluster) => GetOrCreate(cluster, ServiceAccount, factory.CreateKeyPair);
+    public KeyPair ServiceAccountKeys(string cluster) => GetOrCreate(cluster, ServiceAccount, CertificateFactory.CreateKeyPair);
 
     /// <summary>The first key encrypts.</summary>
     public IReadOnlyList<EncryptionKey> EncryptionKeys(string cluster) => GetOrCreate(cluster, Encryption, EncryptionKey.First);

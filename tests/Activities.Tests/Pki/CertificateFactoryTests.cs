@@ -118,7 +118,7 @@ public sealed class CertificateFactoryTests : IDisposable
     [Fact]
     public async Task A_service_account_key_pair_belongs_together()
     {
-        var keys = pki.Factory.CreateKeyPair();
+        var keys = CertificateFactory.CreateKeyPair();
         keys.PublicKey.ShouldStartWith("-----BEGIN PUBLIC KEY-----\n");
         (await Tool.RunAsync("openssl", ["pkey", "-pubout"], keys.PrivateKey)).Output.ShouldBe(keys.PublicKey);
     }
@@ -127,7 +127,7 @@ public sealed class CertificateFactoryTests : IDisposable
     public void Keys_stay_out_of_texts()
     {
         pki.Issue(TestAuthorities.Profiles[0]).ToString().ShouldBe("a certificate and its key");
-        pki.Factory.CreateKeyPair().ToString().ShouldBe("a key pair");
+        CertificateFactory.CreateKeyPair().ToString().ShouldBe("a key pair");
         Masterplan.Activities.Records.SshKey.Create("x").ToString().ShouldBe("an SSH key");
     }
 
