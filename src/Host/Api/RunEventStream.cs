@@ -11,6 +11,10 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
     private const int Batch = 500;
     private const string Started = "Started";
 
+    /// <summary>A large run has hundreds of events a second. After a pause, one query reads many of them.</summary>
+    private const int ManyInstances = 20;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Null for an unknown run and for a child run.</summary>
     public async Task<IResult?> OpenAsync(string run, long position, CancellationToken cancellationToken) =>
         await instances.FindAsync(run, cancellationToken) is { ParentInstanceId: null }
@@ -68,6 +72,8 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
 
             if (!await rung)
                 await reader.Stream.BeatAsync(cancellationToken);
+            else if (reader.Nodes.Count > ManyInstances)
+                await Task.WhenAny(stop, Task.Delay(Pause, clock, cancellationToken));
             rung = null;
         }
     }

@@ -9,10 +9,10 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
     public async Task<WorkflowInstance?> FindAsync(string instanceId, CancellationToken cancellationToken = default)
     {
         await using var context = store.Read();
-        var row = await context.Instances.AsNoTracking().FirstOrDefaultAsync(candidate => candidate.Id == instanceId, cancellationToken);
+        var row = await store.Queries.Instance(context, instanceId);
         if (row is null)
             return null;
-        var parts = await context.Parts.AsNoTracking().Where(part => part.InstanceId == instanceId).ToListAsync(cancellationToken);
+        var parts = await store.Queries.Parts(context, instanceId).ToListAsync(cancellationToken);
         return row.ToInstance() with
         {
             Input = Values(parts, PartKeys.Input),

@@ -175,6 +175,9 @@ internal sealed partial class WorkflowRuntime(
 
     private static async Task<bool> IsAtRestAsync(RuntimeDbContext context, InstanceRow row, CancellationToken cancellationToken)
     {
+        if (!await context.Instances.AnyAsync(
+            member => member.RootInstanceId == row.RootInstanceId && (member.IsPaused || member.IncidentCount > 0), cancellationToken))
+            return false;
         var tree = (await WorkflowInstances.TreeAsync(context, row.Id, cancellationToken)).Prepend(row)
             .Where(member => member.Status == WorkflowStatus.Running).ToList();
         if (!tree.Exists(member => member.IsPaused || member.IncidentCount > 0))

@@ -22,8 +22,14 @@ internal sealed class SqliteEngine(string path) : StoreEngine
     public override string JournalLines => """
         SELECT j.rowid AS Position, j.InstanceId, j.EventName, j.Message, j.ActivityInstanceId, j.ActivityId, j.ActivityType,
         e.DisplayName, j.Timestamp, j.Payload
-        FROM Journal j JOIN Instances i ON i.Id=j.InstanceId LEFT JOIN ActivityExecutions e ON e.Id=j.ActivityInstanceId
-        WHERE i.RootInstanceId={0} AND j.rowid>{1} ORDER BY j.rowid LIMIT {2}
+        FROM Journal j LEFT JOIN ActivityExecutions e ON e.Id=j.ActivityInstanceId
+        WHERE j.rowid IN (
+          -- Near the journal's end, fewer lines follow than a large run has.
+          SELECT t.rowid FROM Journal t CROSS JOIN Instances i ON i.Id=t.InstanceId
+          WHERE i.RootInstanceId={0} AND t.rowid>{1} AND (SELECT MAX(rowid) FROM Journal)-{1}<=2000
+          UNION ALL SELECT t.rowid FROM Instances i CROSS JOIN Journal t ON i.Id=t.InstanceId
+          WHERE i.RootInstanceId={0} AND t.rowid>{1} AND (SELECT MAX(rowid) FROM Journal)-{1}>2000)
+        ORDER BY j.rowid LIMIT {2}
         """;
 
     public override string? NoteDefinitionChange => null;
@@ -39,7 +45,7 @@ internal sealed class SqliteEngine(string path) : StoreEngine
     }.ToString();
 
     public override void Configure(DbContextOptionsBuilder options) =>
-        options.UseSqlite(ConnectionString).AddInterceptors(BusyTimeout.Instance);
+        options.UseSqlite(ConnectionString).AddInterceptors(ConnectionSetup.Instance);
 
     /// <summary>Uses WAL mode and synchronous writes. Leaves a database that it cannot use unchanged.</summary>
     public override DbConnection Open(IEnumerable<TableSet> tables)
@@ -105,26 +111,33 @@ internal sealed class SqliteEngine(string path) : StoreEngine
     {
         var connection = new SqliteConnection(new SqliteConnectionStringBuilder(ConnectionString) { Pooling = false }.ToString());
         connection.Open();
-        BusyTimeout.Set(connection);
+        ConnectionSetup.SetBusyTimeout(connection);
         return connection;
     }
 
-    /// <summary>SQLite checks for a lock every few milliseconds, .NET's library every 150.</summary>
-    private sealed class BusyTimeout : DbConnectionInterceptor
+    private sealed class ConnectionSetup : DbConnectionInterceptor
     {
         private const int Milliseconds = 30_000;
 
-        public static BusyTimeout Instance { get; } = new();
+        public static ConnectionSetup Instance { get; } = new();
 
-        public static void Set(DbConnection connection) =>
+        /// <summary>SQLite checks for a lock every few milliseconds, .NET's library every 150.</summary>
+        public static void SetBusyTimeout(DbConnection connection) =>
             SQLitePCL.raw.sqlite3_busy_timeout(((SqliteConnection)connection).Handle!, Milliseconds);
 
-        public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData) => Set(connection);
+        /// <summary>EF Core's own connections register functions for decimals and regular expressions again for each query.</summary>
+        public override DbConnection ConnectionCreated(ConnectionCreatedEventData eventData, DbConnection result)
+        {
+            using (result)
+                return new SqliteConnection(result.ConnectionString);
+        }
+
+        public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData) => SetBusyTimeout(connection);
 
         public override Task ConnectionOpenedAsync(
             DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default)
         {
-            Set(connection);
+            SetBusyTimeout(connection);
             return Task.CompletedTask;
         }
     }
