@@ -34,13 +34,13 @@ internal static class CloudResources
         _ => await TemplatesAsync(scope),
     };
 
-    public static async Task<IReadOnlyList<Instance>> InstancesAsync(ClusterScope scope) => [.. (await OwnedAsync(
+    public static async Task<IReadOnlyList<Instance>> InstancesAsync(ClusterScope scope, string? name = null) => [.. (await OwnedAsync(
         scope,
         ResourceKinds.Instance,
-        await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken),
+        [.. (await scope.Cloud.Instances.ListAsync(null, scope.CancellationToken)).Where(one => name is null || one.Name == name)],
         // An instance that is being deleted does not block its successor.
         instance => (instance.Id, instance.IsLeaving ? "" : instance.Name, instance.Labels),
-        id => scope.Cloud.Instances.FindAsync(id, scope.CancellationToken))).OrderBy(instance => instance.CreatedAt)];
+        id => scope.Cloud.Instances.FindAsync(id, scope.CancellationToken), name)).OrderBy(instance => instance.CreatedAt)];
 
     public static async Task<IReadOnlyList<ElasticIp>> ElasticIpsAsync(ClusterScope scope) => await OwnedAsync(
         scope,
@@ -73,17 +73,19 @@ internal static class CloudResources
     // Labels can be overwritten and lists can lag, so the ledger's ids count too. Unlabelled resources may belong to anybody.
     private static async Task<IReadOnlyList<T>> OwnedAsync<T>(
         ClusterScope scope, string kind, IReadOnlyList<T> listed,
-        Func<T, (Guid Id, string Name, IReadOnlyDictionary<string, string> Labels)> describe, Func<Guid, Task<T?>> find)
+        Func<T, (Guid Id, string Name, IReadOnlyDictionary<string, string> Labels)> describe, Func<Guid, Task<T?>> find,
+        string? name = null)
         where T : class
     {
-        var entries = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).Where(entry => entry.Kind == kind).ToList();
+        List<LedgerEntry> entries = name is null
+            ? [.. (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).Where(entry => entry.Kind == kind)]
+            : await scope.Ledger.FindAsync(scope.Cluster, kind, name, scope.CancellationToken) is { } named ? [named] : [];
         var known = entries.Select(entry => entry.ResourceId).OfType<string>().Select(Guid.Parse).ToHashSet();
         var owned = listed.Where(one => known.Remove(describe(one).Id) || Labels.Belongs(describe(one).Labels, scope.Cluster)).ToList();
         foreach (var id in known)
             if (await find(id) is { } unlisted)
                 owned.Add(unlisted);
-        var names = entries.Select(entry => entry.Name).Concat(scope.Plan.Resources.Where(one => one.Kind == kind).Select(one => one.Name))
-            .ToHashSet(StringComparer.Ordinal);
+        var names = entries.Select(entry => entry.Name).Concat(scope.Plan.Resources.Where(one => one.Kind == kind).Select(one => one.Name));
         if (listed.Except(owned).Select(describe).FirstOrDefault(one => names.Contains(one.Name) && !one.Labels.ContainsKey(Labels.Cluster)
             && !owned.Exists(ours => describe(ours).Name == one.Name)) is { Name: not null } stranger)
             throw new ConfigurationException(

@@ -42,7 +42,7 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
         if (entry is { ResourceId: { } id, SshAddress: not null }
             && await scope.Cloud.Instances.FindAsync(Guid.Parse(id), scope.CancellationToken) is { } known && !known.IsLeaving)
             return [known];
-        return [.. (await CloudResources.InstancesAsync(scope)).Where(instance => instance.Name == name && !instance.IsLeaving)];
+        return [.. (await CloudResources.InstancesAsync(scope, name)).Where(instance => instance.Name == name && !instance.IsLeaving)];
     }
 
     private static Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance, string why) =>

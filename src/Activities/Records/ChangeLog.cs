@@ -1,29 +1,39 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
+
 namespace Masterplan.Activities.Records;
 
 /// <summary>Changes are recorded before they are made, so that a killed host leaves no gap.</summary>
 public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
+    private const string Begun = "Run = {0} AND IsMade = FALSE";
+    private const string Given = "(Kind, What) IN (SELECT column1, column2 FROM given)";
+    private static readonly DateTimeOffsetToBinaryConverter Stamps = new();
+
     /// <summary>Records a repeated change once, and forgets changes that were not made.</summary>
     public async Task<T> MakeAsync<T>(string run, string cluster, IReadOnlyCollection<Change> changes, Func<Task<T>> make,
         Func<T, bool>? isMade = null, CancellationToken cancellationToken = default)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var begun = (await database.Changes.Where(row => row.Run == run && !row.IsMade).ToListAsync(cancellationToken))
-            .ToLookup(row => (row.Kind, row.What));
-        var told = changes.SelectMany(change => begun[(Word(change.Kind), change.What)]).ToList();
-        var untold = changes.Where(change => !begun.Contains((Word(change.Kind), change.What)))
-            .Select(change =>
-                new ChangeRow { Run = run, Cluster = cluster, Kind = Word(change.Kind), What = change.What, At = clock.GetUtcNow() })
-                .ToList();
-        database.Changes.AddRange(untold);
-        await database.SaveChangesAsync(cancellationToken);
+        // One statement for all rows. EF Core would insert and update them one by one.
+        var rows = string.Join(", ", changes.Select((_, i) => $"({{{(2 * i) + 3}}}, {{{(2 * i) + 4}}})"));
+        object[] values = [run, cluster, Stamps.ConvertToProviderTyped(clock.GetUtcNow()),
+            .. changes.SelectMany(change => new[] { Word(change.Kind), change.What })];
+        var added = await ExecuteAsync($$"""
+            INSERT INTO Changes (Run, Cluster, At, IsMade, Kind, What) SELECT {0}, {1}, {2}, FALSE, column1, column2 FROM given
+            WHERE (column1, column2) NOT IN (SELECT Kind, What FROM Changes WHERE {{Begun}})
+            """);
         var answer = await make();
-        if (isMade is null || isMade(answer))
-            told.Concat(untold).ToList().ForEach(row => row.IsMade = true);
-        else
-            database.Changes.RemoveRange(untold);
-        await database.SaveChangesAsync(cancellationToken);
+        await ExecuteAsync(isMade is null || isMade(answer)
+            ? $"UPDATE Changes SET IsMade = TRUE WHERE {Begun} AND {Given}"
+            // An earlier attempt may have made the change, so its row stays.
+            : $"DELETE FROM Changes WHERE Id IN (SELECT Id FROM Changes WHERE {Begun} AND {Given} ORDER BY Id DESC LIMIT {added})");
         return answer;
+
+        Task<int> ExecuteAsync(string statement) => changes.Count == 0
+            ? Task.FromResult(0)
+            : database.Database.ExecuteSqlAsync(
+                FormattableStringFactory.Create($"WITH given AS (VALUES {rows}) {statement}", values), cancellationToken);
     }
 
     public Task<int> CountAsync(string run, CancellationToken cancellationToken = default) => CountAsync(run, null, cancellationToken);

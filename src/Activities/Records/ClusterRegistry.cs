@@ -15,7 +15,7 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
     }
 
     public Task<ClusterRow?> FindAsync(string cluster, CancellationToken cancellationToken = default) => databases.UseAsync(
-        database => database.Clusters.AsNoTracking().FirstOrDefaultAsync(row => row.Name == cluster, cancellationToken), cancellationToken);
+        database => RecordQueries.Of(database).Cluster(database, cluster, cancellationToken), cancellationToken);
 
     public Task<IReadOnlyList<ClusterRow>> ListAsync(
         CancellationToken cancellationToken = default) => databases.UseAsync<IReadOnlyList<ClusterRow>>(
@@ -45,8 +45,7 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
             .ExecuteUpdateAsync(row => row.SetProperty(r => r.Version, version.ToString()), cancellationToken), cancellationToken);
 
     public Task<NodeRow> NodeAsync(string cluster, string node, CancellationToken cancellationToken = default) => databases.UseAsync(
-        async database => await database.Nodes.AsNoTracking()
-            .FirstOrDefaultAsync(row => row.Cluster == cluster && row.Name == node, cancellationToken)
+        async database => await RecordQueries.Of(database).Node(database, cluster, node, cancellationToken)
             ?? new() { Cluster = cluster, Name = node }, cancellationToken);
 
     public Task<IReadOnlyList<NodeRow>> NodesAsync(
@@ -57,9 +56,11 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
     public async Task RememberAsync(string cluster, string node, Action<NodeRow> change, CancellationToken cancellationToken = default)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var row = await database.Nodes.FindAsync([cluster, node], cancellationToken);
+        var row = await RecordQueries.Of(database).Node(database, cluster, node, cancellationToken);
         if (row is null)
             database.Nodes.Add(row = new() { Cluster = cluster, Name = node });
+        else
+            database.Nodes.Attach(row);
         change(row);
         await database.SaveChangesAsync(cancellationToken);
     }

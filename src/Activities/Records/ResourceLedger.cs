@@ -17,7 +17,6 @@ public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases,
         catch (DbUpdateException)
         {
             // Another host may have inserted the row since it was checked.
-            database.ChangeTracker.Clear();
             if (await FindAsync(database, cluster, kind, name, cancellationToken) is null)
                 throw;
         }
@@ -34,9 +33,9 @@ public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases,
         var next = (resourceId, address ?? known.Address, privateAddress ?? known.PrivateAddress);
         if (row is not null && known == next)
             return;
-        if (row is null)
-            database.Ledger.Add(
-                row = new() { Cluster = cluster, Kind = kind, Name = name, Run = run, Step = "adopted", PlannedAt = clock.GetUtcNow() });
+        row ??= new() { Cluster = cluster, Kind = kind, Name = name, Run = run, Step = "adopted", PlannedAt = clock.GetUtcNow() };
+        // A row without an id is inserted.
+        database.Attach(row);
         ((row.ResourceId, row.Address, row.PrivateAddress), row.MadeAt) = (next, clock.GetUtcNow());
         await database.SaveChangesAsync(cancellationToken);
     }
@@ -61,7 +60,7 @@ public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases,
 
     private static Task<LedgerRow?> FindAsync(ClusterDatabase database, string cluster, string kind, string name,
         CancellationToken cancellationToken) =>
-        database.Ledger.FirstOrDefaultAsync(row => row.Cluster == cluster && row.Kind == kind && row.Name == name, cancellationToken);
+        RecordQueries.Of(database).Resource(database, cluster, kind, name, cancellationToken);
 
     private static LedgerEntry Entry(LedgerRow row) =>
         new(row.Kind, row.Name, row.ResourceId, row.Address, row.Run) { PrivateAddress = row.PrivateAddress };

@@ -8,7 +8,7 @@ public sealed class SecretStore(IDbContextFactory<ClusterDatabase> databases, ID
     public byte[]? Read(string name)
     {
         using var database = databases.CreateDbContext();
-        return database.Secrets.AsNoTracking().FirstOrDefault(row => row.Name == name) is { } row ? Unprotect(row) : null;
+        return RecordQueries.Of(database).Secret(database, name) is { } row ? Unprotect(row) : null;
     }
 
     public IReadOnlyList<string> List(string prefix)

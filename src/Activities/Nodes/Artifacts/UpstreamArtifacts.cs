@@ -102,9 +102,8 @@ public sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, I
     private async Task<string> KeepAsync(string cluster, string url, Func<Task<string>> resolve, CancellationToken cancellationToken)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        if (await database.ArtifactPins.AsNoTracking()
-            .FirstOrDefaultAsync(row => row.Cluster == cluster && row.Url == url, cancellationToken) is { } known)
-            return known.Checksum;
+        if (await RecordQueries.Of(database).Checksum(database, cluster, url, cancellationToken) is { } known)
+            return known;
         var checksum = await resolve();
         database.ArtifactPins.Add(new() { Cluster = cluster, Url = url, Checksum = checksum });
         try

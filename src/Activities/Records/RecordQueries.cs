@@ -1,0 +1,31 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace Masterplan.Activities.Records;
+
+/// <summary>The queries of almost every step, compiled once for each kind of database.</summary>
+internal sealed class RecordQueries
+{
+    private static readonly ConditionalWeakTable<IModel, RecordQueries> OfModels = [];
+
+    public Func<ClusterDatabase, string, CancellationToken, Task<ClusterRow?>> Cluster { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string name, CancellationToken _) =>
+            database.Clusters.AsNoTracking().FirstOrDefault(row => row.Name == name));
+
+    public Func<ClusterDatabase, string, string, CancellationToken, Task<NodeRow?>> Node { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string cluster, string name, CancellationToken _) =>
+            database.Nodes.AsNoTracking().FirstOrDefault(row => row.Cluster == cluster && row.Name == name));
+
+    public Func<ClusterDatabase, string, string, string, CancellationToken, Task<LedgerRow?>> Resource { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string cluster, string kind, string name, CancellationToken _) =>
+            database.Ledger.AsNoTracking().FirstOrDefault(row => row.Cluster == cluster && row.Kind == kind && row.Name == name));
+
+    public Func<ClusterDatabase, string, string, CancellationToken, Task<string?>> Checksum { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string cluster, string url, CancellationToken _) =>
+            database.ArtifactPins.Where(row => row.Cluster == cluster && row.Url == url).Select(row => row.Checksum).FirstOrDefault());
+
+    public Func<ClusterDatabase, string, SecretRow?> Secret { get; } = EF.CompileQuery(
+        (ClusterDatabase database, string name) => database.Secrets.AsNoTracking().FirstOrDefault(row => row.Name == name));
+
+    public static RecordQueries Of(ClusterDatabase database) => OfModels.GetOrCreateValue(database.Model);
+}
