@@ -97,6 +97,7 @@ public sealed class ServerTests
         (await viewer.RunAsync("runs")).ShouldSucceed();
         (await viewer.RunAsync("bootstrap", "demo")).ShouldExitWith(16).Errors.ShouldContain("too low");
         (await (remote with { Key = "nonsense" }).RunAsync("runs")).ShouldExitWith(16).Errors.ShouldContain("does not know the API key");
+        (await (remote with { Key = "a.b.c" }).RunAsync("runs")).ShouldExitWith(16).Errors.ShouldContain("refused the token");
         (await (remote with { Key = null }).RunAsync("runs")).ShouldExitWith(2).Errors.ShouldContain("masterplan keys add NAME --role operator");
         (await (remote with { Address = "http://masterplan.example.org" }).RunAsync("runs")).ShouldExitWith(2).Errors.ShouldContain("unencrypted");
         (await (remote with { Address = $"http://127.0.0.1:{ServerProcess.FreePort()}" }).RunAsync("runs")).ShouldExitWith(16).Errors.ShouldContain("cannot be reached");

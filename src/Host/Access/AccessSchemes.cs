@@ -56,6 +56,9 @@ internal static class AccessSchemes
         var header = context.Request.Headers.Authorization.ToString();
         if (header.StartsWith(ApiKeyHandler.Prefix, StringComparison.OrdinalIgnoreCase))
             return Key;
+        if (header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase) && IdentityProvider.IsToken(header)
+            && context.RequestServices.GetService<IdentityProvider>() is not null)
+            return IdentityProvider.TokenScheme;
         return header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase) || context.Request.Query.ContainsKey("access_token")
             ? Bearer : Cookie;
     }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 
 namespace Masterplan.Host.Access;
 
-internal sealed class Accounts(AccessStore store)
+internal sealed class Accounts(AccessStore store, TimeProvider clock)
 {
     public const string FirstAdmin = "admin";
     private const int ShortestPassword = 8;
@@ -147,7 +147,7 @@ internal sealed class Accounts(AccessStore store)
     {
         try
         {
-            return reader.IsCurrent(this);
+            return reader.IsCurrent(this, clock.GetUtcNow());
         }
         catch (Exception exception) when (exception is DbException or InvalidOperationException or TimeoutException)
         {

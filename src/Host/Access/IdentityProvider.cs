@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.JwtBearer;
+using Microsoft.IdentityModel.Tokens;
 
 namespace Masterplan.Host.Access;
 
@@ -7,8 +9,11 @@ internal sealed record IdentityProvider(Uri Issuer, string ClientId, string? Cli
     ILookup<AccessRole, string> Groups)
 {
     public const string Scheme = "IdentityProvider";
+    public const string TokenScheme = "IdentityProviderToken";
     private const string CallbackPath = "/login/callback";
     private static readonly string[] NameClaims = ["email", "preferred_username", "sub"];
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     public static IdentityProvider? FromEnvironment()
     {
@@ -27,6 +32,9 @@ internal sealed record IdentityProvider(Uri Issuer, string ClientId, string? Cli
             Settings.Read("MASTERPLAN_OIDC_GROUPS_CLAIM") ?? "groups", groups);
     }
 
+    /// <summary>A signed JWT has three parts. Masterplan's own tokens and keys contain no dot.</summary>
+    public static bool IsToken(string text) => text.AsSpan().Count('.') == 2;
+
     public void AddTo(AuthenticationBuilder authentication) => authentication.AddOpenIdConnect(Scheme, options =>
     {
         options.SignInScheme = AccessSchemes.Cookie;
@@ -42,19 +50,59 @@ internal sealed record IdentityProvider(Uri Issuer, string ClientId, string? Cli
         options.Events.OnTicketReceived = LetInAsync;
         options.Events.OnRemoteFailure = context =>
             EndAsync(context, $"The identity provider did not let you in: {context.Failure?.Message}");
+    }).AddJwtBearer(TokenScheme, options =>
+    {
+        (options.Authority, options.Audience, options.RequireHttpsMetadata) = (Issuer.ToString(), ClientId, !Issuer.IsLoopback);
+        (options.MapInboundClaims, options.TokenValidationParameters.ClockSkew) = (false, ClockSkew);
+        options.Events = new() { OnMessageReceived = LoadKeysAsync, OnTokenValidated = AcceptAsync, OnChallenge = ReportOutageAsync };
     });
 
-    public AccessRole? RoleOf(IEnumerable<string> groups) =>
-        Groups.Where(role => role.Intersect(groups, StringComparer.Ordinal).Any()).Select(role => (AccessRole?)role.Key).Max();
+    private AccessRole? RoleOf(ClaimsPrincipal claims) =>
+        Groups.Where(role => role.Any(group => claims.HasClaim(GroupsClaim, group))).Max(role => (AccessRole?)role.Key);
+
+    /// <summary>An address that the provider has not checked may be anybody's.</summary>
+    private static string? NameOf(ClaimsPrincipal claims) => NameClaims.Skip(claims.HasClaim("email_verified", "false") ? 1 : 0)
+        .Select(claims.FindFirstValue).FirstOrDefault(name => name is { Length: > 0 } && !name.Any(char.IsControl));
+
+    /// <summary>The library alone would report an outage of the provider as a bad signature.</summary>
+    private static async Task LoadKeysAsync(MessageReceivedContext context)
+    {
+        // By default, a key that the provider has withdrawn stays valid for another hour.
+        ((BaseConfigurationManager)context.Options.ConfigurationManager!).UseLastKnownGoodConfiguration = false;
+        try
+        {
+            await context.Options.ConfigurationManager.GetConfigurationAsync(context.HttpContext.RequestAborted).WaitAsync(Patience);
+        }
+        catch (Exception exception) when (exception is InvalidOperationException or TimeoutException)
+        {
+            context.Fail(new HttpRequestException(exception.Message, exception));
+        }
+    }
+
+    private Task ReportOutageAsync(JwtBearerChallengeContext context)
+    {
+        if (context.AuthenticateFailure is not HttpRequestException)
+            return Task.CompletedTask;
+        context.HandleResponse();
+        return Results.Problem($"The keys of the identity provider '{Issuer}' could not be read. Try again later, or use an API key.",
+            statusCode: StatusCodes.Status503ServiceUnavailable).ExecuteAsync(context.HttpContext);
+    }
+
+    private Task AcceptAsync(TokenValidatedContext context)
+    {
+        if (NameOf(context.Principal!) is { } name && RoleOf(context.Principal!) is { } role
+            && context.HttpContext.RequestServices.GetRequiredService<Accounts>().Find(name) is not { PasswordHash.Length: > 0 })
+            context.Principal = Principals.OfToken(name, role, TokenScheme, context.SecurityToken.ValidTo + ClockSkew);
+        else
+            context.Fail("None of the token's groups has a role, or a user with a password has its name.");
+        return Task.CompletedTask;
+    }
 
     private async Task LetInAsync(TicketReceivedContext context)
     {
         var (claims, services) = (context.Principal!, context.HttpContext.RequestServices);
-        // An address that the provider has not checked may be anybody's.
-        var names = claims.FindFirstValue("email_verified") == "false" ? NameClaims.Skip(1) : NameClaims;
-        var name = names.Select(claims.FindFirstValue).First(value => value is { Length: > 0 })!;
-        var user = await services.GetRequiredService<Accounts>()
-            .SignInAsync(name, claims.FindFirstValue("sub")!, RoleOf(claims.FindAll(GroupsClaim).Select(claim => claim.Value)));
+        var name = NameOf(claims)!;
+        var user = await services.GetRequiredService<Accounts>().SignInAsync(name, claims.FindFirstValue("sub")!, RoleOf(claims));
         await services.GetRequiredService<AuditLog>().AddLoginAsync(name, user is not null, context.HttpContext);
         if (user is null)
         {

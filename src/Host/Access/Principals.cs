@@ -22,6 +22,10 @@ internal static class Principals
 
     public static ClaimsPrincipal OfOwner(string scheme) => Of(CommandLine, AccessRole.Admin, scheme, new Claim(Owner, ""));
 
+    /// <summary>Takes over no claim of the token, which could otherwise pose as an owner, a key or a session.</summary>
+    public static ClaimsPrincipal OfToken(string name, AccessRole role, string scheme, DateTime expires) =>
+        Of($"{name} (token)", role, scheme, new Claim(ClaimTypes.Expiration, $"{expires:u}"));
+
     /// <summary>Null if the user was removed, the password has changed, or the session was ended by a logout.</summary>
     public static UserAccount? User(this ClaimsPrincipal principal, Accounts accounts) =>
         principal.FindFirstValue(Stamp) is { } stamp && accounts.Find(principal.Identity?.Name ?? "") is { } user && user.Stamp == stamp
@@ -29,8 +33,9 @@ internal static class Principals
 
     public static string? Session(this ClaimsPrincipal principal) => principal.FindFirstValue(SessionId);
 
-    public static bool IsCurrent(this ClaimsPrincipal principal, Accounts accounts) =>
-        principal.HasClaim(claim => claim.Type == Owner) || IsListed(principal, accounts);
+    public static bool IsCurrent(this ClaimsPrincipal principal, Accounts accounts, DateTimeOffset now) =>
+        principal.FindFirstValue(ClaimTypes.Expiration) is { } expires ? now < DateTimeOffset.Parse(expires, CultureInfo.InvariantCulture)
+            : principal.HasClaim(claim => claim.Type == Owner) || IsListed(principal, accounts);
 
     private static bool IsListed(ClaimsPrincipal principal, Accounts accounts) => principal.FindFirstValue(KeyHash) is { } hash
         ? accounts.List.Keys.Any(key => key.Hash == hash)

@@ -14,8 +14,7 @@ internal sealed class WorkflowRequests(
 
     public static IResult? Refusal(ClaimsPrincipal user, AccessRole? role) => role is null || user.IsAtLeast(role.Value)
         ? null
-        : Results.StatusCode(user.Identity is { IsAuthenticated: true } ? StatusCodes.Status403Forbidden
-            : StatusCodes.Status401Unauthorized);
+        : user.Identity is { IsAuthenticated: true } ? Results.StatusCode(StatusCodes.Status403Forbidden) : Results.Challenge();
 
     private async Task<IResult> AnswerAsync(HttpContext context)
     {

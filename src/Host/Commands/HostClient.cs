@@ -27,7 +27,7 @@ internal sealed class HostClient : IAsyncDisposable
         // A redirect must not receive the key.
         var connection = new SocketsHttpHandler { AllowAutoRedirect = false };
         _http = new HttpClient(connection) { BaseAddress = server, Timeout = Timeout.InfiniteTimeSpan };
-        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("ApiKey", key);
+        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(IdentityProvider.IsToken(key) ? "Bearer" : "ApiKey", key);
         Server = server;
     }
 
@@ -203,6 +203,8 @@ internal sealed class HostClient : IAsyncDisposable
         var detail = problem?["detail"]?.ToString() ?? (text.Length > 0 ? text : response.ReasonPhrase ?? "");
         throw response.StatusCode switch
         {
+            HttpStatusCode.Unauthorized when response.RequestMessage?.Headers.Authorization?.Scheme == "Bearer" => new CommandException(
+                $"The server refused the token in {KeySetting}. Check its expiry, audience and groups. Runs continue.", ExitCodes.Server),
             HttpStatusCode.Unauthorized => new CommandException(
                 $"The server does not know the API key of {KeySetting}. `masterplan keys` lists those that it knows.", ExitCodes.Server),
             HttpStatusCode.Forbidden => new CommandException($"The role of the API "

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Claims;
 using System.Security.Cryptography;
 using Masterplan.Host.Access;
 using Masterplan.Host.Setup;
@@ -14,12 +15,14 @@ namespace Masterplan.Host.Tests.Access;
 /// <summary>People sign in at an identity provider, which is played here by a server of its own.</summary>
 public sealed class IdentityProviderTests : IAsyncDisposable
 {
-    private readonly RSA key = RSA.Create(2048);
     private readonly WebApplication provider;
     private readonly HttpClient browser = new(new HttpClientHandler { AllowAutoRedirect = false });
+    private RSA key = RSA.Create(2048);
+    private string keyId = "1";
     private string email = "ada@example.org";
     private string[] groups = ["staff", "platform"];
     private bool isChecked = true;
+    private bool isDown;
     private string? nonce;
 
     public IdentityProviderTests()
@@ -27,8 +30,8 @@ public sealed class IdentityProviderTests : IAsyncDisposable
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         provider = builder.Build();
-        provider.MapGet("/.well-known/openid-configuration", () => Results.Json(new { issuer = Address, authorization_endpoint = $"{Address}/authorize", token_endpoint = $"{Address}/token", jwks_uri = $"{Address}/keys" }));
-        provider.MapGet("/keys", () => Results.Json(new { keys = new[] { new { kty = "RSA", kid = "1", n = Base64UrlEncoder.Encode(key.ExportParameters(false).Modulus), e = Base64UrlEncoder.Encode(key.ExportParameters(false).Exponent) } } }));
+        provider.MapGet("/.well-known/openid-configuration", () => isDown ? Results.StatusCode(502) : Results.Json(new { issuer = Address, authorization_endpoint = $"{Address}/authorize", token_endpoint = $"{Address}/token", jwks_uri = $"{Address}/keys" }));
+        provider.MapGet("/keys", () => Results.Json(new { keys = new[] { new { kty = "RSA", kid = keyId, n = Base64UrlEncoder.Encode(key.ExportParameters(false).Modulus), e = Base64UrlEncoder.Encode(key.ExportParameters(false).Exponent) } } }));
         provider.MapGet("/authorize", (HttpRequest request) =>
         {
             nonce = request.Query["nonce"];
@@ -38,6 +41,8 @@ public sealed class IdentityProviderTests : IAsyncDisposable
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private static DateTime Now => TimeProvider.System.GetUtcNow().UtcDateTime;
 
     private string Address => provider.Urls.First();
 
@@ -80,6 +85,110 @@ public sealed class IdentityProviderTests : IAsyncDisposable
         server.Accounts.Find("subject-1").ShouldNotBeNull();
     }
 
+    [Fact]
+    public async Task Each_token_has_the_role_of_its_groups_and_changes_no_user()
+    {
+        await using var server = await StartAsync();
+        var old = IdToken(token => token.Claims["groups"] = "heads");
+        (await StatusAsync(server, IdToken())).ShouldBe(HttpStatusCode.OK);
+        server.Accounts.Find(email).ShouldBeNull();
+
+        (await SignInAsync(server)).Dispose();
+        (await StatusAsync(server, old, "/api/users")).ShouldBe(HttpStatusCode.OK);
+        (await StatusAsync(server, IdToken(token => token.Claims[ClaimTypes.Role] = "Admin"), "/api/users")).ShouldBe(HttpStatusCode.Forbidden);
+        server.Accounts.Find(email)!.Role.ShouldBe(AccessRole.Operator);
+    }
+
+    [Fact]
+    public async Task Forged_foreign_and_expired_tokens_are_refused()
+    {
+        await using var server = await StartAsync();
+        using var other = RSA.Create(2048);
+        var attacks = new Dictionary<string, string>
+        {
+            ["other audience"] = IdToken(token => token.Audience = "kubectl"),
+            ["no audience"] = IdToken(token => token.Audience = null),
+            ["other issuer"] = IdToken(token => token.Issuer = "https://id.example.org"),
+            ["other key"] = IdToken(token => token.SigningCredentials = new(new RsaSecurityKey(other) { KeyId = "1" }, "RS256")),
+            ["public key as secret"] = IdToken(token => token.SigningCredentials = new(new SymmetricSecurityKey(key.ExportSubjectPublicKeyInfo()) { KeyId = "1" }, "HS256")),
+            ["algorithm none"] = IdToken(token => token.SigningCredentials = null),
+            ["expired"] = IdToken(token => token.Expires = Now.AddMinutes(-1)),
+            ["no expiry"] = IdToken(token => token.Expires = null),
+            ["not yet valid"] = IdToken(token => token.NotBefore = Now.AddMinutes(4)),
+            ["no group"] = IdToken(token => token.Claims.Remove("groups")),
+            ["other group"] = IdToken(token => token.Claims["groups"] = "Platform"),
+            ["no name"] = IdToken(token => token.Claims = new Dictionary<string, object> { ["groups"] = groups }),
+            ["user with a password"] = IdToken(token => token.Claims["email"] = "aDMIN"),
+            ["no JWT"] = "a.b.c",
+        };
+        foreach (var (attack, token) in attacks)
+            (await StatusAsync(server, token)).ShouldBe(HttpStatusCode.Unauthorized, attack);
+        (await StatusAsync(server, IdToken())).ShouldBe(HttpStatusCode.OK);
+    }
+
+    [Theory]
+    [InlineData("ada@example.org")]
+    [InlineData("key deploy")]
+    public async Task Audit_log_names_the_holder_of_a_token_unlike_any_key(string name)
+    {
+        await using var server = await StartAsync();
+        (email, groups) = (name, ["heads"]);
+        (await server.SendAsync(HttpMethod.Delete, "/api/users/Viewer", token: IdToken())).Dispose();
+        using var audit = await server.SendAsync(HttpMethod.Get, "/api/audit", token: IdToken());
+        (await audit.Content.ReadAsStringAsync(Token)).ShouldContain($"\"who\":\"{name} (token)\"");
+    }
+
+    [Fact]
+    public async Task Token_cannot_be_exchanged_for_a_session()
+    {
+        await using var server = await StartAsync();
+        (await SignInAsync(server)).Dispose();
+        var stamped = IdToken(token => token.Claims["stamp"] = server.Accounts.Find(email)!.Stamp);
+        using var refreshed = await server.SendAsync(HttpMethod.Post, "/elsa/api/identity/refresh-token", "{}", stamped);
+        refreshed.StatusCode.ShouldBe(HttpStatusCode.Unauthorized);
+        using var page = await server.SendAsync(HttpMethod.Get, "/runs", token: stamped);
+        (page.StatusCode, page.Headers.Contains("Set-Cookie")).ShouldBe((HttpStatusCode.OK, false));
+    }
+
+    [Fact]
+    public async Task Access_of_open_streams_ends_with_the_token()
+    {
+        await using var server = await StartAsync();
+        var reader = Principals.OfToken(email, AccessRole.Viewer, IdentityProvider.TokenScheme, Now.AddMinutes(5));
+        (reader.IsCurrent(server.Accounts, Now), reader.IsCurrent(server.Accounts, Now.AddMinutes(6))).ShouldBe((true, false));
+    }
+
+    [Fact]
+    public async Task Outage_of_the_provider_is_reported_until_its_keys_are_known()
+    {
+        await using var server = await StartAsync(hasCloud: true);
+        isDown = true;
+        (await StatusAsync(server, IdToken())).ShouldBe(HttpStatusCode.ServiceUnavailable);
+        using (var start = await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", "{}", IdToken()))
+            (await start.Content.ReadAsStringAsync(Token)).ShouldContain("could not be read");
+        (await StatusAsync(server, await server.TokenAsync(AccessRole.Viewer))).ShouldBe(HttpStatusCode.OK);
+
+        isDown = false;
+        (await StatusAsync(server, IdToken())).ShouldBe(HttpStatusCode.OK);
+        isDown = true;
+        (await StatusAsync(server, IdToken())).ShouldBe(HttpStatusCode.OK);
+    }
+
+    [Fact]
+    public async Task Withdrawn_key_is_refused_once_its_successor_is_known()
+    {
+        await using var server = await StartAsync();
+        using var withdrawn = key;
+        var old = IdToken();
+        (await StatusAsync(server, old)).ShouldBe(HttpStatusCode.OK);
+
+        (key, keyId) = (RSA.Create(2048), "2");
+        var deadline = Now.AddSeconds(30);
+        while (await StatusAsync(server, IdToken()) != HttpStatusCode.OK)
+            Now.ShouldBeLessThan(deadline);
+        (await StatusAsync(server, old)).ShouldBe(HttpStatusCode.Unauthorized);
+    }
+
     public async ValueTask DisposeAsync()
     {
         browser.Dispose();
@@ -87,7 +196,7 @@ public sealed class IdentityProviderTests : IAsyncDisposable
         key.Dispose();
     }
 
-    private async Task<TestServer> StartAsync()
+    private async Task<TestServer> StartAsync(bool hasCloud = false)
     {
         await provider.StartAsync(Token);
         Settings.Use(new Dictionary<string, string?>
@@ -97,7 +206,7 @@ public sealed class IdentityProviderTests : IAsyncDisposable
             ["MASTERPLAN_OIDC_OPERATORS"] = "platform, oncall",
             ["MASTERPLAN_OIDC_ADMINS"] = "heads",
         });
-        return await TestServer.StartAsync();
+        return await (hasCloud ? TestServer.StartWithCloudAsync() : TestServer.StartAsync());
     }
 
     private async Task<HttpResponseMessage> SignInAsync(TestServer server)
@@ -113,12 +222,26 @@ public sealed class IdentityProviderTests : IAsyncDisposable
         return answer.StatusCode;
     }
 
-    private string IdToken() => new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
+    private static async Task<HttpStatusCode> StatusAsync(TestServer server, string token, string path = "/api/clusters")
+    {
+        using var answer = await server.SendAsync(HttpMethod.Get, path, token: token);
+        return answer.StatusCode;
+    }
+
+    private string IdToken(Action<SecurityTokenDescriptor>? change = null)
+    {
+        var token = Descriptor();
+        change?.Invoke(token);
+        return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(token);
+    }
+
+    private SecurityTokenDescriptor Descriptor() => new()
     {
         Issuer = Address,
         Audience = "masterplan",
-        Expires = TimeProvider.System.GetUtcNow().AddMinutes(5).UtcDateTime,
+        IssuedAt = Now,
+        Expires = Now.AddMinutes(5),
         Claims = new Dictionary<string, object> { ["sub"] = "subject-1", ["email"] = email, ["email_verified"] = isChecked, ["groups"] = groups, ["nonce"] = nonce! },
-        SigningCredentials = new(new RsaSecurityKey(key) { KeyId = "1" }, SecurityAlgorithms.RsaSha256),
-    });
+        SigningCredentials = new(new RsaSecurityKey(key) { KeyId = keyId }, SecurityAlgorithms.RsaSha256),
+    };
 }
