@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Masterplan.Runtime.Authoring;
 
-/// <summary>The types are Literal, Object, Variable, Input, JavaScript and Liquid.</summary>
+/// <summary>The types are Literal, Object, Variable, Input, JavaScript, CSharp and Liquid.</summary>
 public sealed record Expression(string Type, object? Value);
 
 public abstract class Input(Expression expression, Type type)

@@ -8,6 +8,8 @@ internal sealed class DefinitionScope(ExpressionChecker expressions)
 
     public IReadOnlyList<DefinitionFault> Faults => _faults;
 
+    public IEnumerable<Variable> Variables => _variables.SelectMany(scope => scope);
+
     public IReadOnlyList<ArgumentDefinition> Inputs { get; set; } = [];
 
     public IReadOnlyList<ArgumentDefinition> Outputs { get; set; } = [];
@@ -30,8 +32,7 @@ internal sealed class DefinitionScope(ExpressionChecker expressions)
     }
 
     public Variable? FindVariable(string id) =>
-        _variables.SelectMany(scope => scope).FirstOrDefault(variable => variable.Id == id)
-            ?? _variables.SelectMany(scope => scope).FirstOrDefault(variable => variable.Name == id);
+        Variables.FirstOrDefault(variable => variable.Id == id) ?? Variables.FirstOrDefault(variable => variable.Name == id);
 
     /// <summary>Reads <c>{"id","name"}</c>, given as an object or as text.</summary>
     public Variable? ReadVariable(JsonNode? node, string path)
@@ -66,12 +67,15 @@ internal sealed class DefinitionScope(ExpressionChecker expressions)
                 return ReadInput(value, $"{path}.value");
             case "JavaScript":
                 return expressions.JavaScript(value, $"{path}.value", this);
+            case "CSharp":
+                CSharpExpression.Check(References.Text(value) ?? "", $"{path}.value", this);
+                return new Expression(syntax, References.Text(value) ?? "");
             case "Liquid":
                 return ExpressionChecker.Liquid(value, $"{path}.value", this);
             default:
                 Fault(
                     $"{path}.type",
-                    $"The expression type '{syntax}' is unknown. Known: Literal, Object, Variable, Input, JavaScript, Liquid.");
+                    $"The expression type '{syntax}' is unknown. Known: Literal, Object, Variable, Input, JavaScript, CSharp, Liquid.");
                 return null;
         }
     }

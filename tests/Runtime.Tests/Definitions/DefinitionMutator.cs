@@ -10,7 +10,7 @@ internal sealed class DefinitionMutator(Random random, IReadOnlyList<ActivityDes
 {
     private static readonly string[] Words =
     [
-        "", " ", "Literal", "JavaScript", "Liquid", "Object", "Variable", "Input", "Delegate", "Secret", "Elsa.Flowchart", "Elsa.Sequence", "Elsa.HttpEndpoint", "Elsa.Cron", "Elsa.NotFoundActivity",
+        "", " ", "Literal", "JavaScript", "CSharp", "Liquid", "Object", "Variable", "Input", "Delegate", "Secret", "Elsa.Flowchart", "Elsa.Sequence", "Elsa.HttpEndpoint", "Elsa.Cron", "Elsa.NotFoundActivity",
         "root", "A0", "Flowchart1", "v1", "0 0 * * *", "99:99:99", "-1", "1e999", "{", "}", "[", "{{ x", "{% for", "return (", "((((((((((", "a//b", "{id}", "{a}/{a}", "\u0000", "\ud800", "🧨", "\"", "\\", "null", "true", "Europe/Atlantis",
         "UnregisteredClrType:System.Uri, System.Private.Uri", "List<List<List<String>>>", "String[][][]", "http://[", "169.254.169.254",
     ];

@@ -24,6 +24,7 @@ internal static class Choices
         ExpressionSyntax.Of("Variable"),
         ExpressionSyntax.Of("Input"),
         ExpressionSyntax.Of("JavaScript", language: "javascript"),
+        ExpressionSyntax.Of("CSharp", language: "csharp") with { DisplayName = "C#" },
         ExpressionSyntax.Of("Liquid", language: "liquid"),
     ];
 

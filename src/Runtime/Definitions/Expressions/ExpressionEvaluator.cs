@@ -14,6 +14,7 @@ internal sealed class ExpressionEvaluator(JavaScriptEngine javaScript, RuntimeOp
                 "Input" =>
                     Values.To(context.ExpressionInput.TryGetValue((string)expression.Value!, out var value) ? value : null, returnType),
                 "JavaScript" => Values.To(javaScript.Evaluate((string)expression.Value!, context), returnType),
+                "CSharp" => Values.To(CSharpExpression.Evaluate((string)expression.Value!, context), returnType),
                 "Liquid" => Values.To(LiquidTemplate.Render((string)expression.Value!, context, options), returnType),
                 _ => throw new ExpressionException($"The expression type '{expression.Type}' is unknown."),
             };

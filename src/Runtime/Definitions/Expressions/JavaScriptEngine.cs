@@ -124,7 +124,7 @@ internal sealed class JavaScriptEngine(RuntimeOptions options)
         _ => e.Message,
     };
 
-    private static string Shortened(string script) => script.Length > 200 ? script[..200] + "…" : script;
+    internal static string Shortened(string script) => script.Length > 200 ? script[..200] + "…" : script;
 
     private Prepared<Script> Prepare(string script)
     {
