@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
@@ -16,6 +17,18 @@ public sealed class ConsumersTests(SharedServer shared) : IClassFixture<SharedSe
         var published = await PostAsync("/bulk-actions/publish/workflow-definitions/by-definition-ids", """{"definitionIds":["shared"]}""");
         published["updatedConsumers"]!.ToJsonString().ShouldBe("""["consumer"]""");
         (await PostAsync("/workflow-definitions/shared/update-references", "{}"))["affectedWorkflows"]!.AsArray().ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Consumers_include_indirect_ones_and_need_a_known_definition()
+    {
+        foreach (var (name, type) in new[] { ("Leaf", "Elsa.Sequence"), ("Branch", "Leaf"), ("Tree", "Branch") })
+            await SaveAsync($$$"""{"definitionId":"{{{name}}}","name":"{{{name}}}","options":{"usableAsActivity":true},"root":{"id":"r","type":"{{{type}}}","version":1}}""");
+        var token = await shared.Server.TokenAsync(AccessRole.Viewer);
+        using var known = await shared.Server.SendAsync(HttpMethod.Get, "/elsa/api/workflow-definitions/Leaf/consumers", token: token);
+        (await known.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)).ShouldContain("""["Branch","Tree"]""");
+        using var unknown = await shared.Server.SendAsync(HttpMethod.Get, "/elsa/api/workflow-definitions/none/consumers", token: token);
+        unknown.StatusCode.ShouldBe(HttpStatusCode.NotFound);
     }
 
     private static string Used(string text) =>

@@ -9,9 +9,18 @@ internal static class DefinitionListEndpoints
             async (IDefinitionCatalog catalog, CancellationToken token) => ElsaJson.Json(new { Count = await catalog.CountAsync(token) }));
         api.MapGet("/workflow-definitions/validation/is-name-unique", IsNameUniqueAsync);
         api.MapGet("/workflow-definitions/{definitionId}/versions", VersionsAsync);
-        api.MapGet("/workflow-definitions/{definitionId}/consumers",
-            async (string definitionId, IDefinitionCatalog catalog, CancellationToken token) =>
-            ElsaJson.Json(new { ConsumingWorkflowDefinitionIds = await catalog.ConsumersAsync(definitionId, token) }));
+        api.MapGet("/workflow-definitions/{definitionId}/consumers", ConsumersAsync);
+    }
+
+    private static async Task<IResult> ConsumersAsync(string definitionId, IWorkflowDefinitions definitions, IDefinitionCatalog catalog,
+        CancellationToken cancellationToken)
+    {
+        if (await definitions.FindAsync(definitionId, cancellationToken: cancellationToken) is null)
+            return Results.NotFound();
+        List<string> found = [definitionId];
+        for (var i = 0; i < found.Count; i++)
+            found = [.. found.Union(await catalog.ConsumersAsync(found[i], cancellationToken))];
+        return ElsaJson.Json(new { ConsumingWorkflowDefinitionIds = found[1..] });
     }
 
     private static async Task<IResult> ListAsync(HttpRequest request, ClaimsPrincipal user, IDefinitionCatalog catalog,
