@@ -9,16 +9,18 @@ public sealed class DeleteInstance : CloudNodeActivity
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
-        var ours = (await CloudResources.InstancesAsync(scope)).FirstOrDefault(instance => instance.Name == node.Name);
+        var ours = (await CloudResources.InstancesAsync(scope, node.Name)).FirstOrDefault(instance => instance.Name == node.Name);
         if (ours is not null)
-            return await DetachVolumesAsync(scope, ours)
-                ?? await CloudStep.ChangeAsync(scope, $"Deleting instance '{node.Name}'",
-                    () => scope.Cloud.Instances.DeleteAsync(ours.Id, scope.CancellationToken));
+            return await AdvanceAsync(scope, ours);
         await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         await scope.Registry.ForgetNodeAsync(scope.Plan, node, scope.CancellationToken);
         scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
         return CloudStep.Settled;
     }
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, Instance instance) =>
+        await DetachVolumesAsync(scope, instance) ?? await CloudStep.ChangeAsync(scope, $"Deleting instance '{instance.Name}'",
+            () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
 
     /// <summary>Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.</summary>
     private static async Task<CloudStep?> DetachVolumesAsync(ClusterScope scope, Instance instance)

@@ -9,7 +9,7 @@ public sealed class DeleteResources : CloudActivity
 {
     [Required]
     [Input(DisplayName = "Kind", Description = "The kind of resource.", UIHint = InputUIHints.DropDown,
-        Options = new[] { ResourceKinds.ElasticIp, ResourceKinds.SecurityGroup, ResourceKinds.AntiAffinityGroup,
+        Options = new[] { ResourceKinds.Instance, ResourceKinds.ElasticIp, ResourceKinds.SecurityGroup, ResourceKinds.AntiAffinityGroup,
             ResourceKinds.SshKey, ResourceKinds.Template, ResourceKinds.ApiKey, ResourceKinds.IamRole,
             ResourceKinds.Volume, ResourceKinds.VolumeSnapshot })]
     public Input<string> Kind { get; set; } = default!;
@@ -33,6 +33,9 @@ public sealed class DeleteResources : CloudActivity
         {
             if (await scope.Ledger.IsSharedAsync(scope.Cluster, resource.Id, scope.CancellationToken))
                 continue;
+            if (kind == ResourceKinds.Instance)
+                return await scope.Cloud.Instances.FindAsync(Guid.Parse(resource.Id), scope.CancellationToken) is { IsLeaving: false } found
+                    ? await DeleteInstance.AdvanceAsync(scope, found) : CloudStep.Waiting($"Instance '{resource.Name}' is being deleted");
             try
             {
                 return await CloudStep.ChangeAsync(scope, $"Deleting {kind} '{resource.Name}'", () => DeleteAsync(scope, kind, resource));
