@@ -12,6 +12,13 @@ public sealed class ConfigureNode : NodeActivity
         await using var node = await scope.OpenAsync(name);
         var found = await node.InspectAsync(desired.Paths, scope.CancellationToken);
         CheckSharedKeys(name, desired, found);
+        if (desired.AllFiles.Any(file => found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256))
+        {
+            await OutdatedRecords.AdoptKeysAsync(scope, node);
+            await OutdatedRecords.AdoptVersionAsync(scope, node);
+            desired = await scope.ConfigurationAsync(name);
+        }
+
         var changes = NodeChanges.Compare(desired, found);
         var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
         if (memory.ConfiguredAt is not null && (Disrupts(scope.Plan.Node(name), changes) || await IsInTurnAsync(scope, name)))

@@ -151,7 +151,7 @@ public sealed record EncryptionKey(string Name, string Secret, bool IsRetired = 
 
     /// <summary>The new key only decrypts until every API server has it.</summary>
     public static IReadOnlyList<EncryptionKey> Add(IReadOnlyList<EncryptionKey> keys) =>
-        Newest(keys) == keys[0] ? [.. keys, Create(keys.Count + 1)] : keys;
+        Newest(keys) == keys[0] ? [.. keys, Create(NumberOf(keys[0]) + 1)] : keys;
 
     public static IReadOnlyList<EncryptionKey> Use(IReadOnlyList<EncryptionKey> keys) =>
         [Newest(keys), .. keys.Where(key => key != Newest(keys))];
@@ -165,9 +165,9 @@ public sealed record EncryptionKey(string Name, string Secret, bool IsRetired = 
 
     public override string ToString() => Name;
 
-    private static EncryptionKey Newest(IReadOnlyList<EncryptionKey> keys) => keys.First(key => key.Name == NameOf(keys.Count));
+    private static EncryptionKey Newest(IReadOnlyList<EncryptionKey> keys) => keys.OrderBy(NumberOf).Last();
 
-    private static EncryptionKey Create(int number) => new(NameOf(number), Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));
+    private static EncryptionKey Create(int number) => new($"key{number}", Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));
 
-    private static string NameOf(int number) => $"key{number}";
+    private static int NumberOf(EncryptionKey key) => int.Parse(key.Name["key".Length..], CultureInfo.InvariantCulture);
 }

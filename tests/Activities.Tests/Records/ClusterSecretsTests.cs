@@ -10,6 +10,13 @@ public sealed class ClusterSecretsTests
     private readonly MemorySecrets store = new();
 
     [Fact]
+    public void A_rotation_continues_after_a_key_that_was_adopted_from_a_master()
+    {
+        EncryptionKey.Use(EncryptionKey.Add([new("key3", "adopted"), new("key1", "old")]))[0].Name.ShouldBe("key4");
+        EncryptionKey.Use([new("key2", "adopted"), new("key1", "old"), new("key2", "added before")])[0].Secret.ShouldBe("added before");
+    }
+
+    [Fact]
     public void Each_secret_is_made_once_and_handed_out_again_to_another_process()
     {
         var (first, second) = (Secrets(), Secrets());

@@ -20,6 +20,7 @@ try
 {
     await (start.Program switch
     {
+        "kubelet" when start.Arguments is ["--version"] => Console.Out.WriteLineAsync($"Kubernetes v{start.Version}"),
         "kubelet" => KubeletStandIn.RunAsync(start, stop.Token),
         "flanneld" => FlanneldStandIn.RunAsync(start, stop.Token),
         "kube-apiserver" => ApiServerStandIn.RunAsync(start, stop.Token),

@@ -16,6 +16,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity
         var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
         var isDue = memory.Version != version.ToString();
         await using var machine = await scope.OpenAsync(name);
+        await OutdatedRecords.AdoptKeysAsync(scope, machine);
         var desired = await scope.ConfigurationAsync(name, version);
         desired = desired with { StaticPods = [.. desired.StaticPods.Where(pod => pod.Name != StaticPods.Etcd)] };
         // An only master has no API server meanwhile, so nothing before this may need one.

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 internal static class ControlPlaneFiles
@@ -14,6 +16,10 @@ internal static class ControlPlaneFiles
         TextFile.Readable(AuditPolicy, AuditPolicyDocument),
         TextFile.Readable(Admission, AdmissionConfiguration),
     ];
+
+    public static IReadOnlyList<EncryptionKey> KeysIn(byte[] encryption) =>
+        [.. Regex.Matches(Encoding.UTF8.GetString(encryption), @"name: (key[0-9]{1,6})\s+secret: ([A-Za-z0-9+/]{43}=)")
+            .Select(key => new EncryptionKey(key.Groups[1].Value, key.Groups[2].Value))];
 
     private const string AuthenticationConfiguration =
         """

@@ -1,0 +1,35 @@
+namespace Masterplan.Activities.Nodes;
+
+/// <summary>Records from a backup may be older than the cluster. Applied as they are, they would destroy keys or downgrade nodes.</summary>
+internal static class OutdatedRecords
+{
+    private const int LargestFile = 1 << 20;
+
+    /// <summary>Stores encryption keys that only the master has.</summary>
+    public static async Task AdoptKeysAsync(ClusterScope scope, INode node)
+    {
+        if (scope.Plan.Node(node.Name).Role != NodeRole.Master
+            || (await node.InspectAsync([ControlPlaneFiles.Encryption], scope.CancellationToken)).Count == 0)
+            return;
+        var used = ControlPlaneFiles.KeysIn(await node.ReadAsync(ControlPlaneFiles.Encryption, 0, LargestFile, scope.CancellationToken));
+        var stored = scope.Secrets.EncryptionKeys(scope.Cluster);
+        if (used.All(key => stored.Any(known => known.Secret == key.Secret)))
+            return;
+        scope.Secrets.SaveEncryptionKeys(scope.Cluster, [.. used.UnionBy(stored, key => key.Secret)]);
+        scope.Context.AddExecutionLogEntry("Warning", $"Node '{node.Name}' has a newer encryption key than the records. It is stored now.");
+    }
+
+    /// <summary>Records the kubelet's version if it is newer. An upgrade replaces the kubelet last.</summary>
+    public static async Task AdoptVersionAsync(ClusterScope scope, INode node)
+    {
+        var answer = await node.RunAsync(new($"{NodePaths.Binaries}/kubelet", "--version"), scope.CancellationToken);
+        if (!KubernetesVersion.TryParse(answer.Output.Trim().Split(' ')[^1], out var found) || found <= await scope.VersionAsync(node.Name))
+            return;
+        // A cancelled upgrade may have installed it without starting it.
+        await scope.RestartAsync(node, [NodeUnits.Kubelet]);
+        await scope.Registry.RememberAsync(scope.Cluster, node.Name, row => row.Version = found.ToString(), scope.CancellationToken);
+        scope.Context.AddExecutionLogEntry("Warning", $"Node '{node.Name}' has {found}, newer than its records. It keeps that version.");
+        if ((await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken)).All(row => row.Version == found.ToString()))
+            await scope.Registry.SetVersionAsync(scope.Cluster, found, scope.CancellationToken);
+    }
+}
