@@ -73,6 +73,8 @@ public sealed class VolumesTests
         gone["warnings"].ShouldContain($"The volume {volume.Name} (10 GiB) stays in zone ch-gva-2");
         gone["warnings"].ShouldContain("The volume-snapshot by-hand (10 GiB) stays in zone ch-gva-2");
         gone["next"].ShouldBe("Cluster 'demo' is gone, but for what the warnings name.");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1, AddOns), "--speed", Stage.Speed)).ShouldSucceed();
+        (await stage.RunAsync("teardown", "demo", "--delete-volumes")).ShouldSucceed();
         (await cloud.BlockStorage.ListAsync(Token)).ShouldHaveSingleItem().Instance.ShouldBeNull();
         await waiter.WaitAsync(await cloud.BlockStorage.DeleteSnapshotAsync(snapshot, Token), "Deleting the snapshot", cancellationToken: Token);
         await waiter.WaitAsync(await cloud.BlockStorage.DeleteAsync(volume.Id, Token), "Deleting the volume", cancellationToken: Token);

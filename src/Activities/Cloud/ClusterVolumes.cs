@@ -6,24 +6,25 @@ public static class ClusterVolumes
 {
     public static async Task<IReadOnlyList<ClusterVolume>> ListAsync(
         IExoscaleApi cloud, ClusterPlan plan, CancellationToken cancellationToken) =>
-        plan.Spec.AddOns.Volumes ? await FindAsync(cloud, plan.Name, cancellationToken) : [];
+        plan.Spec.AddOns.Volumes ? await FindAsync(cloud, plan, cancellationToken) : [];
 
     /// <summary>Includes snapshots that people made of the cluster's volumes.</summary>
     public static async Task<IReadOnlyList<ClusterVolume>> FindAsync(
-        IExoscaleApi cloud, string cluster, CancellationToken cancellationToken)
+        IExoscaleApi cloud, ClusterPlan plan, CancellationToken cancellationToken)
     {
-        var volumes = (await cloud.BlockStorage.ListAsync(cancellationToken)).Where(volume => IsOf(cluster, volume.Name)).ToList();
+        var volumes = (await cloud.BlockStorage.ListAsync(cancellationToken)).Where(one => IsOf(plan, one.Name, one.CreatedAt)).ToList();
         return
         [
             .. from volume in volumes select new ClusterVolume(ResourceKinds.Volume, volume.Id, volume.Name, volume.Size),
             .. from snapshot in await cloud.BlockStorage.ListSnapshotsAsync(cancellationToken)
-               where IsOf(cluster, snapshot.Name) || volumes.Exists(volume => volume.Id == snapshot.BlockStorageVolume?.Id)
+               where IsOf(plan, snapshot.Name, snapshot.CreatedAt) || volumes.Exists(volume => volume.Id == snapshot.BlockStorageVolume?.Id)
                select new ClusterVolume(ResourceKinds.VolumeSnapshot, snapshot.Id, snapshot.Name, snapshot.VolumeSize),
         ];
     }
 
-    private static bool IsOf(string cluster, string name) =>
-        name.StartsWith($"{cluster}-", StringComparison.Ordinal) && Guid.TryParseExact(name[(cluster.Length + 1)..], "D", out _);
+    /// <summary>An earlier cluster of the same name may have left its volumes.</summary>
+    private static bool IsOf(ClusterPlan plan, string name, DateTimeOffset? createdAt) => !(createdAt < plan.CreatedAt)
+        && name.StartsWith($"{plan.Name}-", StringComparison.Ordinal) && Guid.TryParseExact(name[(plan.Name.Length + 1)..], "D", out _);
 }
 
 /// <summary>Size is in GiB.</summary>

@@ -122,7 +122,7 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
             faults.Add(new("access.operatorCidrs",
                 "Only loopback may reach the nodes over SSH, so nobody can. Write the network that this program runs in."));
         if (!plan.Spec.AddOns.Volumes && held.Any(entry => entry.Kind == ResourceKinds.ApiKey)
-            && await ClusterVolumes.FindAsync(cloud, plan.Name, cancellationToken) is { Count: > 0 } volumes)
+            && await ClusterVolumes.FindAsync(cloud, plan, cancellationToken) is { Count: > 0 } volumes)
             faults.Add(new("addOns.volumes", $"Volumes cannot be switched "
                 + $"off while some exist: {string.Join(", ", volumes)}. Delete their claims and snapshots first."));
         if (plan.Spec.AddOns.Volumes && !await MayManageKeysAsync(cloud, cancellationToken))

@@ -11,7 +11,8 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         var row = await FindAsync(cluster, cancellationToken)
             ?? throw new ConfigurationException($"Cluster '{cluster}'", "",
                 "No such cluster is known here. `masterplan status` lists those that are.");
-        return _plans.GetOrAdd($"{cluster}\n{row.SpecYaml}", _ => new ClusterPlan(ClusterSpecReader.Read(row.SpecYaml, cluster)));
+        return _plans.GetOrAdd($"{cluster} {row.CreatedAt:o}\n{row.SpecYaml}",
+            _ => new ClusterPlan(ClusterSpecReader.Read(row.SpecYaml, cluster)) { CreatedAt = row.CreatedAt });
     }
 
     public Task<ClusterRow?> FindAsync(string cluster, CancellationToken cancellationToken = default) => databases.UseAsync(

@@ -13,6 +13,8 @@ public sealed class ClusterPlan
         Groups = SecurityGroups.Plan(this);
     }
 
+    public DateTimeOffset? CreatedAt { get; init; }
+
     public ClusterSpec Spec { get; }
 
     public string Name => Spec.Name;

@@ -47,7 +47,8 @@ public sealed class BlockStorageApi(ExoscaleRequests requests)
 }
 
 /// <summary>The size is in GiB.</summary>
-public sealed record Volume(Guid Id = default, string Name = "", long Size = 0, VolumeState State = default, ResourceRef? Instance = null);
+public sealed record Volume(Guid Id = default, string Name = "", long Size = 0, VolumeState State = default, ResourceRef? Instance = null,
+    DateTimeOffset? CreatedAt = null);
 
 public enum VolumeState
 {
@@ -64,4 +65,5 @@ public enum VolumeState
 }
 
 /// <summary>The size is in GiB.</summary>
-public sealed record VolumeSnapshot(Guid Id = default, string Name = "", long VolumeSize = 0, ResourceRef? BlockStorageVolume = null);
+public sealed record VolumeSnapshot(Guid Id = default, string Name = "", long VolumeSize = 0, ResourceRef? BlockStorageVolume = null,
+    DateTimeOffset? CreatedAt = null);

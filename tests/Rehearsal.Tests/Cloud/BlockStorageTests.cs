@@ -15,10 +15,10 @@ public sealed class BlockStorageTests
         await using var cloud = await TestCloud.StartAsync();
         var instance = await cloud.CreateInstanceAsync();
         var id = await cloud.DoneAsync(cloud.Api.BlockStorage.CreateAsync("demo-1", 10, cancellationToken: Cancellation));
-        (await cloud.Api.BlockStorage.ListAsync(Cancellation)).ShouldHaveSingleItem().ShouldBe(new() { Id = id, Name = "demo-1", Size = 10, State = VolumeState.Detached });
+        ((await cloud.Api.BlockStorage.ListAsync(Cancellation)).ShouldHaveSingleItem() with { CreatedAt = null }).ShouldBe(new() { Id = id, Name = "demo-1", Size = 10, State = VolumeState.Detached });
 
         await cloud.DoneAsync(cloud.Api.BlockStorage.AttachAsync(id, instance, Cancellation));
-        (await cloud.Api.BlockStorage.GetAsync(id, Cancellation)).ShouldBe(new() { Id = id, Name = "demo-1", Size = 10, State = VolumeState.Attached, Instance = new(instance) });
+        ((await cloud.Api.BlockStorage.GetAsync(id, Cancellation)) with { CreatedAt = null }).ShouldBe(new() { Id = id, Name = "demo-1", Size = 10, State = VolumeState.Attached, Instance = new(instance) });
         await RefusedAsync(cloud.Api.BlockStorage.DeleteAsync(id, Cancellation), HttpStatusCode.Conflict);
         await RefusedAsync(cloud.Api.Instances.DeleteAsync(instance, Cancellation), HttpStatusCode.Conflict);
 
@@ -35,7 +35,7 @@ public sealed class BlockStorageTests
         await using var cloud = await TestCloud.StartAsync();
         var instance = await cloud.CreateInstanceAsync();
         var id = await cloud.DoneAsync(cloud.Api.BlockStorage.CreateAsync("demo-1", 10, cancellationToken: Cancellation));
-        (await cloud.Api.BlockStorage.ResizeAsync(id, 20, Cancellation)).ShouldBe(new() { Id = id, Name = "demo-1", Size = 20, State = VolumeState.Detached });
+        ((await cloud.Api.BlockStorage.ResizeAsync(id, 20, Cancellation)) with { CreatedAt = null }).ShouldBe(new() { Id = id, Name = "demo-1", Size = 20, State = VolumeState.Detached });
         await RefusedAsync(cloud.Api.BlockStorage.ResizeAsync(id, 19, Cancellation), HttpStatusCode.BadRequest);
 
         await cloud.DoneAsync(cloud.Api.BlockStorage.AttachAsync(id, instance, Cancellation));
@@ -49,7 +49,7 @@ public sealed class BlockStorageTests
         await using var cloud = await TestCloud.StartAsync();
         var source = await cloud.DoneAsync(cloud.Api.BlockStorage.CreateAsync("demo-1", 10, cancellationToken: Cancellation));
         var snapshot = await cloud.DoneAsync(cloud.Api.BlockStorage.CreateSnapshotAsync(source, "demo-2", Cancellation));
-        (await cloud.Api.BlockStorage.ListSnapshotsAsync(Cancellation)).ShouldHaveSingleItem()
+        ((await cloud.Api.BlockStorage.ListSnapshotsAsync(Cancellation)).ShouldHaveSingleItem() with { CreatedAt = null })
             .ShouldBe(new() { Id = snapshot, Name = "demo-2", VolumeSize = 10, BlockStorageVolume = new(source) });
 
         await RefusedAsync(cloud.Api.BlockStorage.CreateAsync("demo-3", 9, snapshot, Cancellation), HttpStatusCode.BadRequest);
