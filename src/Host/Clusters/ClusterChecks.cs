@@ -16,7 +16,8 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
     private async Task<ClusterPlan> BootstrapAsync(string specYaml, int workers, string pool)
     {
         var known = await Registry.FindAsync(_cluster, cancellationToken);
-        var plan = new ClusterPlan(ClusterSpecReader.Read(SpecRevision.Next(known, _cluster, specYaml, workers, pool), _cluster));
+        var spec = ClusterSpecReader.Read(SpecRevision.Next(known, _cluster, specYaml, workers, pool), _cluster);
+        var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
         await services.GetRequiredService<PlanChecks>().CheckAsync(plan, cancellationToken);
         if (known is null)
@@ -48,7 +49,7 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
                 + "Nothing was changed. Restore Masterplan's database from a backup.");
     }
 
-    /// <summary>These members make their author root on every node, or let others in.</summary>
+    /// <summary>These members make their author root on every node, let others in, or send backups elsewhere.</summary>
     public async Task GuardedAsync()
     {
         if (input.Text(ClusterWorkflows.Spec) is not { Length: > 0 } specYaml)
@@ -59,6 +60,8 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
         {
             ("access", before.Access, after.Access),
             ("artifacts", before.Artifacts, after.Artifacts),
+            ("backup.bucket", before.Backup.Bucket, after.Backup.Bucket),
+            ("backup.endpoint", before.Backup.Endpoint, after.Backup.Endpoint),
             ("operatingSystem.imageUrl", before.OperatingSystem.ImageUrl, after.OperatingSystem.ImageUrl),
             ("operatingSystem.imageMd5", before.OperatingSystem.ImageMd5, after.OperatingSystem.ImageMd5),
         }.Where(member => JsonSerializer.Serialize(member.Before) != JsonSerializer.Serialize(member.After))

@@ -45,12 +45,13 @@ public sealed class ClusterRequestsTests : IAsyncLifetime
         part.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
         (await part.Content.ReadAsStringAsync(Token)).ShouldContain("worker-remove");
 
-        const string Guarded = """{"cluster":"demo","spec":{"masters":{"count":1},"workers":{"count":0},"artifacts":{"mirror":"https://mirror.example.org"},"access":{"operatorCidrs":["203.0.113.7/32"]}}}""";
+        const string Guarded = """{"cluster":"demo","spec":{"masters":{"count":1},"workers":{"count":0},"backup":{"bucket":"other","endpoint":"https://s3.example.org"},"artifacts":{"mirror":"https://mirror.example.org"},"access":{"operatorCidrs":["203.0.113.7/32"]}}}""";
         using var refused = await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Guarded, await server.TokenAsync(AccessRole.Operator));
         refused.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
         var text = await refused.Content.ReadAsStringAsync(Token);
         text.ShouldContain("spec.access");
         text.ShouldContain("spec.artifacts");
+        text.ShouldContain("spec.backup.endpoint");
         (await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Guarded, await server.TokenAsync(AccessRole.Admin))).StatusCode.ShouldBe(HttpStatusCode.Accepted);
     }
 
