@@ -19,9 +19,12 @@ public sealed class DeleteStrayNodeObjects : ClusterActivity
     {
         var api = await scope.AnyApiServerAsync();
         var planned = scope.Plan.AllNodes.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-        foreach (var name in (await api.NodesAsync(scope.CancellationToken)).Select(node => node.Metadata.Name)
-            .Where(name => !planned.Contains(name) && IsOurs(scope.Cluster, name)))
-            await scope.DeleteNodeObjectAsync(api, name);
+        foreach (var node in (await api.NodesAsync(scope.CancellationToken)).Select(node => node.Metadata))
+        {
+            if (!planned.Contains(node.Name) && (node.Labels?.ContainsKey("masterplan/pool") == true || IsOurs(scope.Cluster, node.Name)))
+                await scope.DeleteNodeObjectAsync(api, node.Name);
+        }
+
         return Progress.Done;
     }
 
