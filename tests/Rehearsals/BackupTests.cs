@@ -64,6 +64,19 @@ public sealed class BackupTests
     }
 
     [Fact]
+    public async Task A_restore_does_not_bring_back_the_nodes_of_a_removed_pool()
+    {
+        await using var stage = new Stage();
+        var spec = stage.Write(await File.ReadAllTextAsync(stage.Spec(), Token) + "\nworkerPools: [{ name: gpu, count: 1 }]");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", spec, "--speed", Stage.Speed)).ShouldSucceed();
+        (await stage.RunAsync("backup", "demo")).ShouldSucceed();
+        (await stage.RunAsync("worker-remove", "demo", "--pool", "gpu", "--workers", "0")).ShouldSucceed();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec())).ShouldSucceed();
+        (await stage.RunAsync("restore", "demo")).ShouldSucceed();
+        (await stage.KubectlAsync("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).Output.ShouldBe("demo-master-1 demo-worker-1");
+    }
+
+    [Fact]
     public async Task A_worker_that_came_after_the_backup_announces_itself_anew()
     {
         await using var stage = new Stage();
@@ -142,12 +155,15 @@ public sealed class BackupTests
         (await stage.RunAsync("runs", "retry", suspended.Run)).ShouldSucceed();
         var taken = (await BackupsAsync(stage)).ShouldHaveSingleItem();
         await ApplyAsync(stage, "kept", "changed");
+        // The restore would warn if the bucket's records lacked this key.
+        (await stage.RunAsync("certificates", "demo", "--rotate-encryption-key")).ShouldSucceed();
 
         Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
         foreach (var file in Directory.GetFiles(stage.Data))
             File.Delete(file);
         (await stage.RunAsync("restore", "demo")).ShouldExitWith(2);
-        (await stage.RunAsync("backup", "demo", "--fetch", $"{server.Address}/{bucket}")).ShouldSucceed().Summary["backup"].ShouldBe(taken.Id);
+        (await stage.RunAsync("backup", "demo", "--fetch", $"{server.Address}/{bucket}")).ShouldExitWith(2);
+        (await stage.RunAsync("backup", "demo", "--fetch", $"{server.Address}/{bucket}/rehearsal")).ShouldSucceed().Summary["backup"].ShouldBe(taken.Id);
         (await stage.RunAsync("restore", "demo")).ShouldSucceed().Summary["warnings"].ShouldBe("[]");
         (await TextAsync(stage, "kept")).ShouldBe("as it was");
         await ShouldBeWholeAsync(stage);

@@ -11,10 +11,11 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
     public async Task<IReadOnlyList<string>> UpdateAsync(Bucket bucket, string cluster, int keep, CancellationToken cancellationToken)
     {
         var there = await ListAsync(bucket, cluster, cancellationToken);
-        var here = (await backups.ListAsync(cluster, cancellationToken)).Select(backup => backup.Id).ToList();
-        var kept = NewestFirst(here.Union(Whole(there)), clock.GetUtcNow()).Take(keep).ToList();
-        var copied = here.Intersect(kept).Except(Whole(there)).ToList();
-        foreach (var id in copied)
+        var here = (await backups.ListAsync(cluster, cancellationToken)).ToDictionary(backup => backup.Id);
+        var kept = NewestFirst(here.Keys.Union(Whole(there)), clock.GetUtcNow()).Take(keep).ToList();
+        var copied = here.Keys.Intersect(kept).Except(Whole(there)).ToList();
+        // The manifest of the latest backup is written again, with the records of now.
+        foreach (var id in copied.Union(kept.Where(id => here.GetValueOrDefault(id) is { IsBeforeRestore: false }).Take(1)))
             await CopyAsync(bucket, cluster, id, [.. there[id]], cancellationToken);
         foreach (var name in there.Where(backup => !kept.Contains(backup.Key)).SelectMany(backup => backup.OrderByDescending(IsManifest)))
             await bucket.DeleteAsync(name, cancellationToken);

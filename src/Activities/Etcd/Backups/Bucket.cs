@@ -29,12 +29,12 @@ public sealed class Bucket : IDisposable
 
     public Task<IReadOnlyList<string>> ListAsync(
         string prefix, CancellationToken cancellationToken) => AskAsync<IReadOnlyList<string>>(async () =>
-        await _client.Paginators.ListObjectsV2(new() { BucketName = _address.Name, Prefix = prefix }).S3Objects.Select(found => found.Key)
-            .ToListAsync(cancellationToken));
+        await _client.Paginators.ListObjectsV2(new() { BucketName = _address.Name, Prefix = _address.Folder + prefix }).S3Objects
+            .Select(found => found.Key[_address.Folder.Length..]).ToListAsync(cancellationToken));
 
     public Task<byte[]> ReadAsync(string name, CancellationToken cancellationToken) => AskAsync(async () =>
     {
-        using var response = await _client.GetObjectAsync(_address.Name, name, cancellationToken);
+        using var response = await _client.GetObjectAsync(_address.Name, _address.Folder + name, cancellationToken);
         using var content = new MemoryStream();
         await response.ResponseStream.CopyToAsync(content, cancellationToken);
         return content.ToArray();
@@ -43,11 +43,11 @@ public sealed class Bucket : IDisposable
     public Task WriteAsync(string name, byte[] content, CancellationToken cancellationToken) =>
         AskAsync(() => _client.PutObjectAsync(new PutObjectRequest
         {
-            BucketName = _address.Name, Key = name, InputStream = new MemoryStream(content), UseChunkEncoding = false,
+            BucketName = _address.Name, Key = _address.Folder + name, InputStream = new MemoryStream(content), UseChunkEncoding = false,
         }, cancellationToken));
 
     public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
-        AskAsync(() => _client.DeleteObjectAsync(_address.Name, name, cancellationToken));
+        AskAsync(() => _client.DeleteObjectAsync(_address.Name, _address.Folder + name, cancellationToken));
 
     public void Dispose() => _client.Dispose();
 
@@ -82,25 +82,30 @@ public sealed class Bucket : IDisposable
     };
 }
 
-public sealed record BucketAddress(Uri Endpoint, string Name)
+public sealed record BucketAddress(Uri Endpoint, string Name, bool IsRehearsal = false)
 {
     private static readonly Regex RegionPattern = new(@"^(sos-(?<region>[a-z0-9-]+)\.exo\.io|s3\.(?<region>[a-z0-9-]+)\.amazonaws\.com)\z");
 
     /// <summary>Servers other than Exoscale's and AWS' accept the default.</summary>
     public string Region => RegionPattern.Match(Endpoint.Host) is { Success: true } match ? match.Groups["region"].Value : "us-east-1";
 
-    public static BucketAddress? Of(ClusterSpec spec) =>
-        spec.Backup.Bucket.Length == 0 ? null
-            : new(new(spec.Backup.Endpoint.Length > 0 ? spec.Backup.Endpoint : $"https://sos-{spec.Zone}.exo.io"), spec.Backup.Bucket);
+    /// <summary>A rehearsal must not replace the backups of a real cluster with the same spec.</summary>
+    public string Folder => IsRehearsal ? "rehearsal/" : "";
 
-    /// <summary>Reads https://SERVER/BUCKET.</summary>
+    public static BucketAddress? Of(ClusterSpec spec, bool isRehearsal) =>
+        spec.Backup.Bucket.Length == 0 ? null : new(
+            new(spec.Backup.Endpoint.Length > 0 ? spec.Backup.Endpoint : $"https://sos-{spec.Zone}.exo.io"),
+            spec.Backup.Bucket, isRehearsal);
+
+    /// <summary>Reads https://SERVER/BUCKET and https://SERVER/BUCKET/rehearsal.</summary>
     public static BucketAddress? Parse(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var uri)
-            && uri is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "", Segments: [_, var name] }
-            ? new(new(uri, "/"), name.TrimEnd('/'))
+            && uri is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "", Segments: [_, var name, .. var rest] }
+            && rest is [] or ["rehearsal"]
+            ? new(new(uri, "/"), name.TrimEnd('/'), IsRehearsal: rest.Length > 0)
             : null;
 
-    public override string ToString() => $"{Endpoint}{Name}";
+    public override string ToString() => $"{Endpoint}{Name}/{Folder}".TrimEnd('/');
 }
 
 public sealed record BucketKey(string Id, string Secret)

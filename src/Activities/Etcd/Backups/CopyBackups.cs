@@ -7,7 +7,7 @@ public sealed class CopyBackups : ClusterActivity
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if (BucketAddress.Of(scope.Plan.Spec) is not { } address)
+        if (BucketAddress.Of(scope.Plan.Spec, scope.Context.GetRequiredService<IClouds>().IsRehearsal) is not { } address)
             return Progress.Done;
         try
         {
