@@ -25,8 +25,7 @@ public static class ExposedServices
         var taken = TakenPorts(plan);
         var isReachable = plan.Workers.Count == 0 || plan.Workers.Any(worker => worker.HasPublicAddress);
         var decided = new List<ExposedService>();
-        foreach (var service in services.Where(IsExposed).Select(service => new ExposedService(service))
-            .OrderBy(service => $"{service.Live["metadata"]!["creationTimestamp"]}").ThenBy(service => service.Id, StringComparer.Ordinal))
+        foreach (var service in Exposed(services))
         {
             decided.Add(service with { Refusal = isReachable ? Refusal(service, taken) : "No worker has a public address." });
             if (decided[^1].Refusal is null)
@@ -48,8 +47,7 @@ public static class ExposedServices
             yield return new(ObjectPath.Of(stale), null);
         foreach (var service in published.Values)
         {
-            var companion = Companion(service);
-            var live = services.FirstOrDefault(other => ObjectPath.Of(other) == ObjectPath.Of(companion));
+            var (companion, live) = (Companion(service), service.Companion);
             if (!ObjectDrift.IsAsDesired(companion, live))
                 yield return new(ObjectPath.Of(companion), companion);
             if (Status(workers) is var listening && !ObjectDrift.IsAsDesired(listening, live?["status"]))
@@ -74,6 +72,11 @@ public static class ExposedServices
     public static IReadOnlyList<string> WorkerAddresses(IReadOnlyList<LedgerEntry> held, ClusterPlan plan) =>
         [.. held.AddressesOf(plan.Workers).Select(worker => worker.Value).Order(StringComparer.Ordinal)];
 
+    private static IEnumerable<ExposedService> Exposed(IReadOnlyList<JsonObject> services) => services.Where(IsExposed)
+        .Select(service => new ExposedService(service, services.FirstOrDefault(
+            other => ObjectPath.Of(other) == ObjectPath.Of(service) + Suffix)))
+        .OrderBy(service => $"{service.Live["metadata"]!["creationTimestamp"]}").ThenBy(service => service.Id, StringComparer.Ordinal);
+
     private static bool IsExposed(JsonObject service) =>
         (string?)service["spec"]?["type"] == "LoadBalancer" && service["spec"]!["loadBalancerClass"] is null
             && service["metadata"]!["deletionTimestamp"] is null;
@@ -95,6 +98,8 @@ public static class ExposedServices
     private static string? Refusal(ExposedService service, Dictionary<string, string> taken)
     {
         var spec = service.Live["spec"]!;
+        if (service.Companion is { } other && (string?)other["spec"]?["loadBalancerClass"] != Class)
+            return $"Masterplan needs the name '{service.Name}{Suffix}', but another Service has it. Rename one of the two Services.";
         if (service.Ports.FirstOrDefault(taken.ContainsKey) is { } port)
             return $"Port {port} of the workers is in use by {taken[port]}. Choose another port.";
         if (!service.Ports.Any(port => port.EndsWith("/tcp", StringComparison.Ordinal))
@@ -177,7 +182,8 @@ public static class ExposedServices
     private static string Time(DateTimeOffset now) => now.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'");
 }
 
-public sealed record ExposedService(JsonObject Live)
+/// <summary>The companion is the existing Service NAME-workers, which may be a user's own.</summary>
+public sealed record ExposedService(JsonObject Live, JsonObject? Companion = null)
 {
     /// <summary>Why it gets no elastic IP; null if it gets one.</summary>
     public string? Refusal { get; init; }

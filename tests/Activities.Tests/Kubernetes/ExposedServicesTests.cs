@@ -67,6 +67,16 @@ public sealed class ExposedServicesTests
         Changes(service).ShouldBeEmpty();
     }
 
+    [Fact]
+    public void A_users_Service_with_the_companions_name_is_left_alone()
+    {
+        var own = Service("a-workers", "{port: 7078}");
+        own["spec"]!["type"] = "ClusterIP";
+        var changes = Changes(Service("a", "{port: 7077}"), own);
+        changes.ShouldNotContain(change => change.Path.EndsWith("/a-workers"));
+        changes[0].Content!["message"]!.ToString().ShouldStartWith("Masterplan needs the name 'a-workers'");
+    }
+
     private static IReadOnlyList<ExposedService> Decide(params JsonObject[] services) => ExposedServices.Decide(TestPlans.Plan(), services);
 
     private static List<ServiceChange> Changes(params JsonObject[] services) => [.. ExposedServices.Changes(services, Decide(services), ElasticIps, Workers, DateTimeOffset.UnixEpoch)];
