@@ -21,6 +21,13 @@ public sealed class LoadBalancerTests
         var address = (await stage.KubectlAsync("get", "service", "first", "-o", Addresses)).ShouldSucceed().Output.Trim();
         (await HeldAsync(cloud, "demo-worker-1")).ShouldBe([address]);
 
+        (await LimitAsync(stage, "[\"10.0.0.0/8\"]")).ShouldBeEmpty();
+        (await HeldAsync(cloud, "demo-worker-1")).ShouldBe([address]);
+        (await stage.KubectlAsync("get", "service", "first-workers", "-o", Addresses)).ShouldSucceed().Output.Trim().ShouldBeEmpty();
+        var group = (await cloud.SecurityGroups.ListAsync(Token)).Single(group => group.Name == "demo-worker");
+        (await cloud.SecurityGroups.GetAsync(group.Id, Token)).Rules.ShouldNotContain(rule => rule.StartPort == 5432);
+        (await LimitAsync(stage, "null")).ShouldBe(address);
+
         (await stage.KubectlAsync("apply", "-f", stage.Write(Service("second")))).ShouldSucceed();
         using var server = await ServingHost.StartAsync(stage, Stage.Speed, Token);
         (await stage.KubectlAsync("wait", "service/second", "--for=jsonpath={.status.conditions[0].status}=False", "--timeout=60s")).ShouldSucceed();
@@ -35,6 +42,13 @@ public sealed class LoadBalancerTests
         (await HeldAsync(cloud, "demo-worker-1")).ShouldBeEmpty();
         (await stage.KubectlAsync("get", "services", "-o", "name")).ShouldSucceed().Output.ShouldNotContain("workers");
         await stage.ShouldBeAsPlannedAsync();
+    }
+
+    private static async Task<string> LimitAsync(Stage stage, string ranges)
+    {
+        (await stage.KubectlAsync("patch", "service", "first", "--type=merge", "-p", $$"""{"spec": {"loadBalancerSourceRanges": {{ranges}} } }""")).ShouldSucceed();
+        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+        return (await stage.KubectlAsync("get", "service", "first", "-o", Addresses)).ShouldSucceed().Output.Trim();
     }
 
     private static async Task<IEnumerable<string?>> HeldAsync(ExoscaleApi cloud, string node)

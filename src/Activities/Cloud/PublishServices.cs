@@ -15,7 +15,9 @@ public sealed class PublishServices : CloudActivity
         var services = await ExposedServices.ListAsync(api, scope.CancellationToken);
         var decided = await WithinQuotaAsync(scope, ExposedServices.Decide(scope.Plan, services), await ElasticIpsAsync(scope));
         var published = decided.Where(service => service.Refusal is null).ToList();
-        foreach (var next in new[] { ReleaseAsync, ReserveAsync, OpenPortsAsync, AttachAsync })
+        if (await ReleaseAsync(scope, decided) is { IsSettled: false } release)
+            return release;
+        foreach (var next in new[] { ReserveAsync, OpenPortsAsync, AttachAsync })
             if (await next(scope, published) is { IsSettled: false } step)
                 return step;
         var workers = ExposedServices.WorkerAddresses(await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken), scope.Plan);
@@ -45,9 +47,9 @@ public sealed class PublishServices : CloudActivity
             ? service with { Refusal = $"The quota of {quota.Limit} elastic IPs is used up. Ask Exoscale to raise it." } : service)];
     }
 
-    private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, IReadOnlyList<ExposedService> published)
+    private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, IReadOnlyList<ExposedService> decided)
     {
-        var wanted = published.Select(service => scope.Plan.ServiceIpPrefix + service.Id).ToHashSet(StringComparer.Ordinal);
+        var wanted = decided.Select(service => scope.Plan.ServiceIpPrefix + service.Id).ToHashSet(StringComparer.Ordinal);
         var surplus = (await ElasticIpsAsync(scope)).Where(ip => !wanted.Remove(ip.Description!)).ToList();
         if (surplus.Count > 0)
         {
@@ -65,7 +67,7 @@ public sealed class PublishServices : CloudActivity
         foreach (var entry in (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken))
             .Where(entry => entry.Kind == ResourceKinds.ElasticIp
                 && entry.Name.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal)))
-            if (published.All(service => scope.Plan.ServiceIpPrefix + service.Id != entry.Name))
+            if (decided.All(service => scope.Plan.ServiceIpPrefix + service.Id != entry.Name))
                 await scope.Ledger.RemoveAsync(scope.Cluster, entry.Kind, entry.Name, scope.CancellationToken);
         return CloudStep.Settled;
     }

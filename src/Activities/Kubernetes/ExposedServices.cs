@@ -17,12 +17,15 @@ public static class ExposedServices
         return services;
     }
 
-    /// <summary>The oldest Service keeps its ports.</summary>
+    /// <summary>A Service keeps the ports of its companion while it asks for them. The oldest Service gets a free port.</summary>
     public static IReadOnlyList<ExposedService> Decide(ClusterPlan plan, IReadOnlyList<JsonObject> services)
     {
         if (!plan.Spec.AddOns.LoadBalancers)
             return [];
         var taken = TakenPorts(plan);
+        foreach (var holder in Exposed(services).Where(service => IsOurs(service.Companion)).OrderByDescending(IsListening))
+            foreach (var port in holder.Ports.Intersect(new ExposedService(holder.Companion!).Ports))
+                taken.TryAdd(port, holder.Title);
         var isReachable = plan.Workers.Count == 0 || plan.Workers.Any(worker => worker.HasPublicAddress);
         var decided = new List<ExposedService>();
         foreach (var service in Exposed(services))
@@ -30,7 +33,7 @@ public static class ExposedServices
             decided.Add(service with { Refusal = isReachable ? Refusal(service, taken) : "No worker has a public address." });
             if (decided[^1].Refusal is null)
                 foreach (var port in service.Ports)
-                    taken[port] = $"Service '{service.Id}'";
+                    taken[port] = service.Title;
         }
 
         return decided;
@@ -40,12 +43,9 @@ public static class ExposedServices
         IReadOnlyList<JsonObject> services, IReadOnlyList<ExposedService> decided, IReadOnlyDictionary<string, string> elasticIps,
         IReadOnlyList<string> workers, DateTimeOffset now)
     {
-        var published = decided.Where(service => service.Refusal is null && elasticIps.ContainsKey(service.Id))
-            .ToDictionary(service => service.Id, StringComparer.Ordinal);
-        foreach (var stale in services.Where(
-            service => IsOurs(service) && !published.Values.Any(owner => ObjectPath.Of(Companion(owner)) == ObjectPath.Of(service))))
+        foreach (var stale in services.Where(service => IsOurs(service) && decided.All(owner => owner.Companion != service)))
             yield return new(ObjectPath.Of(stale), null);
-        foreach (var service in published.Values)
+        foreach (var service in decided.Where(service => service.Refusal is null && elasticIps.ContainsKey(service.Id)))
         {
             var (companion, live) = (Companion(service), service.Companion);
             if (!ObjectDrift.IsAsDesired(companion, live))
@@ -58,6 +58,9 @@ public static class ExposedServices
 
         foreach (var service in decided.Where(service => service.Refusal is not null))
         {
+            // Without addresses, the companion accepts no traffic from outside, but still reserves its ports.
+            if (IsListening(service))
+                yield return new(ObjectPath.Of(service.Companion!), Status([]), IsStatus: true);
             var status = Status([]);
             status["conditions"] = new JsonArray(
                 new JsonObject { ["type"] = "ElasticIp", ["status"] = "False", ["reason"] = "Refused", ["message"] = service.Refusal });
@@ -81,8 +84,11 @@ public static class ExposedServices
         (string?)service["spec"]?["type"] == "LoadBalancer" && service["spec"]!["loadBalancerClass"] is null
             && service["metadata"]!["deletionTimestamp"] is null;
 
-    private static bool IsOurs(JsonObject service) =>
-        (string?)service["spec"]?["loadBalancerClass"] == Class && service["metadata"]!["deletionTimestamp"] is null;
+    private static bool IsOurs(JsonObject? service) =>
+        (string?)service?["spec"]?["loadBalancerClass"] == Class && service!["metadata"]!["deletionTimestamp"] is null;
+
+    private static bool IsListening(ExposedService service) =>
+        IsOurs(service.Companion) && service.Companion!["status"]?["loadBalancer"]?["ingress"] is JsonArray { Count: > 0 };
 
     private static Dictionary<string, string> TakenPorts(ClusterPlan plan)
     {
@@ -100,7 +106,7 @@ public static class ExposedServices
         var spec = service.Live["spec"]!;
         if (service.Companion is { } other && (string?)other["spec"]?["loadBalancerClass"] != Class)
             return $"Masterplan needs the name '{service.Name}{Suffix}', but another Service has it. Rename one of the two Services.";
-        if (service.Ports.FirstOrDefault(taken.ContainsKey) is { } port)
+        if (service.Ports.FirstOrDefault(port => taken.TryGetValue(port, out var holder) && holder != service.Title) is { } port)
             return $"Port {port} of the workers is in use by {taken[port]}. Choose another port.";
         if (!service.Ports.Any(port => port.EndsWith("/tcp", StringComparison.Ordinal))
             || service.Ports.Any(port => port.EndsWith("/sctp", StringComparison.Ordinal)))
@@ -185,7 +191,7 @@ public static class ExposedServices
 /// <summary>The companion is the existing Service NAME-workers, which may be a user's own.</summary>
 public sealed record ExposedService(JsonObject Live, JsonObject? Companion = null)
 {
-    /// <summary>Why it gets no elastic IP; null if it gets one.</summary>
+    /// <summary>Why it is not published, or null. A refused Service keeps an elastic IP that it already has.</summary>
     public string? Refusal { get; init; }
 
     public string Namespace => $"{Live["metadata"]!["namespace"]}";
@@ -193,6 +199,8 @@ public sealed record ExposedService(JsonObject Live, JsonObject? Companion = nul
     public string Name => $"{Live["metadata"]!["name"]}";
 
     public string Id => $"{Namespace}/{Name}";
+
+    public string Title => $"Service '{Id}'";
 
     /// <summary>As in 5432/tcp.</summary>
     public IReadOnlyList<string> Ports => [.. (Live["spec"]!["ports"] as JsonArray ?? [])

@@ -61,9 +61,9 @@ internal sealed class ServiceWatch(ClusterRegistry registry, ResourceLedger ledg
         var elasticIps = held.Where(
             entry => entry.Kind == ResourceKinds.ElasticIp && entry.Name.StartsWith(plan.ServiceIpPrefix, StringComparison.Ordinal))
             .ToDictionary(entry => entry.Name[plan.ServiceIpPrefix.Length..], entry => entry.Address ?? "", StringComparer.Ordinal);
-        var published = decided.Where(service => service.Refusal is null).Select(service => service.Id).ToHashSet(StringComparer.Ordinal);
-        published.SymmetricExceptWith(elasticIps.Keys);
-        return string.Join(' ', published.Concat(
+        var missing = decided.Where(service => service.Refusal is null).Select(service => service.Id).Except(elasticIps.Keys);
+        var surplus = elasticIps.Keys.Except(decided.Select(service => service.Id));
+        return string.Join(' ', missing.Concat(surplus).Concat(
             ExposedServices.Changes(services, decided, elasticIps, ExposedServices.WorkerAddresses(held, plan), DateTimeOffset.UnixEpoch)
                 .Select(change => $"{change.Path} {change.Content}")));
     }

@@ -77,6 +77,26 @@ public sealed class ExposedServicesTests
         changes[0].Content!["message"]!.ToString().ShouldStartWith("Masterplan needs the name 'a-workers'");
     }
 
+    [Theory]
+    [InlineData(1000, true, true)]
+    [InlineData(1000, true, false)]
+    [InlineData(5432, false, true)]
+    public void An_edit_of_an_older_Service_takes_no_port_from_its_holder(int before, bool olderListens, bool holderListens) =>
+        Decide(Service("old", "{port: 5432}"), Companion("old", before, olderListens), Service("pg", "{port: 5432}", minute: 1), Companion("pg", 5432, holderListens))
+            .Select(service => service.Refusal).ShouldBe(["Port 5432/tcp of the workers is in use by Service 'default/pg'. Choose another port.", null]);
+
+    [Fact]
+    public void Two_Services_can_swap_their_ports() =>
+        Decide(Service("a", "{port: 2}"), Companion("a", 1), Service("b", "{port: 1}"), Companion("b", 2)).ShouldAllBe(service => service.Refusal == null);
+
+    private static JsonObject Companion(string owner, int port, bool listens = true)
+    {
+        var companion = Service($"{owner}-workers", $"{{port: {port}}}");
+        companion["spec"]!["loadBalancerClass"] = "masterplan/workers";
+        companion["status"] = listens ? JsonNode.Parse("""{"loadBalancer":{"ingress":[{"ip":"192.0.2.101"}]}}""") : null;
+        return companion;
+    }
+
     private static IReadOnlyList<ExposedService> Decide(params JsonObject[] services) => ExposedServices.Decide(TestPlans.Plan(), services);
 
     private static List<ServiceChange> Changes(params JsonObject[] services) => [.. ExposedServices.Changes(services, Decide(services), ElasticIps, Workers, DateTimeOffset.UnixEpoch)];
