@@ -41,6 +41,7 @@ public sealed class LoadBalancerTests
         (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(more: "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false, loadBalancers: false }"))).ShouldSucceed();
         (await HeldAsync(cloud, "demo-worker-1")).ShouldBeEmpty();
         (await stage.KubectlAsync("get", "services", "-o", "name")).ShouldSucceed().Output.ShouldNotContain("workers");
+        (await stage.KubectlAsync("get", "service", "second", "-o", Addresses)).ShouldSucceed().Output.Trim().ShouldBeEmpty();
         await stage.ShouldBeAsPlannedAsync();
     }
 

@@ -43,6 +43,11 @@ public static class ExposedServices
         IReadOnlyList<JsonObject> services, IReadOnlyList<ExposedService> decided, IReadOnlyDictionary<string, string> elasticIps,
         IReadOnlyList<string> workers, DateTimeOffset now)
     {
+        // With load balancers off, another controller may have written the status.
+        foreach (var former in Exposed(services).ExceptBy(decided.Select(service => service.Id), service => service.Id))
+            if (IsOurs(former.Companion) || (former.Live["status"]?["conditions"] is JsonArray and [{ } only]
+                && (string?)only["type"] == "ElasticIp"))
+                yield return new(ObjectPath.Of(former.Live), Status([]), IsStatus: true);
         foreach (var stale in services.Where(service => IsOurs(service) && decided.All(owner => owner.Companion != service)))
             yield return new(ObjectPath.Of(stale), null);
         foreach (var service in decided.Where(service => service.Refusal is null && elasticIps.ContainsKey(service.Id)))

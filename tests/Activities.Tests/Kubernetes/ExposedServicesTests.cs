@@ -89,6 +89,15 @@ public sealed class ExposedServicesTests
     public void Two_Services_can_swap_their_ports() =>
         Decide(Service("a", "{port: 2}"), Companion("a", 1), Service("b", "{port: 1}"), Companion("b", 2)).ShouldAllBe(service => service.Refusal == null);
 
+    [Fact]
+    public void With_load_balancers_off_only_Masterplans_own_status_is_cleared()
+    {
+        var (published, refused, foreign) = (Service("a", "{port: 1}"), Service("b", "{port: 22}"), Service("c", "{port: 3}"));
+        (refused["status"], foreign["status"]) = (Changes(refused)[^1].Content, Changes(published)[^1].Content);
+        ExposedServices.Changes([published, Companion("a", 1), refused, foreign], [], ElasticIps, Workers, DateTimeOffset.UnixEpoch)
+            .Select(change => (change.Path.Split('/')[^1], change.IsStatus)).ShouldBe([("a", true), ("b", true), ("a-workers", false)]);
+    }
+
     private static JsonObject Companion(string owner, int port, bool listens = true)
     {
         var companion = Service($"{owner}-workers", $"{{port: {port}}}");
