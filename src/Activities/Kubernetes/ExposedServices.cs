@@ -100,9 +100,14 @@ public static class ExposedServices
         var taken = new Dictionary<string, string>
         {
             ["22/tcp"] = "SSH", ["10250/tcp"] = "the kubelet", [$"{plan.Spec.Network.VxlanPort}/udp"] = "the pod network",
+            ["68/udp"] = "DHCP",
         };
         if (plan.Spec.AddOns.Ingress != "none")
             (taken["80/tcp"], taken["443/tcp"]) = ("the ingress controller", "the ingress controller");
+        if (!plan.Spec.Network.IsFlannel())
+            taken["4240/tcp"] = "Cilium";
+        else if (plan.Spec.AddOns.NetworkPolicies)
+            taken["9080/tcp"] = "kube-network-policies";
         return taken;
     }
 
@@ -113,6 +118,8 @@ public static class ExposedServices
             return $"Masterplan needs the name '{service.Name}{Suffix}', but another Service has it. Rename one of the two Services.";
         if (service.Ports.FirstOrDefault(port => taken.TryGetValue(port, out var holder) && holder != service.Title) is { } port)
             return $"Port {port} of the workers is in use by {taken[port]}. Choose another port.";
+        if (service.Ports.Any(port => int.Parse(port.Split('/')[0]) is >= 30000 and <= 32767))
+            return "Ports 30000 to 32767 of the workers are reserved for node ports. Choose another port.";
         if (!service.Ports.Any(port => port.EndsWith("/tcp", StringComparison.Ordinal))
             || service.Ports.Any(port => port.EndsWith("/sctp", StringComparison.Ordinal)))
             return "An elastic IP needs a TCP port for its health check, and cannot forward SCTP.";

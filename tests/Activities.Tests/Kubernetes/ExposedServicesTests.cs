@@ -19,6 +19,15 @@ public sealed class ExposedServicesTests
     public void A_Service_gets_an_elastic_IP_or_a_reason(string ports, string refusal) =>
         (Decide(Service("a", ports)).ShouldHaveSingleItem().Refusal ?? "").ShouldBe(refusal);
 
+    [Theory]
+    [InlineData("flannel", "{port: 30080}", "node ports")]
+    [InlineData("flannel", "{port: 1}, {port: 32767, protocol: UDP}", "node ports")]
+    [InlineData("flannel", "{port: 1}, {port: 68, protocol: UDP}", "DHCP")]
+    [InlineData("flannel", "{port: 9080}", "kube-network-policies")]
+    [InlineData("cilium", "{port: 4240}", "Cilium")]
+    public void No_Service_opens_an_internal_port(string plugin, string ports, string holder) =>
+        ExposedServices.Decide(TestPlans.Plan($"network: {{plugin: {plugin}}}"), [Service("a", ports)]).Single().Refusal.ShouldNotBeNull().ShouldContain(holder);
+
     [Fact]
     public void The_older_Service_keeps_the_port() =>
         Decide(Service("b", "{port: 5432}", minute: 2), Service("a", "{port: 5432}", minute: 1)).Select(service => service.Refusal)
