@@ -27,6 +27,7 @@ public sealed class LoadBalancerTests
         var group = (await cloud.SecurityGroups.ListAsync(Token)).Single(group => group.Name == "demo-worker");
         (await cloud.SecurityGroups.GetAsync(group.Id, Token)).Rules.ShouldNotContain(rule => rule.StartPort == 5432);
         (await LimitAsync(stage, "null")).ShouldBe(address);
+        (await stage.KubectlAsync("get", "service", "first")).ShouldSucceed().Output.ShouldContain(address);
 
         (await stage.KubectlAsync("apply", "-f", stage.Write(Service("second")))).ShouldSucceed();
         using var server = await ServingHost.StartAsync(stage, Stage.Speed, Token);

@@ -54,7 +54,7 @@ public static class Columns
         "daemonsets" => [Name, Number("Desired", "desiredNumberScheduled"), Number("Current", "currentNumberScheduled"),
             Number("Ready", "numberReady"), Number("Up-to-date", "updatedNumberScheduled"), Number("Available", "numberAvailable"),
             Text("Node Selector", Selector), Age],
-        "services" => [Name, Path("Type", "spec", "type"), Path("Cluster-IP", "spec", "clusterIP"), Text("External-IP", _ => "<none>"),
+        "services" => [Name, Path("Type", "spec", "type"), Path("Cluster-IP", "spec", "clusterIP"), Text("External-IP", ExternalIp),
             Text("Port(s)", Ports), Age],
         "ingresses" => [Name, Path("Class", "spec", "ingressClassName"), Text("Hosts", Hosts), Text("Address", Addresses),
             Text("Ports", o => o.Items("spec", "tls").Any() ? "80, 443" : "80"), Age],
@@ -139,6 +139,9 @@ public static class Columns
 
     private static string Addresses(JsonObject ingress) =>
         string.Join(',', ingress.Items("status", "loadBalancer", "ingress").Select(i => i.Text("ip") ?? i.Text("hostname")));
+
+    private static string? ExternalIp(JsonObject service) =>
+        service.Text("spec", "type") != "LoadBalancer" ? null : Addresses(service) is { Length: > 0 } list ? list : "<pending>";
 
     private static string Short(string mode) =>
         mode switch { "ReadWriteOnce" => "RWO", "ReadOnlyMany" => "ROX", "ReadWriteMany" => "RWX", _ => "RWOP" };
