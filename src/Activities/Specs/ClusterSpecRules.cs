@@ -210,10 +210,12 @@ public static class ClusterSpecRules
         if (oidc.Issuer.Length > 0 != oidc.ClientId.Length > 0)
             yield return new("access.oidc.clientId", "The issuer and the client id belong together; one of them is missing.");
         foreach (var (path, text) in new[] { ("clientId", oidc.ClientId), ("usernameClaim", oidc.UsernameClaim), ("groupsClaim",
-            oidc.GroupsClaim) })
+            oidc.GroupsClaim), ("issuer", oidc.Issuer) })
         {
             if (text.Any(character => character is '\'' or ' ' || char.IsControl(character)))
                 yield return new($"access.oidc.{path}", $"'{text}' has a space or a quote in it.");
+            else if (text.Length == 0 && path is "usernameClaim" or "groupsClaim")
+                yield return new($"access.oidc.{path}", "It is empty. Name a claim, or leave this member out.");
         }
     }
 
