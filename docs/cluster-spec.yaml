@@ -121,6 +121,8 @@ access:
     issuer: ""
     # The id of kubectl there.
     clientId: ""
+    # The certificates (PEM) of the provider's private authority. Empty: the system's authorities are trusted.
+    certificateAuthority: ""
     # The claim with a person's name. Kubernetes knows them as oidc:NAME.
     usernameClaim: email
     # The claim with a person's groups. Kubernetes knows them as oidc:GROUP.

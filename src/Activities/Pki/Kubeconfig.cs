@@ -11,14 +11,17 @@ public static class Kubeconfig
         """);
 
     /// <summary>kubectl needs the plugin oidc-login.</summary>
-    public static string RenderSignIn(string cluster, string server, string authority, string issuer, string clientId) =>
+    public static string RenderSignIn(string cluster, string server, string authority, OidcSpec oidc) =>
         Render(cluster, server, authority, "oidc", $"""
             exec:
               apiVersion: client.authentication.k8s.io/v1
               command: kubectl
-              args: [oidc-login, get-token, '--oidc-issuer-url={issuer}', '--oidc-client-id={clientId}', {Scopes}]
+              args: [oidc-login, get-token, '--oidc-issuer-url={oidc.Issuer}', '--oidc-client-id={oidc.ClientId}', {Scopes}{Trust(oidc)}]
               interactiveMode: IfAvailable
         """);
+
+    private static string Trust(OidcSpec oidc) =>
+        oidc.CertificateAuthority.Length == 0 ? "" : $", --certificate-authority-data={Base64(oidc.CertificateAuthority)}";
 
     private static string Render(string cluster, string server, string authority, string user, string credentials) =>
         $"""

@@ -88,6 +88,9 @@ public sealed record OidcSpec
     [Description("The id of kubectl there.")]
     public string ClientId { get; init; } = "";
 
+    [Description("The certificates (PEM) of the provider's private authority. Empty: the system's authorities are trusted.")]
+    public string CertificateAuthority { get; init; } = "";
+
     [Description("The claim with a person's name. Kubernetes knows them as oidc:NAME.")]
     public string UsernameClaim { get; init; } = "email";
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 
 namespace Masterplan.Activities.Specs;
@@ -209,6 +210,8 @@ public static class ClusterSpecRules
             yield return new("access.oidc.issuer", $"'{oidc.Issuer}' is not an https address without query; API servers take no other.");
         if (oidc.Issuer.Length > 0 != oidc.ClientId.Length > 0)
             yield return new("access.oidc.clientId", "The issuer and the client id belong together; one of them is missing.");
+        if (oidc.CertificateAuthority.Length > 0 && !AreCertificates(oidc.CertificateAuthority))
+            yield return new("access.oidc.certificateAuthority", "Expected certificates in PEM format, without a private key.");
         foreach (var (path, text) in new[] { ("clientId", oidc.ClientId), ("usernameClaim", oidc.UsernameClaim), ("groupsClaim",
             oidc.GroupsClaim), ("issuer", oidc.Issuer) })
         {
@@ -216,6 +219,22 @@ public static class ClusterSpecRules
                 yield return new($"access.oidc.{path}", $"'{text}' has a space or a quote in it.");
             else if (text.Length == 0 && path is "usernameClaim" or "groupsClaim")
                 yield return new($"access.oidc.{path}", "It is empty. Name a claim, or leave this member out.");
+        }
+    }
+
+    private static bool AreCertificates(string pem)
+    {
+        try
+        {
+            var found = new X509Certificate2Collection();
+            found.ImportFromPem(pem);
+            // .NET also reads PEM whose lines YAML has folded. API servers do not.
+            return found.Count > 0 && found.Count == Regex.Count(pem, "-----BEGIN")
+                && found.Count == Regex.Count(pem, @"(?m)^-----BEGIN CERTIFICATE-----\r?$");
+        }
+        catch (CryptographicException)
+        {
+            return false;
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed partial class ClusterKubeconfig(ClusterRegistry registry, Resour
     {
         var (plan, name, server, authority) = await FindAsync(cluster, cancellationToken);
         return plan.Spec.Access.Oidc is { Issuer.Length: > 0 } oidc
-            ? Kubeconfig.RenderSignIn(name, server, authority.Certificate, oidc.Issuer, oidc.ClientId)
+            ? Kubeconfig.RenderSignIn(name, server, authority.Certificate, oidc)
             : throw new ConfigurationException($"Cluster '{cluster}'", "access.oidc", "The spec names no identity provider.");
     }
 

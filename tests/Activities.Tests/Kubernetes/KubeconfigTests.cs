@@ -10,5 +10,9 @@ public sealed class KubeconfigTests
 
     [Fact]
     public void One_for_sign_in_holds_no_secret() =>
-        Kubeconfig.RenderSignIn("demo", "https://198.51.100.10:6443", "the authority\n", "https://id.example.org", "kubectl").ShouldBeGolden("kubeconfig-sign-in.yaml");
+        Kubeconfig.RenderSignIn("demo", "https://198.51.100.10:6443", "the authority\n", new() { Issuer = "https://id.example.org", ClientId = "kubectl" }).ShouldBeGolden("kubeconfig-sign-in.yaml");
+
+    [Fact]
+    public void One_for_sign_in_trusts_the_providers_authority() =>
+        Kubeconfig.RenderSignIn("demo", "", "", new() { CertificateAuthority = "pem" }).ShouldContain(", --certificate-authority-data=cGVt]");
 }

@@ -39,7 +39,7 @@ internal static class ControlPlaneFiles
         $"""
         jwt:
         - issuer:
-            url: '{oidc.Issuer}'
+            url: '{oidc.Issuer}'{Authority(oidc.CertificateAuthority)}
             audiences:
             - '{oidc.ClientId}'
           claimMappings:
@@ -51,6 +51,8 @@ internal static class ControlPlaneFiles
               prefix: 'oidc:'
 
         """;
+
+    private static string Authority(string pem) => pem.Length == 0 ? "" : $"\n    certificateAuthority: {JsonSerializer.Serialize(pem)}";
 
     private static string EncryptionConfiguration(IReadOnlyList<EncryptionKey> keys) =>
         $$"""

@@ -1,7 +1,11 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Tests.Nodes.Files;
 
@@ -14,6 +18,24 @@ public sealed class NodeConfigurationRendererTests
     [InlineData("demo-worker-1", "worker-of-one-master", "masters: {count: 1}\nkubernetes: {apiPort: 8443}\nworkers: {taints: ['gpu=true:NoSchedule']}\nartifacts: {registries: {docker.io: 'https://mirror.example.org/v2/hub', registry.k8s.io: 'http://10.0.0.5:5000'}}\n")]
     public void Everything_on_a_node_is_as_its_golden_files(string node, string golden, string spec) =>
         Files(Render(node, spec)).ShouldBeGoldenFolder($"nodes/{golden}");
+
+    [Fact]
+    public void API_servers_get_the_identity_providers_authority_if_it_is_only_certificates()
+    {
+        using var key = ECDsa.Create();
+        using var authority = new CertificateRequest("CN=id", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1));
+        var pem = authority.ExportCertificatePem() + "\n";
+        Trusted(pem + pem).ShouldBe(pem + pem);
+        foreach (var wrong in new[] { "ca.crt", pem + key.ExportPkcs8PrivateKeyPem(), pem.Replace('\n', ' '), PemEncoding.WriteString("CERTIFICATE", [1]) })
+            Should.Throw<ConfigurationException>(() => Trusted(wrong)).Faults.Single().Path.ShouldBe("access.oidc.certificateAuthority");
+
+        static string Trusted(string text)
+        {
+            var file = Render("demo-master-1", $$"""access: {oidc: {issuer: 'https://id', clientId: c, certificateAuthority: "{{text.ReplaceLineEndings("\\n")}}"} }""")
+                .AllFiles.Single(file => file.Path == "/etc/kubernetes/authentication.yaml");
+            return $"{YamlObjects.Parse(Encoding.UTF8.GetString(file.Content.Span)).Single()["jwt"]![0]!["issuer"]!["certificateAuthority"]}";
+        }
+    }
 
     [Fact]
     public void Rendering_twice_gives_the_same_bytes()
