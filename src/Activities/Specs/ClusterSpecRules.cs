@@ -16,12 +16,14 @@ public static class ClusterSpecRules
     private static readonly Regex InstanceTypePattern = new(@"^([a-z0-9]+\.)?[a-z0-9-]+\z");
     private static readonly Regex RegistryPattern = new(@"^[a-z0-9.-]+(:[0-9]+)?\z");
     private static readonly Regex PoolNamePattern = new(@"^[a-z][a-z0-9]{0,19}\z");
+    private static readonly Regex ReservedLabelPattern = new(@"^(masterplan/pool|topology\.kubernetes\.io/(zone|region)"
+        + @"|node-role\.kubernetes\.io/(control-plane|worker)|kubernetes\.io/(hostname|os|arch))\z");
     private static readonly Regex Md5Pattern = new(@"^[0-9a-fA-F]{32}\z");
     private static readonly Regex Sha512Pattern = new(@"^[0-9a-fA-F]{128}\z");
 
     public static IEnumerable<ConfigurationFault> Check(ClusterSpec spec) =>
         [.. Names(spec), .. Pools(spec), .. Versions(spec), .. PartVersions(spec), .. Networks(spec), .. Ports(spec), .. Texts(spec),
-            .. SignIn(spec), .. Windows(spec), .. Backups(spec)];
+            .. Marks(spec), .. SignIn(spec), .. Windows(spec), .. Backups(spec)];
 
     /// <summary>With the port, if it has one.</summary>
     public static bool IsRegistry(string host) => RegistryPattern.IsMatch(host);
@@ -74,6 +76,15 @@ public static class ClusterSpecRules
                 yield return new($"{path}.diskGib", $"{pool.DiskGib} GiB are not possible; use 10 to 51200.");
             if (!InstanceTypePattern.IsMatch(pool.InstanceType))
                 yield return new($"{path}.instanceType", $"'{pool.InstanceType}' is not an instance type; one is standard.medium.");
+        }
+    }
+
+    private static IEnumerable<ConfigurationFault> Marks(ClusterSpec spec)
+    {
+        foreach (var (path, _, pool) in spec.Pools())
+        {
+            foreach (var key in pool.Labels.Keys.Where(key => ReservedLabelPattern.IsMatch(key)))
+                yield return new($"{path}.labels", $"Masterplan or the kubelet sets '{key}'. Choose another label.");
             foreach (var (key, value) in pool.Labels.Where(label => !NodeTaint.IsKey(label.Key) || !NodeTaint.IsValue(label.Value)))
                 yield return new($"{path}.labels", $"Kubernetes does not take '{key}: {value}' as a label.");
             foreach (var text in pool.Taints.Where(
