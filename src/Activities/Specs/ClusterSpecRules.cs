@@ -91,6 +91,9 @@ public static class ClusterSpecRules
                 text => NodeTaint.Parse(text) is not { } taint || !NodeTaint.IsKey(taint.Key) || !NodeTaint.IsValue(taint.Value)))
                 yield return new($"{path}.taints",
                     $"'{text}' is not a taint; one is gpu=true:NoSchedule, with NoSchedule, PreferNoSchedule or NoExecute.");
+            foreach (var same in pool.Taints.Select(NodeTaint.Parse).OfType<NodeTaint>().CountBy(taint => taint.Id))
+                if (same.Value > 1)
+                    yield return new($"{path}.taints", $"Several taints have the key and effect '{same.Key}'. Keep one.");
         }
     }
 
