@@ -60,6 +60,8 @@ public static class ClusterSpecRules
             if (!pool.PublicAddress && spec.Network.Private.Length == 0)
                 yield return new($"{path}.publicAddress",
                     "Workers without public addresses need a private network. Write its name into network.private.");
+            if (!pool.PublicAddress && pool.DiskGib < 13)
+                yield return new($"{path}.diskGib", "The image of workers without public addresses needs 13 GiB or more.");
         }
 
         var names = new HashSet<string>(StringComparer.Ordinal);

@@ -83,6 +83,7 @@ public sealed class ClusterSpecRulesTests
     [InlineData("workers: {labels: {topology.kubernetes.io/zone: a}}", "workers.labels: Masterplan or the kubelet sets 'topology.kubernetes.io/zone'. Choose another label.")]
     [InlineData("workers: {labels: {node-role.kubernetes.io/worker: a}}", "workers.labels: Masterplan or the kubelet sets 'node-role.kubernetes.io/worker'. Choose another label.")]
     [InlineData("workers: {taints: ['a=1:NoSchedule', 'a=2:NoSchedule', 'a:NoExecute']}", "workers.taints: Several taints have the key and effect 'a:NoSchedule'. Keep one.")]
+    [InlineData("network: {private: backend}\nworkers: {publicAddress: false, diskGib: 12}", "workers.diskGib: The image of workers without public addresses needs 13 GiB or more.")]
     [InlineData("workers: {skip: [0]}", "workers.skip: '0' are not different numbers from 1.")]
     [InlineData("workers: {skip: [2, 2]}", "workers.skip: '2, 2' are not different numbers from 1.")]
     [InlineData("workers: {autoscale: {max: 4}}", "workers.autoscale: Limits need addOns.autoscaler, the address at which pods reach Masterplan's server.")]
