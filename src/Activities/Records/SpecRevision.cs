@@ -7,9 +7,9 @@ public static class SpecRevision
     {
         var yaml = specYaml.Length > 0 || known is null ? specYaml : known.SpecYaml;
         var spec = ClusterSpecReader.Read(yaml, name);
-        if (known is not null && specYaml.Length > 0)
+        if (specYaml.Length > 0)
         {
-            yaml = WithAutoscaled(yaml, spec, ClusterSpecReader.Read(known.SpecYaml, name));
+            yaml = WithAutoscaled(yaml, spec, known is null ? null : ClusterSpecReader.Read(known.SpecYaml, name));
             spec = ClusterSpecReader.Read(yaml, name);
         }
 
@@ -30,12 +30,15 @@ public static class SpecRevision
     }
 
     /// <summary>cluster-autoscaler decides how many workers a pool has, whatever an older file says.</summary>
-    private static string WithAutoscaled(string yaml, ClusterSpec wanted, ClusterSpec current)
+    private static string WithAutoscaled(string yaml, ClusterSpec wanted, ClusterSpec? current)
     {
-        foreach (var (_, name, pool) in wanted.PoolsOfWorkers().Where(pool => pool.Pool.Autoscale.IsOn()))
+        foreach (var (path, name, pool) in wanted.PoolsOfWorkers().Where(pool => pool.Pool.Autoscale.IsOn()))
         {
-            if (current.PoolsOfWorkers().FirstOrDefault(known => known.Name == name).Pool is not { } held)
-                continue;
+            var held = current?.PoolsOfWorkers().FirstOrDefault(known => known.Name == name).Pool;
+            if (held is null && pool.Count > pool.Autoscale.Max)
+                throw new ConfigurationException($"The spec of cluster '{wanted.Name}'", $"{path}.count",
+                    $"{pool.Count} workers are more than autoscale.max allows; use {pool.Autoscale.Min} to {pool.Autoscale.Max}.");
+            held ??= pool;
             var count = Math.Max(held.Count, pool.Autoscale.Min);
             yaml = SpecEditor.WithNumbers(yaml, name, pool, count, Skipped(held with { Autoscale = pool.Autoscale }, count));
         }

@@ -64,7 +64,7 @@ internal static class ClusterCommands
             { Exists: true } file => File.ReadAllText(file.FullName),
             var file => throw new ConfigurationException("The option --spec", "", $"There is no file '{file.FullName}'."),
         };
-        SpecRevision.Next(null, parsed.GetValue(CommonOptions.Cluster)!, spec, workers: 0);
+        ClusterSpecReader.Read(spec, parsed.GetValue(CommonOptions.Cluster)!);
         return spec;
     }
 

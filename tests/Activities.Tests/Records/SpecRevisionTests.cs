@@ -80,5 +80,17 @@ public sealed class SpecRevisionTests
     public void A_broken_spec_is_refused_as_such_with_a_number_of_workers_too(string spec) =>
         Should.Throw<ConfigurationException>(() => SpecRevision.Next(null, "demo", spec, 5)).Message.ShouldStartWith("The spec of cluster 'demo'");
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_new_autoscaled_pool_starts_within_its_limits(bool isKnown)
+    {
+        var known = isKnown ? Row(yaml: "") : null;
+        SpecRevision.Next(known, "demo", Spec(0), 0).ShouldBe(Spec(1));
+        Should.Throw<ConfigurationException>(() => SpecRevision.Next(known, "demo", Spec(5), 0)).Faults.Single().Path.ShouldBe("workerPools[0].count");
+
+        static string Spec(int count) => $"addOns: {{autoscaler: 'server:8443'}}\nworkerPools: [{{name: gpu, count: {count}, autoscale: {{min: 1, max: 2}}}}]";
+    }
+
     private static ClusterRow Row(string version = "v1.36.5", string yaml = Known) => new() { Name = "demo", SpecYaml = yaml, Version = version, CreatedAt = default };
 }
