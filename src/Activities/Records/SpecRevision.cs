@@ -21,6 +21,9 @@ public static class SpecRevision
             spec = ClusterSpecReader.Read(yaml, name);
         }
 
+        if (specYaml.Length > 0 && RepelsAddOns(new(spec)))
+            throw new ConfigurationException($"The spec of cluster '{name}'", "addOns", "Every worker has a NoSchedule or NoExecute taint, "
+                + "so the add-ons would never start. Add a worker without such taints, or switch the add-ons off.");
         if (known is not null)
             Compare(known, name, spec);
         else if (KubernetesVersion.Parse(spec.Kubernetes.Version).Minor < SupportedVersions.OldestNewMinor)
@@ -28,6 +31,13 @@ public static class SpecRevision
                 + $"v1.{SupportedVersions.OldestNewMinor} or later, because {spec.Kubernetes.Version} gets no more security fixes soon.");
         return yaml;
     }
+
+    /// <summary>CoreDNS and metrics-server can run on masters too.</summary>
+    private static bool RepelsAddOns(ClusterPlan plan) => plan.Workers.Count > 0 && plan.Workers.All(IsTainted)
+        && (plan.Spec.AddOns is { Ingress: not "none" } or { Volumes: true }
+            || (plan.Masters.All(IsTainted) && plan.Spec.AddOns is { CoreDns: true } or { MetricsServer: true }));
+
+    private static bool IsTainted(PlannedNode node) => node.Pool.Taints.Any(text => NodeTaint.Parse(text)!.Effect != "PreferNoSchedule");
 
     /// <summary>cluster-autoscaler decides how many workers a pool has, whatever an older file says.</summary>
     private static string WithAutoscaled(string yaml, ClusterSpec wanted, ClusterSpec? current)

@@ -92,5 +92,18 @@ public sealed class SpecRevisionTests
         static string Spec(int count) => $"addOns: {{autoscaler: 'server:8443'}}\nworkerPools: [{{name: gpu, count: {count}, autoscale: {{min: 1, max: 2}}}}]";
     }
 
+    [Theory]
+    [InlineData("NoSchedule", "", "addOns")]
+    [InlineData("NoExecute", "addOns: {ingress: none}", "addOns")]
+    [InlineData("NoSchedule", "addOns: {ingress: none, volumes: false}\nmasters: {taints: ['a:NoSchedule']}", "addOns")]
+    [InlineData("NoSchedule", "addOns: {ingress: none, volumes: false}", null)]
+    [InlineData("NoSchedule", "workerPools: [{name: plain}]", null)]
+    [InlineData("PreferNoSchedule", "", null)]
+    public void Add_ons_need_a_node_without_taints(string effect, string more, string? path) =>
+        RefusedPath(null, $"workers: {{taints: ['a:{effect}']}}\n{more}").ShouldBe(path);
+
+    private static string? RefusedPath(ClusterRow? known, string spec) =>
+        ((ConfigurationException?)Record.Exception(() => SpecRevision.Next(known, "demo", spec, 0)))?.Faults.Single().Path;
+
     private static ClusterRow Row(string version = "v1.36.5", string yaml = Known) => new() { Name = "demo", SpecYaml = yaml, Version = version, CreatedAt = default };
 }
