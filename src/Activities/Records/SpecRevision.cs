@@ -86,6 +86,9 @@ public static class SpecRevision
                         + $"remove them with `masterplan worker-remove {name} --node {string.Join(" --node ", lost)}`."));
         }
 
+        foreach (var (path, pool, next) in wanted.Pools())
+            if (current.Pools().Any(held => held.Name == pool && held.Pool.Count > 0 && held.Pool.AntiAffinity != next.AntiAffinity))
+                faults.Add(new($"{path}.antiAffinity", "It cannot be changed for existing nodes. Keep it, or use a new pool for workers."));
         if (KubernetesVersion.Parse(wanted.Etcd.Version) < KubernetesVersion.Parse(current.Etcd.Version))
             faults.Add(new("etcd.version", $"The cluster has {current.Etcd.Version}; an "
                 + $"older etcd may not read its data, so the version only rises, and {wanted.Etcd.Version} is older."));

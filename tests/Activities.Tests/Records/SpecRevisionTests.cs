@@ -102,6 +102,13 @@ public sealed class SpecRevisionTests
     public void Add_ons_need_a_node_without_taints(string effect, string more, string? path) =>
         RefusedPath(null, $"workers: {{taints: ['a:{effect}']}}\n{more}").ShouldBe(path);
 
+    [Theory]
+    [InlineData("", "masters", "masters.antiAffinity")]
+    [InlineData("", "workers", "workers.antiAffinity")]
+    [InlineData("workers: {count: 0}", "workers", null)]
+    public void Anti_affinity_changes_only_for_an_empty_pool(string before, string pool, string? path) =>
+        RefusedPath(Row(yaml: before), $"{pool}: {{antiAffinity: false}}").ShouldBe(path);
+
     private static string? RefusedPath(ClusterRow? known, string spec) =>
         ((ConfigurationException?)Record.Exception(() => SpecRevision.Next(known, "demo", spec, 0)))?.Faults.Single().Path;
 
