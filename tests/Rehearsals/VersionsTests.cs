@@ -12,6 +12,7 @@ public sealed class VersionsTests
         (await stage.RunAsync("bootstrap", "demo", "--spec", spec, "--speed", Stage.Speed)).ShouldSucceed();
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.38.0")).ShouldSucceed();
         (await stage.KubectlAsync("get", "nodes", "-o", "jsonpath={.items[*].status.nodeInfo.kubeletVersion}")).ShouldSucceed().Output.ShouldBe("v1.38.0 v1.38.0");
+        (await stage.RunAsync("plan", "demo")).ShouldSucceed().Summary["version"].ShouldBe("v1.38.0");
         await using var node = await stage.DoorAsync("demo-worker-1");
         (await node.RunAsync(new("ls", "/opt/masterplan"))).Output.ShouldNotContain("kubelet", customMessage: "The prepared download was not used.");
     }

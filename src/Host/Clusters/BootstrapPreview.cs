@@ -31,8 +31,8 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
         var held = (await ledger.ListAsync(cluster, cancellationToken)).Where(entry => entry.IsMade)
             .Select(entry => (entry.Kind, entry.Name));
         var missing = plan.Resources.Except(held).Select(resource => $"{resource.Kind} {resource.Name}").ToList();
-        return new(plan.Name, plan.Spec.Zone, plan.Spec.Kubernetes.Version, plan.Masters.Count, plan.Workers.Count, missing,
-            missing.Count == 0 ? [] : Chain(plan))
+        return new(plan.Name, plan.Spec.Zone, known?.Version ?? plan.Spec.Kubernetes.Version, plan.Masters.Count, plan.Workers.Count,
+            missing, missing.Count == 0 ? [] : Chain(plan))
         {
             CostPerMonth = ClusterCost.PerMonth(plan), Warnings = [.. Warnings(plan, replaced, policies)],
         };
