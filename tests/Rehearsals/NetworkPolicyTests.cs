@@ -13,7 +13,9 @@ public sealed class NetworkPolicyTests
         (await stage.KubectlAsync("apply", "-f", manifest)).ShouldSucceed();
         var enforced = stage.Spec(more: "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false }");
 
-        (await stage.RunAsync("plan", "demo", "--spec", enforced)).ShouldSucceed().Output.ShouldContain("These network policies begin to apply: default/deny.");
+        var plan = (await stage.RunAsync("plan", "demo", "--spec", enforced)).ShouldSucceed();
+        plan.Summary.Json.GetProperty("changes").EnumerateArray().Single().GetString().ShouldBe("addOns.networkPolicies: false -> true");
+        plan.Output.ShouldContain("These network policies begin to apply: default/deny.");
         (await stage.RunAsync("bootstrap", "demo", "--spec", enforced)).ShouldSucceed();
         (await PodsAsync(stage)).ShouldBe(["demo-master-1", "demo-worker-1"], ignoreOrder: true);
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");

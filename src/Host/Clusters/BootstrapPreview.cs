@@ -4,6 +4,9 @@ namespace Masterplan.Host.Clusters;
 internal sealed record BootstrapPreview(string Cluster, string Zone, string Version, int Masters, int Workers, IReadOnlyList<string> Create,
     IReadOnlyList<BootstrapPreview.Link> Chain)
 {
+    /// <summary>The members that differ from the stored spec.</summary>
+    public IReadOnlyList<string> Changes { get; init; } = [];
+
     /// <summary>What is allowed, but may not be intended.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -35,6 +38,7 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
             missing, missing.Count == 0 ? [] : Chain(plan))
         {
             CostPerMonth = ClusterCost.PerMonth(plan), Warnings = [.. Warnings(plan, replaced, policies)],
+            Changes = current is null ? [] : SpecChanges.Between(current, plan.Spec),
         };
     }
 

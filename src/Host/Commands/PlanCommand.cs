@@ -36,6 +36,8 @@ internal static class PlanCommand
         if (preview.CostPerMonth is { } cost)
             Console.WriteLine($"On Exoscale it costs about "
                 + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic).");
+        foreach (var change in preview.Changes)
+            Console.WriteLine($"Change: {change}");
         Console.WriteLine(preview.Create.Count == 0
             ? "Every resource exists. A bootstrap compares files and rules, and corrects what differs."
             : $"To create ({preview.Create.Count}):");

@@ -98,6 +98,7 @@ internal sealed record ClusterAction(string Name, string Label, Func<ActionScope
                 $"{preview.Masters} masters and {preview.Workers} workers with Kubernetes {preview.Version} in {preview.Zone}.",
                 .. preview.CostPerMonth is { } cost && !scope.IsRehearsal
                     ? new[] { $"About CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic)." } : [],
+                .. preview.Changes.Select(change => $"Change: {change}"),
                 preview.Create.Count == 0 ? "Every resource exists. Files and rules that differ are corrected."
                     : $"To create: {string.Join(", ", preview.Create)}.",
                 .. preview.Chain.Select(link => $"{link.Seconds:0} s: {link.What}."),

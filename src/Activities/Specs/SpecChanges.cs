@@ -1,0 +1,22 @@
+namespace Masterplan.Activities.Specs;
+
+public static class SpecChanges
+{
+    /// <summary>The Kubernetes version is left out, because only an upgrade changes it.</summary>
+    public static IReadOnlyList<string> Between(ClusterSpec current, ClusterSpec desired)
+    {
+        var (before, after) = (Members(current, "").ToDictionary(), Members(desired, "").ToDictionary());
+        return [.. after.Keys.Union(before.Keys)
+            .Where(path => path != "kubernetes.version" && before.GetValueOrDefault(path) != after.GetValueOrDefault(path))
+            .Select(path => $"{path}: {before.GetValueOrDefault(path, "(none)")} -> {after.GetValueOrDefault(path, "(none)")}")];
+    }
+
+    private static IEnumerable<(string Path, string Value)> Members(object value, string path) => value switch
+    {
+        IReadOnlyList<WorkerPoolSpec> pools => pools.SelectMany(pool => Members(pool, $"{path}[{pool.Name}]")),
+        IReadOnlyDictionary<string, string> map => map.SelectMany(pair => Members(pair.Value, $"{path}[{pair.Key}]")),
+        _ when ClusterSpecSchema.IsSpec(value.GetType()) => ClusterSpecSchema.Members(value.GetType())
+            .SelectMany(member => Members(member.GetValue(value)!, $"{path}.{SpecBinder.CamelCase(member)}")),
+        _ => [(path.TrimStart('.'), JsonSerializer.Serialize(value))],
+    };
+}

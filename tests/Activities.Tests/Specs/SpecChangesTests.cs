@@ -1,0 +1,15 @@
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Tests.Specs;
+
+public sealed class SpecChangesTests
+{
+    [Theory]
+    [InlineData("", "addOns: {loadBalancers: false}", "addOns.loadBalancers: true -> false")]
+    [InlineData("backup: {bucket: old}", "", "backup.bucket: \"old\" -> \"\"")]
+    [InlineData("workers: {labels: {a: b, c: d}}", "workers: {labels: {c: d}}", "workers.labels[a]: \"b\" -> (none)")]
+    [InlineData("workerPools: [{name: a}, {name: b}]", "workerPools: [{name: b, taints: ['x:NoExecute']}, {name: a}]", "workerPools[b].taints: [] -> [\"x:NoExecute\"]")]
+    [InlineData("", "zone: ch-gva-2\nkubernetes: {version: v1.37.1}", "")]
+    public void Only_changed_members_are_listed(string before, string after, string changes) =>
+        string.Join('\n', SpecChanges.Between(ClusterSpecReader.Read(before, "demo"), ClusterSpecReader.Read(after, "demo"))).ShouldBe(changes);
+}
