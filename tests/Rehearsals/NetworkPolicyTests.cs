@@ -16,7 +16,7 @@ public sealed class NetworkPolicyTests
         var plan = (await stage.RunAsync("plan", "demo", "--spec", enforced)).ShouldSucceed();
         plan.Summary.Json.GetProperty("changes").EnumerateArray().Single().GetString().ShouldBe("addOns.networkPolicies: false -> true");
         plan.Output.ShouldContain("These network policies begin to apply: default/deny.");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", enforced)).ShouldSucceed();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", enforced)).ShouldSucceed().Errors.ShouldContain("begin to apply: default/deny.");
         (await PodsAsync(stage)).ShouldBe(["demo-master-1", "demo-worker-1"], ignoreOrder: true);
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
 

@@ -24,7 +24,9 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
     public async Task<BootstrapPreview> ReadAsync(string cluster, string spec, CancellationToken cancellationToken)
     {
         var input = RunInput.Of(cluster, (ClusterWorkflows.Spec, spec));
-        var plan = await new ClusterChecks(services, input, cancellationToken).BootstrapAsync();
+        var checks = new ClusterChecks(services, input, cancellationToken);
+        await checks.SameCloudAsync();
+        var plan = await checks.BootstrapAsync();
         var known = await services.GetRequiredService<ClusterRegistry>().FindAsync(cluster, cancellationToken);
         var current = known is null ? null : ClusterSpecReader.Read(known.SpecYaml, cluster);
         var replaced = current is null ? []

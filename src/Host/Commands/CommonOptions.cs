@@ -23,7 +23,7 @@ internal static class CommonOptions
         only: [CloudChoice.Rehearsal, "exoscale"]);
 
     public static Option<bool> Yes { get; } =
-        Of<bool>("--yes", null, "Do not ask before a new cluster is ordered on Exoscale, or volumes are deleted there.");
+        Of<bool>("--yes", null, "Do not ask before a cluster is ordered or changed on Exoscale, or volumes are deleted there.");
 
     public static Option<string?> Webhook { get; } =
         Of<string?>("--webhook", "URL", "Notify this http or https address when the run ends or needs attention.");

@@ -56,18 +56,39 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         return summary.ExitCode;
     }
 
-    /// <summary>Asks before a new cluster costs money, and before data is deleted.</summary>
+    /// <summary>Asks before a new cluster costs money, before data is deleted, and after warnings about a changed spec.</summary>
     private async Task<bool> IsDeclinedAsync(string definitionId, Dictionary<string, object?> input, CancellationToken cancellationToken)
     {
         var (cluster, deletesVolumes) = (parsed.GetValue(CommonOptions.Cluster),
             input.GetValueOrDefault(ClusterWorkflows.DeleteVolumes) is true);
+        var isWarned = input.GetValueOrDefault(ClusterWorkflows.Spec) is string { Length: > 0 } spec
+            && await IsKnownAsync(cluster, cancellationToken) && await WarnAsync(spec, cancellationToken);
         if ((definitionId != "cluster-bootstrap" && !deletesVolumes) || parsed.GetValue(CommonOptions.Yes) || IsJson
             || Console.IsInputRedirected || (await host.GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal == true)
             return false;
         var question = deletesVolumes ? await AboutVolumesAsync(cancellationToken)
-            : (await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken)).Any(known => known.Name == cluster) ? ""
+            : isWarned ? "Continue?" : await IsKnownAsync(cluster, cancellationToken) ? ""
             : $"Cluster '{cluster}' is new. Its machines are ordered on Exoscale and cost money. Continue?";
         return question.Length > 0 && !await AnsiConsole.ConfirmAsync(Markup.Escape(question), defaultValue: false, cancellationToken);
+    }
+
+    private async Task<bool> IsKnownAsync(string? cluster, CancellationToken cancellationToken) =>
+        (await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken)).Any(known => known.Name == cluster);
+
+    private async Task<bool> WarnAsync(string spec, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var preview = await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), new { spec }, cancellationToken);
+            foreach (var warning in preview.Warnings)
+                await Console.Error.WriteLineAsync($"Warning: {warning}");
+            return preview is { Warnings.Count: > 0, Changes.Count: > 0 };
+        }
+        catch (CommandException exception) when (exception.ExitCode == ExitCodes.BadInput)
+        {
+            // A new run is refused for the same reason. A run under way can still be rejoined.
+            return false;
+        }
     }
 
     private async Task<string> AboutVolumesAsync(CancellationToken cancellationToken)
