@@ -30,6 +30,15 @@ public sealed class RegistryLoginTests
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
         (await stage.KubectlAsync("wait", "--for=condition=Ready", "pod/second", "--timeout=60s")).ShouldSucceed();
         (await stage.RunAsync("worker-add", "demo", "--workers", "2")).ShouldSucceed();
+
+        (await stage.RunAsync("registry-logout", "demo", "private.example.org")).ShouldSucceed();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(workers: 2))).ShouldSucceed();
+        foreach (var name in new[] { "demo-master-1", "demo-worker-1" })
+        {
+            await using var node = await stage.DoorAsync(name);
+            (await node.RunAsync(new("ls", "/etc/containerd"), TestContext.Current.CancellationToken)).Output.ShouldBe("config.toml\n");
+        }
+
         (await stage.RunAsync("teardown", "demo")).ShouldSucceed();
         await using var records = stage.Records;
         records.Secrets().Keys.ShouldNotContain(name => name.StartsWith("clusters/demo"));

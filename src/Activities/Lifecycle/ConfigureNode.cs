@@ -119,7 +119,7 @@ public sealed class ConfigureNode : NodeActivity
         await scope.RestartAsync(node, due);
         if (units.Count > 0)
             await node.DeleteAsync([.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
-        await scope.RemoveAsync(node, await node.StrayManifestsAsync(desired.StaticPods, scope.CancellationToken));
+        await scope.RemoveAsync(node, await node.StrayPathsAsync(desired, scope.CancellationToken));
         await scope.UploadAsync(node, [.. pods.Select(pod => pod.Manifest)]);
     }
 

@@ -40,15 +40,17 @@ internal static class NodeSystem
             index >= states.Length || states[index] is not ("enabled" or "static" or "generated" or "alias"))];
     }
 
-    public static async Task<IReadOnlyList<string>> StrayManifestsAsync(
-        this INode node, IEnumerable<StaticPod> desired, CancellationToken cancellationToken)
+    /// <summary>Manifests and folders of mirrors that are not planned. `find` lists one folder even if the other is missing.</summary>
+    public static async Task<IReadOnlyList<string>> StrayPathsAsync(
+        this INode node, NodeConfiguration desired, CancellationToken cancellationToken)
     {
-        var listing = await node.RunAsync(new("ls", "-1", NodePaths.Manifests), cancellationToken);
-        if (!listing.Succeeded)
-            return [];
-        var known = desired.Select(pod => pod.Manifest.Path).ToHashSet(StringComparer.Ordinal);
-        return [.. listing.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(name => $"{NodePaths.Manifests}/{name}")
-            .Where(path => !known.Contains(path))];
+        var listing = await node.RunAsync(
+            new("find", "-H", NodePaths.Manifests, Path.GetDirectoryName(NodePaths.MirrorsPrefix)!, "-maxdepth", "1"), cancellationToken);
+        return [.. from path in listing.Output.Split('\n').Order(StringComparer.Ordinal)
+            where path.StartsWith(NodePaths.MirrorsPrefix, StringComparison.Ordinal)
+                || (Path.GetDirectoryName(path) == NodePaths.Manifests && !Path.GetFileName(path).StartsWith('.'))
+            where !desired.Paths.Any(known => $"{known}/".StartsWith($"{path}/", StringComparison.Ordinal))
+            select path];
     }
 }
 
@@ -76,7 +78,7 @@ public interface INode : IAsyncDisposable
     /// <summary>Writes in place. Only root may read a new file.</summary>
     Task WriteAsync(string path, long offset, ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default);
 
-    /// <summary>A missing file is no error.</summary>
+    /// <summary>Deletes folders with their content. A missing path is no error.</summary>
     Task DeleteAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default);
 
     /// <summary>Returns false if the node already had the file with this SHA-512.</summary>

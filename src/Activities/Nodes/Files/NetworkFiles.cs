@@ -41,8 +41,8 @@ internal static class NetworkFiles
     /// <summary>Named after its content, so that removed mirrors are no longer read.</summary>
     private static string? MirrorFolder(ArtifactsSpec artifacts) => artifacts.Registries.Count == 0
         ? null
-        : $"/etc/containerd/mirrors-{Convert.ToHexStringLower(
-            SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(artifacts.Registries)))[..8]}";
+        : NodePaths.MirrorsPrefix
+            + Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(artifacts.Registries)))[..8];
 
     /// <summary>A mirror with a path has the API there, not below /v2. containerd reads the file for each image.</summary>
     private static string Mirror(string registry, Uri mirror, IReadOnlyDictionary<string, RegistryLogin> logins) =>

@@ -10,6 +10,7 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
         Add("cat", i => Each(i, "cat", disk.ReadText));
         Add("sha512sum", i => Each(i, "sha512sum", HashLine));
         Add("ls", List);
+        Add("find", Find);
         Add("test", Test);
         Add("rm", Remove);
         Add("mkdir", MakeFolders);
@@ -65,6 +66,11 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
         var names = disk.IsFolder(path) ? disk.List(path).Where(n => n[0] != '.') : [path];
         return Ok(string.Concat(names.Select(n => n + "\n")));
     }
+
+    private CommandResult Find(Invocation invocation) => invocation.Arguments is ["-H", .. var folders, "-maxdepth", "1"]
+        ? Each(invocation with { Arguments = folders }, "find",
+            path => disk.Exists(path) ? $"{path}\n{string.Concat(disk.List(path).Select(name => $"{path}/{name}\n"))}" : null)
+        : Fail(1, "find: a simulated node knows only 'find -H FOLDERS -maxdepth 1'");
 
     private CommandResult Test(Invocation invocation)
     {
