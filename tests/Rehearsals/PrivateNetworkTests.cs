@@ -30,6 +30,11 @@ public sealed class PrivateNetworkTests
         (await ChangesAsync(stage, "")).ShouldBe([Detaching("storage"), List]);
         var (same, left) = await WorkerAsync(stage);
         (same, left.ShouldHaveSingleItem()).ShouldBe((instance, "backend"));
+
+        (await ChangesAsync(stage, "backend")).ShouldBe([List]);
+        (await ChangesAsync(stage, "")).ShouldBe(
+            [Detaching("backend"), $"file: {Worker}: /etc/systemd/network/90-private.network removed", $"{List} removed"]);
+        (await ChangesAsync(stage, "")).ShouldBeEmpty();
         (await stage.RunAsync("teardown", "demo")).ShouldSucceed();
     }
 

@@ -16,7 +16,7 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity
         var list = await machine.RunAsync(new("cat", NodePaths.PrivateNetworks), scope.CancellationToken);
         var given = list.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var names = scope.Plan.PrivateNetworksOf(node);
-        if (names.Count == 0 && given.Length == 0)
+        if (names.Count == 0 && !list.Succeeded)
             return CloudStep.Settled;
         var networks = await ListAsync(scope);
         var planned = networks.Where(network => names.Contains(network.Name)).ToList();
@@ -25,6 +25,8 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity
         var attached = networks.Where(network => instance.PrivateNetworks.Any(one => one.Id == network.Id)).ToList();
         if (attached.Except(planned).FirstOrDefault(network => given.Contains($"{network.Id}")) is { } former)
             return await ChangeAsync(scope, $"Detaching '{node.Name}' from", former, instance.Id, scope.Cloud.PrivateNetworks.DetachAsync);
+        if (planned.Count == 0 && attached.Count == 0)
+            return await RemoveSettingsAsync(scope, machine);
         await ConfigureAsync(scope, machine, entry.SshAddress!, planned);
         if (planned.Except(attached).FirstOrDefault() is { } missing)
             return await AttachAsync(scope, node, missing, instance.Id);
@@ -69,6 +71,15 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity
             await scope.UploadAsync(machine, [list]);
 
         bool IsCurrent(NodeFile file) => found.TryGetValue(file.Path, out var fact) && fact == file.Fact;
+    }
+
+    /// <summary>Removes the list last, so that an interrupted attempt is repeated.</summary>
+    private static async Task<CloudStep> RemoveSettingsAsync(ClusterScope scope, INode machine)
+    {
+        await scope.RemoveAsync(machine, [NodePaths.PrivateInterfaces]);
+        await machine.MustRunAsync(scope.CancellationToken, "networkctl", "reload");
+        await scope.RemoveAsync(machine, [NodePaths.PrivateNetworks]);
+        return CloudStep.Settled;
     }
 
     /// <summary>etcd and others cannot start before the node has the address.</summary>

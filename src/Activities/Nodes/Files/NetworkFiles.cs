@@ -62,7 +62,7 @@ internal static class NetworkFiles
         """);
 
     /// <summary>Flatcar's own settings, which the public interface keeps, would take routes and DNS from private networks.</summary>
-    public static NodeFile PrivateInterfaces(string publicInterface) => TextFile.Readable("/etc/systemd/network/90-private.network",
+    public static NodeFile PrivateInterfaces(string publicInterface) => TextFile.Readable(NodePaths.PrivateInterfaces,
         $"""
         [Match]
         Type=ether

@@ -133,6 +133,7 @@ public static class NodePaths
     public const string Haproxy = "/etc/haproxy";
     public const string ContainerdConfig = "/etc/containerd/config.toml";
     public const string MirrorsPrefix = "/etc/containerd/mirrors-";
+    public const string PrivateInterfaces = "/etc/systemd/network/90-private.network";
     public const string Units = "/etc/systemd/system";
     public const string Binaries = "/opt/bin";
     public const string CniBinaries = "/opt/cni/bin";
