@@ -44,6 +44,17 @@ public sealed class RegistryLoginTests
         records.Secrets().Keys.ShouldNotContain(name => name.StartsWith("clusters/demo"));
     }
 
+    [Fact]
+    public async Task A_mirror_can_be_filled_before_a_bootstrap_or_an_upgrade()
+    {
+        await using var stage = new Stage();
+        var spec = stage.Write("network: { plugin: cilium }");
+        var listed = (await stage.RunAsync("artifacts", "list", "demo", "--spec", spec, "--to", "v1.37.1")).ShouldSucceed().Output;
+        listed.ShouldContain("quay.io/cilium/cilium:");
+        listed.ShouldContain("kube-apiserver:v1.37.1");
+        (await stage.RunAsync("artifacts", "list", "demo", "--to", "next")).ShouldExitWith(2).Errors.ShouldContain("'next'");
+    }
+
     private static async Task LogInAsync(Stage stage, string password)
     {
         var login = $"echo {password} | ./masterplan registry-login demo private.example.org --username rehearsal";

@@ -16,6 +16,8 @@ internal static class ClusterEndpoints
                 + "may be some seconds old, unless the query has fresh=true.", 404);
         api.MapPost("/clusters/{name}/plan", PlanAsync).Audited("Plan a cluster", AccessRole.Operator)
             .Answers<BootstrapPreview>("What a bootstrap would make, and how long it must wait at the least. Changes nothing.", 400);
+        api.MapPost("/clusters/{name}/artifacts", ArtifactsAsync).Answers<ClusterArtifacts>(
+            "The binaries and images that a cluster's nodes download. The cluster may not exist yet. Changes nothing.", 400);
         api.MapGet("/clusters/{name}/upgrade-check", CheckUpgradeAsync).Demand(AccessRole.Operator)
             .Answers<IReadOnlyList<string>>("What to fix before an upgrade to a version. Changes nothing.", 400);
         api.MapPost("/clusters/{name}/registries/{host}", LogIn).Audited("Log in to a registry").Does(
@@ -34,8 +36,6 @@ internal static class ClusterEndpoints
         known.MapGet("/backups", BackupsAsync).Answers<IReadOnlyList<EtcdBackup>>("The backups of a cluster, newest first.", 404);
         known.MapGet("/volumes", VolumesAsync)
             .Answers<IReadOnlyList<ClusterVolume>>("The volumes and snapshots that a cluster has in the cloud.", 404);
-        known.MapGet("/artifacts", ArtifactsAsync)
-            .Answers<ClusterArtifacts>("The binaries and images that a cluster's nodes download.", 404);
         known.MapDelete("/locks/{holder}", UnlockAsync).Audited("Release a lock", AccessRole.Operator)
             .Does("Releases the reboot lock of a machine, or the disruption lock of a run that has ended.", 404, 409);
         known.MapGet("/kubeconfig", KubeconfigAsync).Audited("Read the kubeconfig")
@@ -136,10 +136,15 @@ internal static class ClusterEndpoints
         return Results.Ok(await ClusterVolumes.ListAsync(clouds.Zone(plan.Spec.Zone), plan, cancellationToken));
     }
 
-    private static async Task<IResult> ArtifactsAsync(string name, ClusterRegistry registry, CancellationToken cancellationToken)
+    private static async Task<IResult> ArtifactsAsync(string name, PlanRequest request, ClusterRegistry registry,
+        [Description("The Kubernetes version, as v1.37.1; the cluster's if unset.")] string? version, CancellationToken cancellationToken)
     {
-        var plan = await registry.PlanAsync(name, cancellationToken);
-        return Results.Ok(ClusterArtifacts.Of(plan, KubernetesVersion.Parse((await registry.FindAsync(name, cancellationToken))!.Version)));
+        var known = await registry.FindAsync(name, cancellationToken);
+        var spec = ClusterSpecReader.Read(SpecRevision.Next(known, name, request.ToYaml(), workers: 0), name);
+        version = string.IsNullOrEmpty(version) ? known?.Version ?? spec.Kubernetes.Version : version;
+        return KubernetesVersion.TryParse(version, out var wanted) && SupportedVersions.Has(wanted)
+            ? Results.Ok(ClusterArtifacts.Of(new(spec), wanted))
+            : throw new ConfigurationException("The request", "version", $"'{version}' is not supported; use {SupportedVersions.Range}.");
     }
 
     private static Task<IResult> UnlockAsync(

@@ -4,6 +4,9 @@ namespace Masterplan.Host.Commands;
 
 internal static class PlanCommand
 {
+    private static readonly Option<string> To =
+        CommonOptions.Of<string>("--to", "VERSION", "The Kubernetes version of a coming upgrade, as v1.37.1.");
+
     public static Command Create() =>
         CommonOptions.Create("plan", "Show what a bootstrap would make, and the longest chain of waits. Changes nothing.",
             CommonOptions.Cluster, ClusterCommands.Spec).WithRehearsal().Running(RunAsync);
@@ -11,10 +14,11 @@ internal static class PlanCommand
     public static Command Artifacts() => new("artifacts", "Show what to copy to a mirror.")
     {
         new Command("list", "List the binaries and images that a cluster's nodes download, "
-            + "one a line.") { CommonOptions.Cluster, CommonOptions.Server }
+            + "one a line.") { CommonOptions.Cluster, ClusterCommands.Spec, To, CommonOptions.Server }
             .Asking(async (host, parsed, token) =>
             {
-                var artifacts = await host.GetAsync<ClusterArtifacts>(parsed.ClusterPath("/artifacts"), token);
+                var path = parsed.ClusterPath($"/artifacts?version={Uri.EscapeDataString(parsed.GetValue(To) ?? "")}");
+                var artifacts = await host.PostAsync<ClusterArtifacts>(path, new { spec = ClusterCommands.ReadSpec(parsed) }, token);
                 foreach (var artifact in artifacts.Binaries.Concat(artifacts.Images))
                     parsed.Print(new { artifact }, artifact);
             }),
