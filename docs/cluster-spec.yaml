@@ -154,7 +154,7 @@ artifacts:
   # the upstream address. Empty downloads from upstream.
   mirror: ""
   # Mirrors of image registries, as in registry.k8s.io: https://mirror.example.org/v2/k8s. Nodes ask the registry itself
-  # if its mirror fails.
+  # if its mirror fails. The name _default means all other registries.
   registries: {}
   # SHA-512 in hexadecimal by upstream address. An address that is missing here is downloaded once by Masterplan,
   # checked against the checksum file beside it, and pinned for the cluster.

@@ -127,12 +127,14 @@ public sealed record AddOnsSpec
 
 public sealed record ArtifactsSpec
 {
+    public const string OtherRegistries = "_default";
+
     [Description("Base address that replaces the upstream hosts, for networks without internet; the path behind it is <host>/<path> of the "
         + "upstream address. Empty downloads from upstream.")]
     public string Mirror { get; init; } = "";
 
     [Description("Mirrors of image registries, as in registry.k8s.io: https://mirror.example.org/v2/k8s. Nodes ask the registry itself if "
-        + "its mirror fails.")]
+        + "its mirror fails. The name _default means all other registries.")]
     public IReadOnlyDictionary<string, string> Registries { get; init; } = new Dictionary<string, string>();
 
     [Description("SHA-512 in hexadecimal by upstream address. An address that is missing here is downloaded once by Masterplan, checked "

@@ -206,7 +206,7 @@ public static class ClusterSpecRules
 
         foreach (var (registry, mirror) in spec.Artifacts.Registries)
         {
-            if (!IsRegistry(registry)
+            if (!(IsRegistry(registry) || registry == ArtifactsSpec.OtherRegistries)
                 || !(Uri.TryCreate(mirror, UriKind.Absolute, out var address)
                     && address is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
                 || mirror.Contains('"', StringComparison.Ordinal))

@@ -46,9 +46,9 @@ internal static class NetworkFiles
 
     /// <summary>A mirror with a path has the API there, not below /v2. containerd reads the file for each image.</summary>
     private static string Mirror(string registry, Uri mirror, IReadOnlyDictionary<string, RegistryLogin> logins) =>
+        (registry == ArtifactsSpec.OtherRegistries ? ""
+            : $"server = \"https://{(registry == "docker.io" ? "registry-1.docker.io" : registry)}\"\n\n") +
         $"""
-        server = "https://{(registry == "docker.io" ? "registry-1.docker.io" : registry)}"
-
         [host."{mirror.ToString().TrimEnd('/')}"]
         capabilities = ["pull", "resolve"]
         override_path = {(mirror.AbsolutePath == "/" ? "false" : "true")}
