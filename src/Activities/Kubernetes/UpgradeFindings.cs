@@ -7,9 +7,17 @@ public static class UpgradeFindings
     private static readonly Regex RequestedApi = new(@"^apiserver_requested_deprecated_apis\{([^}]*)\} [1-9]", RegexOptions.Multiline);
     private static readonly Regex Label = new(@"(\w+)=""([^""]*)""");
 
-    public static async Task<IReadOnlyList<string>> ReadAsync(KubernetesApi api, int minor, CancellationToken cancellationToken) =>
-        [.. RemovedApis(await api.MetricsAsync(cancellationToken), minor), .. await WebhooksAsync(api, cancellationToken),
-            .. await BudgetsAsync(api, cancellationToken)];
+    /// <summary>Each API server counts only its own requests, so all are asked.</summary>
+    public static async Task<IReadOnlyList<string>> ReadAsync(
+        KubernetesApi api, IEnumerable<KubernetesApi> all, int minor, CancellationToken cancellationToken)
+    {
+        var findings = new List<string>();
+        foreach (var server in all)
+            findings.AddRange(await server.IsReadyAsync(cancellationToken)
+                ? RemovedApis(await server.MetricsAsync(cancellationToken), minor)
+                : [$"The API server '{server.Server}' is not ready, so its requests to removed APIs are unknown. Repair its master."]);
+        return [.. findings.Distinct(), .. await WebhooksAsync(api, cancellationToken), .. await BudgetsAsync(api, cancellationToken)];
+    }
 
     /// <summary>API servers count requests to APIs that a later version removes.</summary>
     public static IEnumerable<string> RemovedApis(string metrics, int minor) =>

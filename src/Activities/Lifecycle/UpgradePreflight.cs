@@ -35,7 +35,8 @@ public sealed class UpgradePreflight : ClusterActivity
             reasons.AddRange(await RefusedEvictionsAsync(scope, api));
         if (reasons.Count > 0)
             return Progress.NotYet($"The upgrade may not start: {string.Join("; ", reasons)}");
-        findings.AddRange(await UpgradeFindings.ReadAsync(api, KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "").Minor,
+        var all = await Task.WhenAll(scope.Plan.Masters.Select(master => scope.ApiServerAsync(master.Name)));
+        findings.AddRange(await UpgradeFindings.ReadAsync(api, all, KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "").Minor,
             scope.CancellationToken));
         foreach (var finding in findings)
             scope.Context.AddExecutionLogEntry("Warning", finding);

@@ -149,16 +149,18 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
     {
         await new ClusterChecks(services, RunInput.Of(cluster, (ClusterWorkflows.Version, version)), cancellationToken).UpgradeAsync();
         var plan = await registry.PlanAsync(cluster, cancellationToken);
-        var seen = await observations.LookAsync(plan, await ledger.ListAsync(cluster, cancellationToken), cancellationToken);
+        var held = await ledger.ListAsync(cluster, cancellationToken);
+        var seen = await observations.LookAsync(plan, held, cancellationToken);
         if (seen.ApiServer is null)
             return [$"No API server answers. Run `masterplan bootstrap {cluster}` first."];
         var api = kubernetes.At(cluster, new Uri(seen.ApiServer).Host, plan.Spec.Kubernetes.ApiPort);
+        var all = held.AddressesOf(plan.Masters).Select(master => kubernetes.At(cluster, master.Value, plan.Spec.Kubernetes.ApiPort));
         return
         [
             .. plan.AllNodes.Where(node => seen.Nodes.GetValueOrDefault(node.Name)?.IsReady() != true)
                 .Select(node => $"Node '{node.Name}' is not Ready."),
             .. seen.Etcd.Where(etcd => etcd.IsNearlyFull).Select(etcd => EtcdHealth.NearlyFullText(etcd.Id)),
-            .. await UpgradeFindings.ReadAsync(api, KubernetesVersion.Parse(version).Minor, cancellationToken),
+            .. await UpgradeFindings.ReadAsync(api, all, KubernetesVersion.Parse(version).Minor, cancellationToken),
         ];
     }
 }

@@ -22,4 +22,24 @@ public sealed class UpgradeFindingsTests
     [Fact]
     public void A_finding_names_resource_and_version() =>
         UpgradeFindings.RemovedApis(Metrics, 37).Single().ShouldStartWith("Clients use flowschemas of flowcontrol.apiserver.k8s.io/v1beta3, which Kubernetes 1.37 removes.");
+
+    [Fact]
+    public async Task Requests_to_any_API_server_are_named_once()
+    {
+        using KubernetesApi quiet = Serving(""), second = Serving(Metrics), third = Serving(Metrics);
+        (await UpgradeFindings.ReadAsync(quiet, [quiet, second, third], 37, TestContext.Current.CancellationToken))
+            .ShouldHaveSingleItem().ShouldContain("flowschemas");
+    }
+
+    private static KubernetesApi Serving(string metrics) =>
+        new("https://master", new HttpClient(new Server(metrics)) { BaseAddress = new("https://master") });
+
+    private sealed class Server(string metrics) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(new HttpResponseMessage
+            {
+                Content = new StringContent(request.RequestUri!.AbsolutePath == "/metrics" ? metrics : """{"items":[]}"""),
+            });
+    }
 }
