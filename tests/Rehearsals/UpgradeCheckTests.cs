@@ -39,11 +39,14 @@ public sealed class UpgradeCheckTests
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1", "--check")).ShouldSucceed();
         (await stage.KubectlAsync("apply", "-f", stage.Write(Obstacles))).ShouldSucceed();
         (await stage.KubectlAsync("wait", "--for=jsonpath={.status.expectedPods}=1", "pdb/web", "--timeout=30s")).ShouldSucceed();
+        await using (var master = await stage.DoorAsync("demo-master-1"))
+            await master.RunAsync(new("systemctl", "stop", "infra-etcd.service"), TestContext.Current.CancellationToken);
         var runs = (await stage.RunAsync("runs")).Lines.Count;
         var findings = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1", "--check")).ShouldExitWith(2).Output;
         findings.ShouldContain("refuses every request");
         findings.ShouldContain("(of policies)");
         findings.ShouldContain("default/web");
+        findings.ShouldContain("infra-etcd is not healthy");
         (await stage.RunAsync("runs")).Lines.Count.ShouldBe(runs);
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.39.0", "--check")).ShouldExitWith(2).Errors.ShouldContain("v1.39.0");
     }

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Ignition;
 
 namespace Masterplan.Host.Clusters;
@@ -159,6 +160,11 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         [
             .. plan.AllNodes.Where(node => seen.Nodes.GetValueOrDefault(node.Name)?.IsReady() != true)
                 .Select(node => $"Node '{node.Name}' is not Ready."),
+            .. from etcd in EtcdCluster.All
+               let view = seen.Etcd.FirstOrDefault(view => view.Id == etcd.Id)
+               where view?.AllHealthy != true
+               select $"{etcd.Id}-etcd is not healthy: {view?.Summary ?? "no master answered in time"}. "
+                   + $"Run `masterplan bootstrap {cluster}` to start stopped members, or `master-replace` for a lost master.",
             .. seen.Etcd.Where(etcd => etcd.IsNearlyFull).Select(etcd => EtcdHealth.NearlyFullText(etcd.Id)),
             .. await UpgradeFindings.ReadAsync(api, all, KubernetesVersion.Parse(version).Minor, cancellationToken),
         ];

@@ -90,7 +90,7 @@ internal sealed class ClusterObservations(ClusterSecrets secrets, IKubernetesCli
             [.. seen.Members.Select(
                 member => new EtcdView.Member(member.Name, member.Name == health.Leader, member.Status is not null,
                     member.Status?.Version ?? ""))])
-        { IsNearlyFull = health.IsNearlyFull };
+        { IsNearlyFull = health.IsNearlyFull, AllHealthy = health.AllHealthy };
     }
 
     private static bool IsNoAnswer(Exception exception) =>
@@ -102,6 +102,8 @@ internal sealed record EtcdView(string Id, bool HasQuorum, string Summary, IRead
 {
     /// <summary>It will soon refuse changes.</summary>
     public bool IsNearlyFull { get; init; }
+
+    public bool AllHealthy { get; init; }
 
     internal sealed record Member(string Name, bool IsLeader, bool Answers, string Version);
 }
