@@ -53,7 +53,7 @@ public static class Defragmentation
         var health = EtcdVerdict.Judge(seen, members);
         return health.AllHealthy
             ? seen.Members.Where(member => !done.Contains(member.Name) && member.Status is { } status
-                && status.Size - status.SizeInUse >= Math.Max(Least, status.Size / 2))
+                && status.Size - status.SizeInUse >= Math.Max(Least, status.Size > EtcdHealth.NearlyFull ? 0 : status.Size / 2))
                 .OrderBy(member => member.Name == health.Leader).FirstOrDefault()?.Name
             : null;
     }

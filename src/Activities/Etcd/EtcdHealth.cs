@@ -47,8 +47,8 @@ public sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary,
     public bool IsNearlyFull => Size > NearlyFull;
 
     public static string NearlyFullText(string cluster) =>
-        $"{cluster}-etcd is nearly full and will refuse changes. Delete objects that nobody needs. The next scheduled backup "
-            + "returns the space.";
+        $"{cluster}-etcd is nearly full and will refuse changes. Delete objects that nobody needs. "
+            + "Ten minutes later, run `masterplan backup NAME`, which returns the space.";
 }
 
 /// <summary>The rule of the majority is kubeadm's.</summary>

@@ -17,9 +17,19 @@ public sealed class DefragmentationTests
     }
 
     [Theory]
-    [InlineData(1900, 1000)]
+    [InlineData(1500, 800)]
+    [InlineData(1900, 1850)]
     [InlineData(150, 60)]
     public void Little_unused_space_is_left_alone(long size, long used) => Defragmentation.Next(Observe((size, used)), 1, []).ShouldBeNull();
+
+    [Fact]
+    public void A_nearly_full_member_returns_less_than_half_too() => Defragmentation.Next(Observe((1900, 1400)), 1, []).ShouldBe("master-1");
+
+    [Theory]
+    [InlineData("cluster-backup.json")]
+    [InlineData("etcd-backup.json")]
+    public void Requested_and_scheduled_backups_return_space(string workflow) =>
+        File.ReadAllText(Repository.PathOf("workflows", workflow)).ShouldContain($"Masterplan.{nameof(DefragmentEtcd)}");
 
     [Fact]
     public void No_member_is_touched_while_another_is_not_healthy()
