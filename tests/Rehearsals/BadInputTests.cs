@@ -32,6 +32,16 @@ public sealed class BadInputTests
     }
 
     [Fact]
+    public async Task A_wrong_limit_of_runs_stops_the_server_with_one_message()
+    {
+        await using var stage = Stage.OfProcesses();
+        stage.Environment["MASTERPLAN_KEEP_RUNS"] = "0";
+        var errors = (await stage.RunAsync("serve")).ShouldExitWith(2).Errors;
+        errors.ShouldContain("MASTERPLAN_KEEP_RUNS");
+        errors.ShouldNotContain("Exception");
+    }
+
+    [Fact]
     public async Task Quota_that_is_too_small_is_told_before_anything_is_made()
     {
         await using var stage = new Stage();

@@ -31,7 +31,7 @@ internal static class WebRoutes
             AutoscalerServer.AddTo(services);
         services.AddSignalR().AddJsonProtocol(json => json.PayloadSerializerOptions = ElsaJson.Options);
         return services.AddSingleton<ObservedInstances>().AddHostedService<InstanceBroadcast>().AddHostedService<HostGauges>()
-            .AddHostedService<RunRetention>().AddHostedService<ServiceWatch>().AddMeasures();
+            .AddSingleton(new RetentionSettings()).AddHostedService<RunRetention>().AddHostedService<ServiceWatch>().AddMeasures();
     }
 
     public static void MapWeb(this WebApplication app, HostSetup setup)

@@ -1,28 +1,21 @@
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory history, ChangeLog changes, TimeProvider clock,
-    ILogger<RunRetention> log) : BackgroundService
+    RetentionSettings settings, ILogger<RunRetention> log) : BackgroundService
 {
     private const int Batch = 100;
     private static readonly TimeSpan Period = TimeSpan.FromHours(1);
 
-    public int Days { get; init; } = Read("MASTERPLAN_KEEP_RUNS_DAYS", 90);
-
-    public int Most { get; init; } = Read("MASTERPLAN_KEEP_RUNS", 10_000);
-
-    /// <summary>The folder that gets a file for each deleted run, or null.</summary>
-    public string? Archive { get; init; } = Settings.Read("MASTERPLAN_ARCHIVE");
-
     public async Task DeleteOldAsync(CancellationToken cancellationToken)
     {
-        var oldest = clock.GetUtcNow() - TimeSpan.FromDays(Days);
+        var oldest = clock.GetUtcNow() - TimeSpan.FromDays(settings.Days);
         while (true)
         {
             var ended = await instances.ListAsync(new()
             {
                 RootsOnly = true, Status = WorkflowStatus.Finished, OrderBy = InstanceOrder.Finished, Ascending = true, Take = Batch,
             }, cancellationToken);
-            var old = ended.Items.Where((run, index) => run.FinishedAt < oldest || index < ended.TotalCount - Most).ToList();
+            var old = ended.Items.Where((run, index) => run.FinishedAt < oldest || index < ended.TotalCount - settings.Most).ToList();
             if (old.Count == 0)
                 return;
             foreach (var run in old)
@@ -40,7 +33,7 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                log.LogError("Old runs are not deleted, because they cannot be archived in '{Folder}': {Message}", Archive,
+                log.LogError("Old runs are not deleted, because they cannot be archived in '{Folder}': {Message}", settings.Archive,
                     exception.Message);
             }
             catch (Exception) when (!stoppingToken.IsCancellationRequested)
@@ -52,8 +45,8 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
     /// <summary>Deletes the run last, so that an interrupted deletion is found again.</summary>
     private async Task DeleteAsync(WorkflowInstance run, CancellationToken cancellationToken)
     {
-        if (Archive is not null)
-            await WriteAsync(Path.Combine(Archive, $"{run.FinishedAt:yyyy-MM}"), run, cancellationToken);
+        if (settings.Archive is { } archive)
+            await WriteAsync(Path.Combine(archive, $"{run.FinishedAt:yyyy-MM}"), run, cancellationToken);
         var dispatched = await instances.DescendantsAsync(run.Id, cancellationToken);
         await changes.DeleteAsync(run.Id, cancellationToken);
         await instances.DeleteAsync([.. dispatched.Select(child => child.Id)], cancellationToken);
@@ -66,6 +59,16 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
         var path = Path.Combine(Directory.CreateDirectory(folder).FullName, $"{run.Id}.json");
         await File.WriteAllBytesAsync(path, JsonSerializer.SerializeToUtf8Bytes(detail, JsonSerializerOptions.Web), cancellationToken);
     }
+}
+
+internal sealed class RetentionSettings
+{
+    public int Days { get; init; } = Read("MASTERPLAN_KEEP_RUNS_DAYS", 90);
+
+    public int Most { get; init; } = Read("MASTERPLAN_KEEP_RUNS", 10_000);
+
+    /// <summary>The folder that gets a file for each deleted run, or null.</summary>
+    public string? Archive { get; init; } = Settings.Read("MASTERPLAN_ARCHIVE");
 
     private static int Read(string name, int standard)
     {
