@@ -36,6 +36,8 @@ public sealed record InstanceFilter
     /// <summary>Excludes runs that another run dispatched.</summary>
     public bool RootsOnly { get; init; }
 
+    public IdleFilter? Idle { get; init; }
+
     /// <summary>Part of the id, name or correlation id.</summary>
     public string? SearchTerm { get; init; }
 
@@ -49,6 +51,9 @@ public sealed record InstanceFilter
 
     public int Take { get; init; } = 100;
 }
+
+/// <summary>An idle run belongs to one of these workflows, has no correlation id, and succeeded without dispatching a run.</summary>
+public sealed record IdleFilter(bool IsIdle, IReadOnlyCollection<string> DefinitionIds);
 
 public enum InstanceOrder
 {
@@ -92,8 +97,9 @@ public sealed record TimeFilter(InstanceTime Column, TimeComparison Operator, Da
 
 internal static class InstanceSelection
 {
-    public static IQueryable<InstanceRow> Where(IQueryable<InstanceRow> rows, InstanceFilter filter)
+    public static IQueryable<InstanceRow> Where(RuntimeDbContext context, InstanceFilter filter)
     {
+        var rows = context.Instances.AsNoTracking();
         if (filter.Ids.Count > 0) rows = rows.Where(row => filter.Ids.Contains(row.Id));
         if (filter.DefinitionId is { } definition) rows = rows.Where(row => row.DefinitionId == definition);
         if (filter.DefinitionIds.Count > 0) rows = rows.Where(row => filter.DefinitionIds.Contains(row.DefinitionId));
@@ -110,6 +116,9 @@ internal static class InstanceSelection
         if (filter.RootInstanceId is { } root) rows = rows.Where(row => row.RootInstanceId == root);
         if (filter.IdempotencyKey is { } key) rows = rows.Where(row => row.IdempotencyKey == key);
         if (filter.RootsOnly) rows = rows.Where(row => row.ParentInstanceId == null);
+        if (filter.Idle is { } idle)
+            rows = rows.Where(row => idle.IsIdle == (row.CorrelationId == null && idle.DefinitionIds.Contains(row.DefinitionId)
+                && row.SubStatus == WorkflowSubStatus.Finished && !context.Instances.Any(child => child.ParentInstanceId == row.Id)));
         rows = filter.Times.Aggregate(rows, Where);
         return filter.SearchTerm is { Length: > 0 } term
             ? rows.Where(row => row.Id.Contains(term) || (row.Name != null && row.Name.Contains(term))

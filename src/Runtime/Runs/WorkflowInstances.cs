@@ -29,7 +29,7 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
     public async Task<Page<WorkflowInstance>> ListAsync(InstanceFilter filter, CancellationToken cancellationToken = default)
     {
         await using var context = store.Read();
-        var query = InstanceSelection.Where(context.Instances.AsNoTracking(), filter);
+        var query = InstanceSelection.Where(context, filter);
         var total = await query.LongCountAsync(cancellationToken);
         if (total == 0)
             return new Page<WorkflowInstance>([], 0);

@@ -43,4 +43,24 @@ public sealed class RunRetentionTests
         var archived = Directory.GetFiles(archive.Path, "*.json", SearchOption.AllDirectories).Select(file => JsonNode.Parse(File.ReadAllText(file))!["run"]!["id"]!.ToString());
         archived.ShouldBe(runs, ignoreOrder: true);
     }
+
+    [Fact]
+    public async Task Schedules_that_find_nothing_to_do_displace_no_run_and_are_kept_for_a_day()
+    {
+        await using var server = await TestServer.StartAsync();
+        var (runtime, instances) = (server.Services.GetRequiredService<IWorkflowRuntime>(), server.Services.GetRequiredService<IWorkflowInstances>());
+        foreach (var definition in new[] { Child, Parent.Replace("parent", "cluster-backup"), Child.Replace("child", "os-maintenance") })
+            await server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(definition, Token);
+        var runs = new List<string>();
+        foreach (var workflow in new[] { "child", "cluster-backup", "os-maintenance", "os-maintenance" })
+        {
+            runs.Add(await runtime.StartAsync(new StartRequest(workflow), Token));
+            await runtime.WaitAsync(runs[^1], Token);
+        }
+
+        var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddHours(25));
+        using var retention = ActivatorUtilities.CreateInstance<RunRetention>(server.Services, clock, new RetentionSettings { Most = 2 });
+        await retention.DeleteOldAsync(Token);
+        (await instances.ListAsync(new() { Ids = runs }, Token)).Items.Select(run => run.Id).ShouldBe(runs.Take(2), ignoreOrder: true);
+    }
 }

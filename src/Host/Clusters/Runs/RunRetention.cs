@@ -6,14 +6,22 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
     private const int Batch = 100;
     private static readonly TimeSpan Period = TimeSpan.FromHours(1);
 
+    /// <summary>Schedules store hundreds of idle runs a day, which must not displace the others.</summary>
     public async Task DeleteOldAsync(CancellationToken cancellationToken)
     {
-        var oldest = clock.GetUtcNow() - TimeSpan.FromDays(settings.Days);
+        await DeleteOldAsync(isIdle: true, days: 1, cancellationToken);
+        await DeleteOldAsync(isIdle: false, settings.Days, cancellationToken);
+    }
+
+    private async Task DeleteOldAsync(bool isIdle, int days, CancellationToken cancellationToken)
+    {
+        var oldest = clock.GetUtcNow() - TimeSpan.FromDays(days);
         while (true)
         {
             var ended = await instances.ListAsync(new()
             {
                 RootsOnly = true, Status = WorkflowStatus.Finished, OrderBy = InstanceOrder.Finished, Ascending = true, Take = Batch,
+                Idle = new(isIdle, ClusterWorkflows.DefinitionIds),
             }, cancellationToken);
             var old = ended.Items.Where((run, index) => run.FinishedAt < oldest || index < ended.TotalCount - settings.Most).ToList();
             if (old.Count == 0)
@@ -25,10 +33,11 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Period, clock);
+        using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1), clock);
         while (await timer.WaitForNextTickAsync(stoppingToken))
             try
             {
+                timer.Period = Period;
                 await DeleteOldAsync(stoppingToken);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
