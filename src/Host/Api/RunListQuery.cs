@@ -19,7 +19,7 @@ internal sealed record RunListQuery
     [FromQuery(Name = "status"), Description("under-way, suspended, paused, succeeded, failed or cancelled.")]
     public string? Status { get; init; }
 
-    [FromQuery(Name = "search"), Description("Only runs with this text in their id, workflow, cluster or Kubernetes version.")]
+    [FromQuery(Name = "search"), Description("Only runs with this text in their id, workflow, cluster, version, nodes or incidents.")]
     public string? Search { get; init; }
 
     [FromQuery(Name = "page"), Description("The page, counted from 0.")]

@@ -36,20 +36,23 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
 
     public async Task<string> StartAsync(StartRequest request, CancellationToken cancellationToken)
     {
-        var run = await runtime.StartAsync(OfCluster(request), cancellationToken);
+        var run = await runtime.StartAsync(await OfClusterAsync(request, cancellationToken), cancellationToken);
         await RunMarks.WriteAsync(services.GetRequiredService<DataFolder>(), services.GetRequiredService<CloudEndpoint>(), run,
             cancellationToken);
         return run;
     }
 
-    public static StartRequest OfCluster(StartRequest request)
+    public async Task<StartRequest> OfClusterAsync(StartRequest request, CancellationToken cancellationToken)
     {
         var input = new RunInput(request.Input);
         var cluster = input.Text(ClusterWorkflows.Cluster);
+        var version = request.DefinitionId != "cluster-bootstrap" ? input.Text(ClusterWorkflows.Version)
+            : (await services.GetRequiredService<ClusterRegistry>().FindAsync(cluster, cancellationToken))?.Version
+                ?? ClusterSpecReader.Read(input.Text(ClusterWorkflows.Spec), cluster).Kubernetes.Version;
         return request with
         {
             CorrelationId = cluster,
-            Name = $"{request.DefinitionId} {cluster} {input.Text(ClusterWorkflows.Version)}".TrimEnd(),
+            Name = $"{request.DefinitionId} {cluster} {version}".TrimEnd(),
             ExclusiveWith = request.DefinitionId == "cluster-teardown" ? [.. ClusterWorkflows.DefinitionIds, ServiceWatch.DefinitionId]
                 : ClusterWorkflows.DefinitionIds,
         };

@@ -13,7 +13,7 @@ internal static class RunsCommand
         CompletionSources = { context => CompletionCommand.Runs(context.ParseResult).Select(id => new CompletionItem(id)) },
     };
     private static readonly Option<string> Search = CommonOptions.Of<string>("--search", "TEXT",
-        "Only runs with this text in their id, workflow, cluster or Kubernetes version.");
+        "Only runs with this text in their id, workflow, cluster, version, nodes or incidents.");
 
     public static Command Create()
     {

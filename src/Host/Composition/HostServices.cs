@@ -38,6 +38,7 @@ internal static class HostServices
             IsExclusive = !settings.IsShared,
             FaultOnIncident = true,
             InheritedInput = ClusterScope.InheritedInput,
+            NamingInput = ClusterWorkflows.Node,
             FiresSchedules = firesSchedules,
             Begin = begin ?? Task.CompletedTask,
             AllowPrivateAddresses = Settings.Read("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES") == "true",

@@ -36,6 +36,9 @@ public sealed record RuntimeOptions
 
     public InheritedInput? InheritedInput { get; init; }
 
+    /// <summary>The input whose text becomes the name of a dispatched run.</summary>
+    public string? NamingInput { get; init; }
+
     public TimeSpan HttpTimeout { get; init; } = TimeSpan.FromSeconds(100);
 
     public bool AllowPrivateAddresses { get; init; }

@@ -38,7 +38,7 @@ public sealed record InstanceFilter
 
     public IdleFilter? Idle { get; init; }
 
-    /// <summary>Part of the id, name or correlation id.</summary>
+    /// <summary>Part of the id, name or correlation id. A root run also matches by its descendants and by incidents' messages.</summary>
     public string? SearchTerm { get; init; }
 
     public IReadOnlyCollection<TimeFilter> Times { get; init; } = [];
@@ -120,10 +120,15 @@ internal static class InstanceSelection
             rows = rows.Where(row => idle.IsIdle == (row.CorrelationId == null && idle.DefinitionIds.Contains(row.DefinitionId)
                 && row.SubStatus == WorkflowSubStatus.Finished && !context.Instances.Any(child => child.ParentInstanceId == row.Id)));
         rows = filter.Times.Aggregate(rows, Where);
-        return filter.SearchTerm is { Length: > 0 } term
-            ? rows.Where(row => row.Id.Contains(term) || (row.Name != null && row.Name.Contains(term))
-                || (row.CorrelationId != null && row.CorrelationId.Contains(term)))
-            : rows;
+        if (filter.SearchTerm is not { Length: > 0 } term)
+            return rows;
+        // Independent of the row, so that the database reads each table once.
+        var roots = context.Instances
+            .Where(row => row.ParentInstanceId != null && (row.Name!.Contains(term) || row.CorrelationId!.Contains(term)))
+            .Select(row => row.RootInstanceId)
+            .Union(context.Incidents.Where(incident => incident.Message.Contains(term)).Select(incident => incident.RootInstanceId));
+        return rows.Where(
+            row => row.Id.Contains(term) || row.Name!.Contains(term) || row.CorrelationId!.Contains(term) || roots.Contains(row.Id));
     }
 
     public static IQueryable<InstanceRow> OrderBy(IQueryable<InstanceRow> rows, InstanceFilter filter)

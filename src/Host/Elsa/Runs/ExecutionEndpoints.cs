@@ -98,7 +98,7 @@ internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clus
         }
 
         await clusters.CheckAsync(definitionId, input, context.User.IsAtLeast(AccessRole.Admin), cancellationToken);
-        return ClusterRuns.OfCluster(start);
+        return await clusters.OfClusterAsync(start, cancellationToken);
     }
 }
 
