@@ -41,6 +41,12 @@ public static class SupportedVersions
     public const string CniPlugins = "v1.9.1";
     public const string FlannelCniPlugin = "v1.9.1-flannel3";
 
+    /// <summary>Installed with every Kubernetes version, although F5 tested it only up to 1.36.</summary>
+    public const string NginxIngress = "5.5.4";
+
+    /// <summary>Installed with every Kubernetes version, although upstream recommends the cluster's own minor version.</summary>
+    public const string ClusterAutoscaler = "v1.36.1";
+
     /// <summary>Support of 1.35 ends in February 2027.</summary>
     public const int OldestNewMinor = 36;
 

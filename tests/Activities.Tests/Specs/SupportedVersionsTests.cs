@@ -13,4 +13,17 @@ public sealed class SupportedVersionsTests
     [InlineData(39, new int[0])]
     public void A_spec_accepts_the_etcd_versions_that_fit_Kubernetes(int kubernetes, int[] etcd) =>
         Enumerable.Range(5, 4).Where(minor => !ClusterSpecRules.Check(new() { Name = "demo", Kubernetes = new() { Version = $"v1.{kubernetes}.0" }, Etcd = new() { Version = $"v3.{minor}.0" } }).Any()).ShouldBe(etcd);
+
+    [Theory]
+    [InlineData("ingress", SupportedVersions.NginxIngress)]
+    [InlineData("cluster-autoscaler", SupportedVersions.ClusterAutoscaler)]
+    public void Manifests_and_docs_have_the_stated_version(string addOn, string version)
+    {
+        File.ReadAllText(Repository.PathOf("src", "Activities", "Kubernetes", "AddOns", $"{addOn}.yaml")).ShouldContain($":{version}@sha256:");
+        File.ReadAllText(Repository.PathOf("docs", "cluster.md")).ShouldContain(version.TrimStart('v'));
+    }
+
+    [Fact]
+    public void The_autoscaler_fits_the_default_Kubernetes() =>
+        KubernetesVersion.Parse(SupportedVersions.ClusterAutoscaler).Minor.ShouldBe(KubernetesVersion.Parse(SupportedVersions.Kubernetes).Minor);
 }
