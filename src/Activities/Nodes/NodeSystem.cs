@@ -47,10 +47,10 @@ internal static class NodeSystem
         var listing = await node.RunAsync(
             new("find", "-H", NodePaths.Manifests, Path.GetDirectoryName(NodePaths.MirrorsPrefix)!, "-maxdepth", "1"), cancellationToken);
         return [.. from path in listing.Output.Split('\n').Order(StringComparer.Ordinal)
-            where path.StartsWith(NodePaths.MirrorsPrefix, StringComparison.Ordinal)
-                || (Path.GetDirectoryName(path) == NodePaths.Manifests && !Path.GetFileName(path).StartsWith('.'))
+            let isMirror = path.StartsWith(NodePaths.MirrorsPrefix, StringComparison.Ordinal)
+            where isMirror || (Path.GetDirectoryName(path) == NodePaths.Manifests && !Path.GetFileName(path).StartsWith('.'))
             where !desired.Paths.Any(known => $"{known}/".StartsWith($"{path}/", StringComparison.Ordinal))
-            select path];
+            select isMirror ? $"{path}/" : path];
     }
 }
 
@@ -78,7 +78,7 @@ public interface INode : IAsyncDisposable
     /// <summary>Writes in place. Only root may read a new file.</summary>
     Task WriteAsync(string path, long offset, ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes folders with their content. A missing path is no error.</summary>
+    /// <summary>Deletes a folder only if its path ends with a slash. A missing path is no error.</summary>
     Task DeleteAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default);
 
     /// <summary>Returns false if the node already had the file with this SHA-512.</summary>

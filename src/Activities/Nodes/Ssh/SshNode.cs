@@ -71,7 +71,9 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
         cancellationToken);
 
     public Task DeleteAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) =>
-        ScriptAsync($"remove {string.Join(", ", paths)}", NodeLimits.Command, $"rm -rf -- {Shell.Join(paths)}\n", cancellationToken);
+        ScriptAsync($"remove {string.Join(", ", paths)}", NodeLimits.Command,
+            "set -e\n" + string.Concat(paths.Select(path => $"rm {(path.EndsWith('/') ? "-rf" : "-f")} -- {Shell.Quote(path)}\n")),
+            cancellationToken);
 
     public async Task<bool> FetchAsync(NodeArtifact artifact, CancellationToken cancellationToken = default)
     {
