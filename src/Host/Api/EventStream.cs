@@ -5,6 +5,7 @@ internal sealed class EventStream(HttpResponse response)
     public const string ContentType = "text/event-stream";
     /// <summary>Keeps proxies from closing an idle stream, and detects clients that have gone.</summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
+    private readonly StringBuilder _pending = new();
 
     public async Task BeginAsync(CancellationToken cancellationToken)
     {
@@ -16,13 +17,22 @@ internal sealed class EventStream(HttpResponse response)
 
     public Task BeatAsync(CancellationToken cancellationToken) => WriteAsync(": still here\n\n", cancellationToken);
 
-    /// <summary>The JSON has no line ends, so one line of data holds it.</summary>
-    public Task SendAsync(string name, string? id, object data, CancellationToken cancellationToken) =>
-        WriteAsync($"{(id is null ? "" : $"id: {id}\n")}event: {name}\ndata: {RuntimeJson.Serialize(data)}\n\n", cancellationToken);
+    /// <summary>Keeps the event until the next write. The JSON has no line ends, so one line of data holds it.</summary>
+    public void Add(string name, string? id, object data) =>
+        _pending.Append($"{(id is null ? "" : $"id: {id}\n")}event: {name}\ndata: {RuntimeJson.Serialize(data)}\n\n");
+
+    public Task SendAsync(string name, string? id, object data, CancellationToken cancellationToken)
+    {
+        Add(name, id, data);
+        return FlushAsync(cancellationToken);
+    }
+
+    public Task FlushAsync(CancellationToken cancellationToken) => WriteAsync("", cancellationToken);
 
     private async Task WriteAsync(string text, CancellationToken cancellationToken)
     {
-        await response.WriteAsync(text, cancellationToken);
+        await response.WriteAsync(_pending + text, cancellationToken);
+        _pending.Clear();
         await response.Body.FlushAsync(cancellationToken);
     }
 }

@@ -89,8 +89,9 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
             lines = await history.LinesAsync(reader.Run, reader.Position, Batch, cancellationToken);
             foreach (var line in lines)
                 if (line.EventName != Started || reader.Shown.Add(line.ActivityInstanceId))
-                    await reader.Stream.SendAsync("step", line.Position.ToString(),
-                        RunEventLine.Of(line, await NodeAsync(reader, line.InstanceId, cancellationToken)), cancellationToken);
+                    reader.Stream.Add("step", line.Position.ToString(),
+                        RunEventLine.Of(line, await NodeAsync(reader, line.InstanceId, cancellationToken)));
+            await reader.Stream.FlushAsync(cancellationToken);
             if (lines is [.., var last])
                 (reader.Position, isNew) = (last.Position, true);
         }

@@ -4,7 +4,7 @@ namespace Masterplan.Rehearsal.Kubernetes.Api;
 
 public sealed class ObjectStore
 {
-    private const int HistoryKept = 5000;
+    private const int HistoryKept = 1000;
     private readonly Lock _gate = new();
     private readonly IKeyspace _keys;
     private readonly Dictionary<string, SortedList<string, StoredObject>> _byType = new(StringComparer.Ordinal);
