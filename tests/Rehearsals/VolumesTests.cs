@@ -1,3 +1,4 @@
+using Masterplan.Activities.Cloud;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsals.Harness;
 
@@ -79,6 +80,34 @@ public sealed class VolumesTests
         await waiter.WaitAsync(await cloud.BlockStorage.DeleteSnapshotAsync(snapshot, Token), "Deleting the snapshot", cancellationToken: Token);
         await waiter.WaitAsync(await cloud.BlockStorage.DeleteAsync(volume.Id, Token), "Deleting the volume", cancellationToken: Token);
         await stage.ShouldBeEmptyAsync();
+    }
+
+    [Fact]
+    public async Task A_restore_returns_a_moved_volume_after_it_is_unmounted()
+    {
+        await using var stage = new Stage();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, AddOns), "--speed", Stage.Speed)).ShouldSucceed();
+        using var cloud = stage.Cloud();
+        (await stage.KubectlAsync("apply", "-f", stage.Write(Database))).ShouldSucceed();
+        (await stage.KubectlAsync("rollout", "status", "statefulset", "database", "--timeout=120s")).ShouldSucceed();
+        var before = (await cloud.BlockStorage.ListAsync(Token)).Single();
+        var nodes = (await cloud.Instances.ListAsync(cancellationToken: Token)).ToDictionary(instance => instance.Id, instance => instance.Name);
+        (await stage.RunAsync("backup", "demo")).ShouldSucceed();
+        (await stage.KubectlAsync("drain", nodes[before.Instance!.Id], "--ignore-daemonsets", "--delete-emptydir-data")).ShouldSucceed();
+        (await stage.KubectlAsync("rollout", "status", "statefulset", "database", "--timeout=120s")).ShouldSucceed();
+        var moved = await cloud.BlockStorage.GetAsync(before.Id, Token);
+        moved.Instance.ShouldNotBe(before.Instance);
+        await using var holder = await stage.DoorAsync(nodes[moved.Instance!.Id]);
+        var mounted = ReturnVolumes.MountRecord("ch-gva-2", before.Id);
+        await holder.WriteAsync(mounted, 0, "{}"u8.ToArray(), Token);
+
+        using var restore = stage.Start("restore", "demo");
+        (await restore.NextAsync(line => line.Text.Contains("still uses volume", StringComparison.Ordinal))).ShouldNotBeNull();
+        (await cloud.BlockStorage.GetAsync(before.Id, Token)).ShouldBe(moved);
+        await holder.DeleteAsync([mounted], Token);
+        (await restore.EndAsync()).ShouldSucceed();
+        (await stage.KubectlAsync("wait", "--for=jsonpath={.status.attached}=true", "volumeattachments", "--all", "--timeout=120s")).ShouldSucceed();
+        (await cloud.BlockStorage.GetAsync(before.Id, Token)).ShouldBe(before);
     }
 
     [Fact]

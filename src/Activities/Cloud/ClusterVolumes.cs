@@ -1,3 +1,5 @@
+using Masterplan.Exoscale.BlockStorage;
+
 namespace Masterplan.Activities.Cloud;
 
 /// <summary>The volume driver names volumes and snapshots after the cluster and the claim's or snapshot's uid, and gives them no
@@ -22,8 +24,22 @@ public static class ClusterVolumes
         ];
     }
 
+    internal static async Task<CloudStep> DetachAsync(ClusterScope scope, IReadOnlyList<Volume> volumes)
+    {
+        try
+        {
+            return await CloudStep.ChangeAllAsync(scope, volumes, volume =>
+                scope.Cloud.BlockStorage.DetachAsync(volume.Id, scope.CancellationToken), volume => $"Detaching volume '{volume.Name}'");
+        }
+        catch (ExoscaleException exception) when (exception.Kind is ExoscaleErrorKind.Conflict or ExoscaleErrorKind.Refused)
+        {
+            // The cluster's volume driver may do the same.
+            return CloudStep.Waiting($"Volume '{volumes[0].Name}' cannot be detached yet: {exception.Message}");
+        }
+    }
+
     /// <summary>An earlier cluster of the same name may have left its volumes.</summary>
-    private static bool IsOf(ClusterPlan plan, string name, DateTimeOffset? createdAt) => !(createdAt < plan.CreatedAt)
+    internal static bool IsOf(ClusterPlan plan, string name, DateTimeOffset? createdAt) => !(createdAt < plan.CreatedAt)
         && name.StartsWith($"{plan.Name}-", StringComparison.Ordinal) && Guid.TryParseExact(name[(plan.Name.Length + 1)..], "D", out _);
 }
 

@@ -37,15 +37,6 @@ public sealed class DeleteInstance : CloudNodeActivity
         if (instance.State == InstanceState.Running)
             return await CloudStep.ChangeAsync(scope, $"Stopping instance '{instance.Name}'",
                 () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken));
-        try
-        {
-            return await CloudStep.ChangeAllAsync(scope, attached, volume =>
-                scope.Cloud.BlockStorage.DetachAsync(volume.Id, scope.CancellationToken), volume => $"Detaching volume '{volume.Name}'");
-        }
-        catch (ExoscaleException exception) when (exception.Kind is ExoscaleErrorKind.Conflict or ExoscaleErrorKind.Refused)
-        {
-            // The cluster's volume driver may do the same.
-            return CloudStep.Waiting($"The volumes of instance '{instance.Name}' cannot be detached yet: {exception.Message}");
-        }
+        return await ClusterVolumes.DetachAsync(scope, attached);
     }
 }
