@@ -26,7 +26,9 @@ public sealed class ServerTests
         (await remote.RunAsync("backup", "demo")).ShouldSucceed();
         (await remote.RunAsync("backup", "demo", "--list")).ShouldSucceed().Lines.ShouldHaveSingleItem()["id"].ShouldNotBeEmpty();
         (await remote.RunAsync("certificates", "demo")).ShouldSucceed().Lines.Select(line => line["holder"]).Distinct().Count().ShouldBe(5);
-        (await remote.RunAsync("status")).ShouldSucceed().Output.ShouldContain("\"demo\"");
+        var listed = System.Text.Json.Nodes.JsonNode.Parse((await remote.RunAsync("status")).ShouldSucceed().Output)![0]!;
+        ((string?)listed["name"]).ShouldBe("demo");
+        ((DateTimeOffset)listed["createdAt"]!).ShouldBe(TimeProvider.System.GetUtcNow(), TimeSpan.FromHours(1));
         (await remote.RunAsync("status", "demo")).ShouldSucceed().Summary["disruptionLock"].ShouldBe("");
         (await remote.RunAsync("runs")).ShouldSucceed().Lines.Where(line => line["cluster"] == "demo").Select(line => line["definition"]).ShouldBe(["cluster-backup", "cluster-bootstrap", "cluster-bootstrap"]);
         (await remote.RunAsync("runs", "show", built.Run[..8])).ShouldSucceed().Summary.Json.GetProperty("run").GetProperty("id").GetString().ShouldBe(built.Run);

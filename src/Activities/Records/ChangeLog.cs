@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
 namespace Masterplan.Activities.Records;
 
@@ -8,7 +7,6 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
 {
     private const string Begun = "Run = {0} AND IsMade = FALSE";
     private const string Given = "(Kind, What) IN (SELECT column1, column2 FROM given)";
-    private static readonly DateTimeOffsetToBinaryConverter Stamps = new();
 
     /// <summary>Records a repeated change once, and forgets changes that were not made.</summary>
     public async Task<T> MakeAsync<T>(string run, string cluster, IReadOnlyCollection<Change> changes, Func<Task<T>> make,
@@ -17,7 +15,7 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         // One statement for all rows. EF Core would insert and update them one by one.
         var rows = string.Join(", ", changes.Select((_, i) => $"({{{(2 * i) + 3}}}, {{{(2 * i) + 4}}})"));
-        object[] values = [run, cluster, Stamps.ConvertToProviderTyped(clock.GetUtcNow()),
+        object[] values = [run, cluster, ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow()),
             .. changes.SelectMany(change => new[] { Word(change.Kind), change.What })];
         var added = await ExecuteAsync($$"""
             INSERT INTO Changes (Run, Cluster, At, IsMade, Kind, What) SELECT {0}, {1}, {2}, FALSE, column1, column2 FROM given

@@ -24,6 +24,9 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
 
     public DbSet<AuditRow> Audit => Set<AuditRow>();
 
+    /// <summary>For plain SQL.</summary>
+    public static DateTimeOffsetToBinaryConverter Stamps { get; } = new();
+
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         modelBuilder.Entity<LedgerRow>().HasIndex(row => new { row.Cluster, row.Kind, row.Name }).IsUnique();

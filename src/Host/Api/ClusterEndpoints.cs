@@ -59,7 +59,8 @@ internal static class ClusterEndpoints
     {
         var (clusters, isIdle) = await store.WriteAsync(session => (
             session.Rows("SELECT Name, Version, CreatedAt FROM Clusters ORDER BY Name",
-                row => new ClusterLine(row.GetString(0), row.GetString(1), TimeOf(row.GetValue(2)), null)),
+                row => new ClusterLine(row.GetString(0), row.GetString(1), ClusterDatabase.Stamps.ConvertFromProviderTyped(row.GetInt64(2)),
+                    null)),
             session.Scalar("SELECT 1 FROM Instances WHERE Status=@p0 LIMIT 1", WorkflowStatus.Running) is null));
         if (isIdle)
             return Results.Ok(clusters);
@@ -68,9 +69,6 @@ internal static class ClusterEndpoints
             cancellationToken);
         var runs = underWay.Items.ToLookup(run => run.Cluster ?? "", StringComparer.Ordinal);
         return Results.Ok(clusters.Select(cluster => cluster with { Run = runs[cluster.Name].FirstOrDefault() }));
-
-        // SQLite stores ticks.
-        static DateTimeOffset TimeOf(object stored) => stored is long ticks ? new(ticks, TimeSpan.Zero) : new((DateTime)stored);
     }
 
     private static async Task<IResult> FindAsync(
