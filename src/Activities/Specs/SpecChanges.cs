@@ -15,6 +15,8 @@ public static class SpecChanges
     {
         IReadOnlyList<WorkerPoolSpec> pools => pools.SelectMany(pool => Members(pool, $"{path}[{pool.Name}]")),
         IReadOnlyDictionary<string, string> map => map.SelectMany(pair => Members(pair.Value, $"{path}[{pair.Key}]")),
+        string text when text.Contains('\n', StringComparison.Ordinal) =>
+            [(path.TrimStart('.'), $"(text with SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12]})")],
         _ when ClusterSpecSchema.IsSpec(value.GetType()) => ClusterSpecSchema.Members(value.GetType())
             .SelectMany(member => Members(member.GetValue(value)!, $"{path}.{SpecBinder.CamelCase(member)}")),
         _ => [(path.TrimStart('.'), JsonSerializer.Serialize(value))],

@@ -12,4 +12,12 @@ public sealed class SpecChangesTests
     [InlineData("", "zone: ch-gva-2\nkubernetes: {version: v1.37.1}", "")]
     public void Only_changed_members_are_listed(string before, string after, string changes) =>
         string.Join('\n', SpecChanges.Between(ClusterSpecReader.Read(before, "demo"), ClusterSpecReader.Read(after, "demo"))).ShouldBe(changes);
+
+    [Fact]
+    public void A_certificate_is_shown_by_its_hash()
+    {
+        var spec = ClusterSpecReader.Read("", "demo");
+        var changed = spec with { Access = spec.Access with { Oidc = spec.Access.Oidc with { CertificateAuthority = "a\nb" } } };
+        SpecChanges.Between(spec, changed).ShouldBe(["access.oidc.certificateAuthority: \"\" -> (text with SHA-256 7e18f737311b)"]);
+    }
 }
