@@ -60,9 +60,10 @@ internal sealed record IdentityProvider(Uri Issuer, string ClientId, string? Cli
     private AccessRole? RoleOf(ClaimsPrincipal claims) =>
         Groups.Where(role => role.Any(group => claims.HasClaim(GroupsClaim, group))).Max(role => (AccessRole?)role.Key);
 
-    /// <summary>An address that the provider has not checked may be anybody's.</summary>
+    /// <summary>An address that the provider has not checked may be anybody's. The audit log writes 'key NAME' for API keys.</summary>
     private static string? NameOf(ClaimsPrincipal claims) => NameClaims.Skip(claims.HasClaim("email_verified", "false") ? 1 : 0)
-        .Select(claims.FindFirstValue).FirstOrDefault(name => name is { Length: > 0 } && !name.Any(char.IsControl));
+        .Select(claims.FindFirstValue)
+        .FirstOrDefault(name => name is { Length: > 0 } && !name.Any(char.IsControl) && !name.StartsWith("key ", StringComparison.Ordinal));
 
     /// <summary>The library alone would report an outage of the provider as a bad signature.</summary>
     private static async Task LoadKeysAsync(MessageReceivedContext context)

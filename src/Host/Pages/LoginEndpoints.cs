@@ -12,10 +12,7 @@ internal static class LoginEndpoints
         app.MapGet("/login", (HttpContext context) => Form(context, Target(context.Request.Query[ReturnUrl]), fault: null))
             .AllowAnonymous();
         app.MapPost("/login", LoginAsync).AllowAnonymous().DisableAntiforgery().WithMetadata(Principals.SmallBody);
-        app.MapGet("/login/sign-in", (HttpContext context) => context.RequestServices.GetService<IdentityProvider>() is null
-            ? Results.NotFound()
-            : Results.Challenge(new() { RedirectUri = Target(context.Request.Query[ReturnUrl]) }, [IdentityProvider.Scheme]))
-                .AllowAnonymous();
+        app.MapGet("/login/sign-in", (Delegate)SignInAsync).AllowAnonymous();
         app.MapPost("/logout", async (HttpContext context, Accounts accounts, TimeProvider clock) =>
         {
             if (context.User.Session() is { } session)
@@ -23,6 +20,23 @@ internal static class LoginEndpoints
             await context.SignOutAsync(AccessSchemes.Cookie);
             return Results.Redirect("/login");
         }).AllowAnonymous();
+    }
+
+    private static async Task<IResult> SignInAsync(HttpContext context)
+    {
+        if (context.RequestServices.GetService<IdentityProvider>() is not { } provider)
+            return Results.NotFound();
+        var target = Target(context.Request.Query[ReturnUrl]);
+        try
+        {
+            await context.ChallengeAsync(IdentityProvider.Scheme, new() { RedirectUri = target });
+            return Results.Empty;
+        }
+        catch (Exception exception) when (exception is InvalidOperationException or HttpRequestException)
+        {
+            return Form(context, target, $"The identity provider '{provider.Issuer}' is not available. Try again later, or use a password.",
+                StatusCodes.Status503ServiceUnavailable);
+        }
     }
 
     private static async Task<IResult> LoginAsync(HttpContext context, Logins logins)

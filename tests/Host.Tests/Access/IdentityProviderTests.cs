@@ -74,11 +74,13 @@ public sealed class IdentityProviderTests : IAsyncDisposable
         server.Accounts.Verify("Admin", TestServer.Password).ShouldNotBeNull().Role.ShouldBe(AccessRole.Admin);
     }
 
-    [Fact]
-    public async Task An_address_that_the_provider_has_not_checked_names_nobody()
+    [Theory]
+    [InlineData("ada@example.org", false)]
+    [InlineData("key deploy", true)]
+    public async Task An_unchecked_address_or_the_name_of_a_key_names_nobody(string address, bool isVerified)
     {
         await using var server = await StartAsync();
-        isChecked = false;
+        (email, isChecked) = (address, isVerified);
         using var answer = await SignInAsync(server);
         answer.StatusCode.ShouldBe(HttpStatusCode.OK);
         server.Accounts.Find(email).ShouldBeNull();
@@ -126,16 +128,14 @@ public sealed class IdentityProviderTests : IAsyncDisposable
         (await StatusAsync(server, IdToken())).ShouldBe(HttpStatusCode.OK);
     }
 
-    [Theory]
-    [InlineData("ada@example.org")]
-    [InlineData("key deploy")]
-    public async Task Audit_log_names_the_holder_of_a_token_unlike_any_key(string name)
+    [Fact]
+    public async Task Audit_log_names_the_holder_of_a_token()
     {
         await using var server = await StartAsync();
-        (email, groups) = (name, ["heads"]);
+        groups = ["heads"];
         (await server.SendAsync(HttpMethod.Delete, "/api/users/Viewer", token: IdToken())).Dispose();
         using var audit = await server.SendAsync(HttpMethod.Get, "/api/audit", token: IdToken());
-        (await audit.Content.ReadAsStringAsync(Token)).ShouldContain($"\"who\":\"{name} (token)\"");
+        (await audit.Content.ReadAsStringAsync(Token)).ShouldContain($"\"who\":\"{email} (token)\"");
     }
 
     [Fact]
@@ -163,6 +163,8 @@ public sealed class IdentityProviderTests : IAsyncDisposable
     {
         await using var server = await StartAsync(hasCloud: true);
         isDown = true;
+        using (var page = await browser.GetAsync(new Uri(server.Address, "/login/sign-in"), Token))
+            (await page.Content.ReadAsStringAsync(Token)).ShouldContain("is not available. Try again later");
         (await StatusAsync(server, IdToken())).ShouldBe(HttpStatusCode.ServiceUnavailable);
         using (var start = await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", "{}", IdToken()))
             (await start.Content.ReadAsStringAsync(Token)).ShouldContain("could not be read");
