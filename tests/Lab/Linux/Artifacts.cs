@@ -64,16 +64,21 @@ internal sealed class Artifacts(string folder)
     private static async Task SaveAsync(string url, string file, HttpClient http)
     {
         await using var target = File.Create(file);
-        if (OfSystem.Contains(url))
-            await (await http.GetStreamAsync(url)).CopyToAsync(target);
-        else
-            await new UpstreamArtifacts(http).CopyAsync(url, target);
+        try
+        {
+            if (OfSystem.Contains(url))
+                await (await http.GetStreamAsync(url)).CopyToAsync(target);
+            else
+                await new UpstreamArtifacts(http).CopyAsync(url, target);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or IOException)
+        {
+            throw new LabException($"Downloading '{url}' failed: {exception.Message}\nWithout internet access, bootstrap with `--artifacts FOLDER` or `--stand-ins`.");
+        }
     }
 
     private static async Task PullAsync(string image, string file)
     {
-        if (Tool.Find("skopeo") is null)
-            throw new LabException("The lab downloads images with skopeo. Run `apt-get install skopeo`.");
         var (tagged, digest) = (image.Split('@')[0], image.Contains('@', StringComparison.Ordinal));
         var source = digest ? $"{tagged[..tagged.LastIndexOf(':')]}@{image.Split('@')[1]}" : image;
         await Tool.OutputAsync("skopeo", new Dictionary<string, string>(), "--insecure-policy", "--override-os=linux", "--override-arch=amd64", "copy", $"docker://{source}", $"docker-archive:{file}:{tagged}");

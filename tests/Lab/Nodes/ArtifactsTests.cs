@@ -50,6 +50,13 @@ public sealed class ArtifactsTests : IDisposable
         Directory.GetFiles(folder, "*.part", SearchOption.AllDirectories).ShouldBeEmpty();
     }
 
+    [Fact]
+    public async Task Failed_download_names_the_ways_without_internet_access()
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { ConnectCallback = (_, _) => throw new IOException("No route") });
+        (await Should.ThrowAsync<LabException>(() => new Artifacts(folder).FetchAsync(Plan, http))).Message.ShouldContain("--artifacts FOLDER");
+    }
+
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     private void Write(string path, Action<Stream> write)

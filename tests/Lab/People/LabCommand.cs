@@ -95,6 +95,8 @@ internal static class LabCommand
             await FetchAsync(artifacts, WithAutoscaler(plan.Spec));
         if (!Switch.IsInside)
         {
+            if (artifacts is not null)
+                await LabHost.PrepareAsync();
             if (!await LabDescription.TryClaimAsync(name))
                 return Say($"A lab '{name}' is up; `./lab down {name}` ends it.", 1);
             Switch.Enter(["lab", "up", name, .. size, .. artifacts is null ? (string[])["--stand-ins"] : ["--artifacts", artifacts.Folder]]);
