@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using RestSharp;
@@ -8,6 +9,7 @@ namespace Masterplan.Exoscale.Http;
 public sealed class ExoscaleRequests : IDisposable
 {
     private readonly RestClient _client;
+    private readonly ConcurrentDictionary<string, SharedRead> _reads = new(StringComparer.Ordinal);
 
     internal ExoscaleRequests(ExoscaleOptions options, TimeProvider clock, HttpMessageHandler connection)
     {
@@ -32,6 +34,10 @@ public sealed class ExoscaleRequests : IDisposable
             request.AddQueryParameter(name, value);
         return SendAsync<T>(request, cancellationToken);
     }
+
+    /// <summary>For lists that many launches need at the same time.</summary>
+    internal Task<T> GetSharedAsync<T>(string path, CancellationToken cancellationToken) =>
+        _reads.GetOrAdd(path, _ => new()).GetAsync(() => GetAsync<T>(path, cancellationToken), cancellationToken);
 
     internal async Task<T?> FindAsync<T>(string path, CancellationToken cancellationToken)
         where T : class

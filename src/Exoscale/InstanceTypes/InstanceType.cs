@@ -32,7 +32,7 @@ public interface IInstanceTypeApi
 internal sealed class InstanceTypeApi(ExoscaleRequests requests) : IInstanceTypeApi
 {
     public async Task<IReadOnlyList<InstanceType>> ListAsync(CancellationToken cancellationToken) =>
-        (await requests.GetAsync<Answer>("instance-type", cancellationToken)).InstanceTypes;
+        (await requests.GetSharedAsync<Answer>("instance-type", cancellationToken)).InstanceTypes;
 
     private sealed record Answer(IReadOnlyList<InstanceType> InstanceTypes);
 }

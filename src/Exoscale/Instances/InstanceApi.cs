@@ -6,7 +6,8 @@ namespace Masterplan.Exoscale.Instances;
 internal sealed class InstanceApi(ExoscaleRequests requests) : IInstanceApi
 {
     public async Task<IReadOnlyList<Instance>> ListAsync(string? ipAddress, CancellationToken cancellationToken) =>
-        (await requests.GetAsync<Answer>("instance", [("ip-address", ipAddress)], cancellationToken)).Instances;
+        (await (ipAddress is null ? requests.GetSharedAsync<Answer>("instance", cancellationToken)
+            : requests.GetAsync<Answer>("instance", [("ip-address", ipAddress)], cancellationToken))).Instances;
 
     public Task<Instance> GetAsync(Guid id, CancellationToken cancellationToken) =>
         requests.GetAsync<Instance>(Path(id), cancellationToken);
