@@ -1,8 +1,8 @@
 using System.Net;
 using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Asn1.X9;
 using Org.BouncyCastle.Crypto;
-using Org.BouncyCastle.Crypto.Operators;
 using Org.BouncyCastle.Math;
 using Org.BouncyCastle.Security;
 using Org.BouncyCastle.X509;
@@ -68,9 +68,10 @@ public sealed class CertificateFactory(TimeProvider clock)
         return generator;
     }
 
-    private IssuedCertificate Finish(X509V3CertificateGenerator generator, string key, string signingKey)
+    private static IssuedCertificate Finish(X509V3CertificateGenerator generator, string key, string signingKey)
     {
-        var certificate = generator.Generate(new Asn1SignatureFactory("SHA256WITHECDSA", Pem.ReadPrivateKey(signingKey), _random));
+        using var signer = new Signer(signingKey);
+        var certificate = generator.Generate(signer);
         return new(Pem.Write("CERTIFICATE", certificate.GetEncoded()), key);
     }
 
@@ -99,6 +100,23 @@ public sealed class CertificateFactory(TimeProvider clock)
         .. profile.Addresses.Select(
             address => new GeneralName(GeneralName.IPAddress, new DerOctetString(IPAddress.Parse(address).GetAddressBytes()))),
     ]);
+
+    /// <summary>The system's library also signs faster.</summary>
+    private sealed class Signer(string pem) : MemoryStream, ISignatureFactory, IStreamCalculator<IBlockResult>
+    {
+        public object AlgorithmDetails => new AlgorithmIdentifier(X9ObjectIdentifiers.ECDsaWithSha256);
+
+        public Stream Stream => this;
+
+        public IStreamCalculator<IBlockResult> CreateCalculator() => this;
+
+        public IBlockResult GetResult()
+        {
+            using var key = ECDsa.Create();
+            key.ImportFromPem(pem);
+            return new SimpleBlockResult(key.SignData(ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence));
+        }
+    }
 }
 
 /// <summary>Both are PEM; the key is PKCS#8.</summary>
@@ -117,9 +135,5 @@ internal static class Pem
 {
     public static string Write(string label, byte[] content) => PemEncoding.WriteString(label, content) + "\n";
 
-    public static X509Certificate ReadCertificate(string pem) => new(Read(pem));
-
-    public static AsymmetricKeyParameter ReadPrivateKey(string pem) => PrivateKeyFactory.CreateKey(Read(pem));
-
-    private static byte[] Read(string pem) => Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
+    public static X509Certificate ReadCertificate(string pem) => new(Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]));
 }
