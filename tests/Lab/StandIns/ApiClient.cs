@@ -12,7 +12,7 @@ internal sealed class ApiClient(Uri server, X509Certificate2Collection roots, X5
     public const string MergePatch = "application/merge-patch+json";
     private readonly HttpClient http = Tls.Client(roots, client, Timeout.InfiniteTimeSpan);
 
-    public ApiClient(Kubeconfig kubeconfig) : this(kubeconfig.Server, kubeconfig.Roots, kubeconfig.Client)
+    public ApiClient(Kubeconfig kubeconfig) : this(kubeconfig.Server, kubeconfig.Roots, kubeconfig.LoadClientWithKey())
     {
     }
 

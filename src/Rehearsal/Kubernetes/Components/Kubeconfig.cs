@@ -5,6 +5,8 @@ namespace Masterplan.Rehearsal.Kubernetes.Components;
 
 public sealed class Kubeconfig
 {
+    private readonly string _key = "";
+
     public Kubeconfig(FileView files, string path)
     {
         var config = Yaml.Parse(files.NeedText(path)) as JsonObject
@@ -19,10 +21,10 @@ public sealed class Kubeconfig
             : throw new RefusalException("invalid configuration: no server found for cluster");
         Roots = Trust.Pool(Encoding.UTF8.GetBytes(Pem(files, path, cluster, "certificate-authority")
             ?? throw new RefusalException("invalid configuration: no certificate authority")), path);
-        var certificate = Pem(files, path, user, "client-certificate");
-        Client = certificate is null ? null
-            : Trust.Pair(certificate,
-                Pem(files, path, user, "client-key") ?? throw new RefusalException("tls: private key missing for client certificate"));
+        if (Pem(files, path, user, "client-certificate") is not { } certificate)
+            return;
+        _key = Pem(files, path, user, "client-key") ?? throw new RefusalException("tls: private key missing for client certificate");
+        Client = Trust.Identity(certificate, _key);
     }
 
     public Uri Server { get; }
@@ -30,6 +32,8 @@ public sealed class Kubeconfig
     public X509Certificate2Collection Roots { get; }
 
     public X509Certificate2? Client { get; }
+
+    public X509Certificate2? LoadClientWithKey() => Client is null ? null : Trust.Pair(Client.ExportCertificatePem(), _key);
 
     public (ApiServer? Server, UserInfo? User, string? Fault) Connect(SimulatedMachine from)
     {

@@ -9,7 +9,8 @@ public static class FlanneldProgram
         var flags = ProgramFlags.Parse(context);
         var prefix = flags["etcd-prefix"] ?? "/coreos.com/network";
         var roots = flags["etcd-cafile"] is { } ca ? Trust.Pool(context.Files.Need(ca), ca) : null;
-        var client = flags["etcd-certfile"] is { } certificate ? Trust.Pair(context.Files, certificate, flags.Need("etcd-keyfile")) : null;
+        var client = flags["etcd-certfile"] is { } certificate
+            ? Trust.Identity(context.Files.NeedText(certificate), context.Files.NeedKey(flags.Need("etcd-keyfile"))) : null;
         if (flags["iface"] is { } card && !context.Machine.Addresses.Contains(card))
             throw new RefusalException("Failed to find any valid interface to use: no interface with given IP found");
         while (true)

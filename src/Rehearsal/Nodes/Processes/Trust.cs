@@ -34,11 +34,8 @@ public static class Trust
                 $"unable to load client CA provider: data does not contain any valid RSA or ECDSA certificates: {path}");
     }
 
-    public static X509Certificate2 Pair(FileView files, string certificatePath, string keyPath)
-    {
-        var certificate = Encoding.UTF8.GetString(files.Need(certificatePath));
-        return Pair(certificate, files.NeedKey(keyPath));
-    }
+    public static X509Certificate2 Pair(FileView files, string certificatePath, string keyPath) =>
+        Pair(files.NeedText(certificatePath), files.NeedKey(keyPath));
 
     public static X509Certificate2 Pair(string certificatePem, string keyPem)
     {
@@ -52,6 +49,25 @@ public static class Trust
                 ? "tls: private key does not match public key"
                 : $"tls: failed to find any PEM data in key or certificate input: {e.Message}");
         }
+    }
+
+    /// <summary>Checks the pair but may omit the key. Only real TLS needs it, and loading it is slow.</summary>
+    public static X509Certificate2 Identity(string certificatePem, string keyPem)
+    {
+        try
+        {
+            var certificate = X509Certificate2.CreateFromPem(certificatePem);
+            var key = PemEncoding.Find(keyPem);
+            if (keyPem[key.Label] == "PRIVATE KEY"
+                && Convert.FromBase64String(keyPem[key.Base64Data]).AsSpan().IndexOf(certificate.GetPublicKey()) >= 0)
+                return certificate;
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            // Pair names the fault.
+        }
+
+        return Pair(certificatePem, keyPem);
     }
 
     public static string? VerifyServer(X509Certificate2 server, X509Certificate2Collection roots, string host, DateTimeOffset now)
