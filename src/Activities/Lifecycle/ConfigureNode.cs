@@ -125,12 +125,12 @@ public sealed class ConfigureNode : NodeActivity
 
     private static async Task RememberAsync(ClusterScope scope, string name)
     {
-        var version = (await scope.VersionAsync(name)).ToString();
-        var now = scope.Clock.GetUtcNow();
         var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
+        if (memory is { ConfiguredAt: not null, Version: not null })
+            return;
+        var (version, now) = ((await scope.VersionAsync(memory)).ToString(), scope.Clock.GetUtcNow());
         var masters = memory.ConfiguredAt is null ? JsonSerializer.Serialize(await scope.MasterAddressesAsync()) : memory.FirstMasters;
-        if (memory.ConfiguredAt is null || memory.Version != version)
-            await scope.Registry.RememberAsync(scope.Cluster, name, row =>
-                (row.ConfiguredAt, row.Version, row.FirstMasters) = (row.ConfiguredAt ?? now, version, masters), scope.CancellationToken);
+        await scope.Registry.RememberAsync(scope.Cluster, name, row =>
+            (row.ConfiguredAt, row.Version, row.FirstMasters) = (row.ConfiguredAt ?? now, version, masters), scope.CancellationToken);
     }
 }

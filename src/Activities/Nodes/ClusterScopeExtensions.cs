@@ -13,7 +13,7 @@ public static class ClusterScopeExtensions
         return NodeConfigurationRenderer.Render(new(
             scope.Plan,
             node,
-            version ?? await scope.VersionAsync(name),
+            version ?? await scope.VersionAsync(memory),
             await scope.AddressAsync(name),
             await scope.MasterAddressesAsync(),
             await scope.ElasticIpAsync(),
@@ -109,12 +109,11 @@ public static class ClusterScopeExtensions
         return results.FirstOrDefault(waiting => waiting is not null) ?? Progress.Done;
     }
 
-    public static async Task<KubernetesVersion> VersionAsync(this ClusterScope scope, string node)
-    {
-        var known = (await scope.Registry.NodeAsync(scope.Cluster, node, scope.CancellationToken)).Version
-            ?? (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version;
-        return KubernetesVersion.Parse(known);
-    }
+    public static async Task<KubernetesVersion> VersionAsync(this ClusterScope scope, string node) =>
+        await scope.VersionAsync(await scope.Registry.NodeAsync(scope.Cluster, node, scope.CancellationToken));
+
+    public static async Task<KubernetesVersion> VersionAsync(this ClusterScope scope, NodeRow node) =>
+        KubernetesVersion.Parse(node.Version ?? (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version);
 
     public static async Task UploadAsync(this ClusterScope scope, INode node, IReadOnlyList<NodeFile> files)
     {
