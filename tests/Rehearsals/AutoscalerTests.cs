@@ -11,7 +11,7 @@ namespace Masterplan.Rehearsals;
 
 public sealed class AutoscalerTests
 {
-    private const string NoAddOns = "coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false";
+    private const string AddOns = "coreDns: false, metricsServer: false, ingress: none, volumes: true, networkPolicies: false";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -98,7 +98,7 @@ public sealed class AutoscalerTests
         port = $"{ServerProcess.FreePort()}";
         const string Pool = "count: 0, instanceType: standard.medium, diskGib: 50";
         return BootstrapAsync(stage, $$"""
-            addOns: { {{NoAddOns}}, autoscaler: 'localhost:{{port}}' }
+            addOns: { {{AddOns}}, autoscaler: 'localhost:{{port}}' }
             workerPools:
             - { name: gpu, {{Pool}}, labels: { disk: fast }, taints: ['gpu=true:NoSchedule'], autoscale: { min: 0, max: 2 } }
             - { name: cpu, {{Pool}}, autoscale: { min: 0, max: 1 } }
@@ -117,6 +117,7 @@ public sealed class AutoscalerTests
     {
         var node = Node.Parser.ParseFrom((await autoscaler.AskAsync<NodeGroupTemplateNodeInfoResponse>("NodeGroupTemplateNodeInfo", new NodeGroupTemplateNodeInfoRequest { Id = "gpu" })).NodeBytes);
         (node.Metadata.Labels["disk"], node.Metadata.Labels["masterplan/pool"], node.Spec.Taints.Single().Key, node.Status.Allocatable["cpu"].String).ShouldBe(("fast", "gpu", "gpu", "1600m"));
+        node.Metadata.Labels["topology.csi.exoscale.com/zone"].ShouldBe("ch-gva-2");
         long.Parse(node.Status.Allocatable["memory"].String).ShouldBeInRange(3L << 30, 4L << 30);
     }
 

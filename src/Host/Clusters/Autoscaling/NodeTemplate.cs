@@ -27,6 +27,9 @@ internal static class NodeTemplate
             new("kubernetes.io/hostname", next.Name)];
         foreach (var (key, value) in labels.Concat(pool.Plan.TopologyLabels).Concat(NodeMarks.LabelsOf(next)))
             node.Metadata.Labels[key] = value;
+        // The volume driver adds this label to each node, and its volumes require it.
+        if (pool.Plan.Spec.AddOns.Volumes)
+            node.Metadata.Labels["topology.csi.exoscale.com/zone"] = pool.Plan.Spec.Zone;
         foreach (var taint in pool.Spec.Taints.Select(NodeTaint.Parse).OfType<NodeTaint>())
             node.Spec.Taints.Add(new Taint { Key = taint.Key, Value = taint.Value, Effect = taint.Effect });
         foreach (var (resource, amount) in Resources(pool.Spec, type))
