@@ -67,7 +67,9 @@ public static class AddOnManifests
         .Replace("{{apiPort}}", $"{plan.Spec.Kubernetes.ApiPort}", StringComparison.Ordinal)
         .Replace("{{dnsAddress}}", ServiceNetwork.DnsAddress(plan.Spec.Kubernetes.ServiceCidr), StringComparison.Ordinal)
         .Replace("{{clusterDomain}}", plan.Spec.Kubernetes.ClusterDomain, StringComparison.Ordinal)
-        .Replace("{{replicas}}", Math.Clamp(plan.Workers.Count, 1, 2).ToString(), StringComparison.Ordinal);
+        .Replace("{{replicas}}", Math.Clamp(plan.Workers.Count(TakesPods), 1, 2).ToString(), StringComparison.Ordinal);
+
+    private static bool TakesPods(PlannedNode node) => node.Pool.Taints.All(taint => NodeTaint.Parse(taint)?.Effect == "PreferNoSchedule");
 
     /// <summary>An annotation with it restarts pods that read their configuration only once.</summary>
     private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..16];

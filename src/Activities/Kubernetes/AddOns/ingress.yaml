@@ -3,7 +3,7 @@
 # - haproxy on the workers reaches it on fixed NodePorts with the PROXY protocol, so it has no address to report
 # - it may change no Services or ConfigMaps, and pods only in its own namespace
 # - it sends no telemetry to F5, and has no port for metrics
-# - there are as many replicas as workers, two at the most, spread over the nodes and with a PodDisruptionBudget
+# - there are as many replicas as untainted workers, two at the most, spread over the nodes and with a PodDisruptionBudget
 apiVersion: v1
 kind: Namespace
 metadata:
