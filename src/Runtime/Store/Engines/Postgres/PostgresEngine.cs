@@ -64,7 +64,9 @@ internal sealed class PostgresEngine : StoreEngine
             connection.Open();
             CreateTables(
                 connection,
-                "SELECT coalesce(substring(obj_description(to_regclass('instances'), 'pg_class') FROM '[0-9]+$')::int, 0)",
+                // Not to_regclass: its cache misses a table that another host created while this one waited for the lock.
+                "SELECT coalesce(max(substring(obj_description(oid, 'pg_class') FROM '[0-9]+$')::int), 0) FROM pg_class "
+                    + "WHERE relname='instances' AND pg_table_is_visible(oid)",
                 $"BEGIN; SELECT pg_advisory_xact_lock({PostgresAccess.LockOf("schema")})",
                 $"{PostgresModel.Functions} COMMENT ON TABLE instances IS 'Masterplan schema {Schema}'",
                 tables);

@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Masterplan.Runtime.Tests.Hosts;
 using Npgsql;
@@ -7,6 +8,29 @@ namespace Masterplan.Runtime.Tests.Store.Engines.Postgres;
 [Trait("Store", "PostgreSQL")]
 public sealed class PostgresEngineTests(SharedDatabase database) : IClassFixture<SharedDatabase>
 {
+    [Fact]
+    public async Task Host_that_waited_for_another_to_create_the_tables_creates_none()
+    {
+        var (connection, token) = (database.NewConnection(), TestContext.Current.CancellationToken);
+        await using var first = new NpgsqlConnection(connection);
+        await first.OpenAsync(token);
+        await ExecuteAsync($"BEGIN; SELECT pg_advisory_xact_lock({PostgresAccess.LockOf("schema")})");
+        var opening = Task.Run(() => new PostgresEngine(connection).Open([new(() => throw new InvalidOperationException("Created twice."))]), token);
+        while (!opening.IsCompleted && await ExecuteAsync("SELECT 1 FROM pg_locks WHERE pg_backend_pid() = ANY(pg_blocking_pids(pid))") is null)
+            await Task.Yield();
+
+        await ExecuteAsync($"CREATE TABLE instances (); COMMENT ON TABLE instances IS 'Masterplan schema {StoreEngine.Schema}'; COMMIT");
+
+        await using var second = await opening;
+        second.State.ShouldBe(System.Data.ConnectionState.Open);
+
+        async Task<object?> ExecuteAsync(string sql)
+        {
+            await using var command = new NpgsqlCommand(sql, first);
+            return await command.ExecuteScalarAsync(token);
+        }
+    }
+
     /// <summary>Plans are made while the table is small, and kept.</summary>
     [Fact]
     public async Task Lease_is_taken_by_the_key_even_of_a_table_without_statistics()
