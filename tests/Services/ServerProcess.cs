@@ -9,6 +9,7 @@ internal sealed class ServerProcess : IAsyncDisposable
 {
     /// <summary>RabbitMQ takes 8 s on an idle machine, and 42 s were measured beside ten busy processes.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static int _lastPort = Random.Shared.Next(10_000);
     private readonly Process process;
 
     private ServerProcess(Process process) => this.process = process;
@@ -26,13 +27,14 @@ internal sealed class ServerProcess : IAsyncDisposable
         return new(Process.Start(start)!);
     }
 
+    /// <summary>Counts upwards, because the server of an earlier port may not listen yet.</summary>
     public static int FreePort()
     {
         while (true)
             try
             {
                 // Linux gives ports from 32768 on to outgoing connections, which could take one before the server does.
-                using var listener = new TcpListener(IPAddress.Any, Random.Shared.Next(20_000, 30_000));
+                using var listener = new TcpListener(IPAddress.Any, 20_000 + (Interlocked.Increment(ref _lastPort) % 10_000));
                 listener.Start();
                 return ((IPEndPoint)listener.LocalEndpoint).Port;
             }

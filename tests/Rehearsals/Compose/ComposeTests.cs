@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
@@ -15,6 +16,7 @@ public sealed class ComposeTests : IAsyncDisposable
     private readonly Stage stage = new();
     private readonly string folder = Directory.CreateTempSubdirectory("masterplan-compose-").FullName;
     private readonly List<Process> processes = [];
+    private readonly ConcurrentQueue<string?> errors = new();
     private readonly Dictionary<string, int> autoscalers = new[] { "host-1", "host-2", "proxy" }.ToDictionary(name => name, _ => ServerProcess.FreePort());
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -80,6 +82,8 @@ public sealed class ComposeTests : IAsyncDisposable
             process.Dispose();
         }
 
+        // Shown if the test fails.
+        TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', errors));
         await stage.DisposeAsync();
         Directory.Delete(folder, recursive: true);
     }
@@ -175,7 +179,7 @@ public sealed class ComposeTests : IAsyncDisposable
     {
         var process = Process.Start(start)!;
         process.OutputDataReceived += (_, _) => { };
-        process.ErrorDataReceived += (_, _) => { };
+        process.ErrorDataReceived += (_, line) => errors.Enqueue(line.Data);
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
         processes.Add(process);
