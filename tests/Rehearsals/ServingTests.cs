@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Xml.Linq;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Services;
 
@@ -42,6 +43,15 @@ public sealed class ServingTests
         (await stage.RunAsync("serve", "--urls", url.Replace("http", "https", StringComparison.Ordinal))).ShouldExitWith(2).Errors.ShouldContain("needs a certificate");
         using var serving = stage.Start("serve", "--urls", url, "--insecure-http");
         (await serving.NextAsync(line => line.Text.StartsWith("Working the queue", StringComparison.Ordinal))).ShouldNotBeNull();
+    }
+
+    [Fact]
+    public async Task The_key_that_a_server_creates_outlasts_the_server()
+    {
+        await using var stage = new Stage();
+        using var host = await ServingHost.StartAsync(stage, "60", TestContext.Current.CancellationToken);
+        var key = XDocument.Load(Directory.GetFiles(stage.Keys).ShouldHaveSingleItem()).Root!;
+        ((DateTimeOffset)key.Element("expirationDate")!).ShouldBeGreaterThan(TimeProvider.System.GetUtcNow().AddYears(9));
     }
 
     private static HttpClient Trusting(X509Certificate2 authority, string url)

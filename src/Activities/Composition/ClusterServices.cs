@@ -6,9 +6,6 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ssh;
-using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption;
-using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption.ConfigurationModel;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Composition;
@@ -16,15 +13,6 @@ namespace Masterplan.Activities.Composition;
 /// <summary>The host adds the tables of <see cref="ClusterDatabase"/>, a clock and <see cref="IClusterRuns"/>.</summary>
 public static class ClusterServices
 {
-    public static IServiceCollection AddSecrets(this IServiceCollection services, DirectoryInfo keys) => services
-        .AddSingleton(_ => DataProtectionProvider.Create(keys, protection => protection
-            .SetApplicationName("masterplan")
-            // So a copy of the key ring decrypts later backups too.
-            .SetDefaultKeyLifetime(TimeSpan.FromDays(3650))
-            .UseCryptographicAlgorithms(new AuthenticatedEncryptorConfiguration { EncryptionAlgorithm = EncryptionAlgorithm.AES_256_GCM }))
-                .CreateProtector("masterplan.secrets"))
-        .AddSingleton<ISecretStore, SecretStore>();
-
     public static IServiceCollection AddClusters(this IServiceCollection services) => services
         .AddSingleton<ClusterRegistry>()
         .AddSingleton<ResourceLedger>()

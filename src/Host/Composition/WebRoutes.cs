@@ -3,7 +3,6 @@ using Masterplan.Host.Elsa;
 using Masterplan.Host.Elsa.Hub;
 using Masterplan.Host.Elsa.Runs;
 using Masterplan.Host.Pages;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.FileProviders;
 
 namespace Masterplan.Host.Composition;
@@ -13,6 +12,7 @@ internal static class WebRoutes
 {
     public static IServiceCollection AddWeb(this IServiceCollection services, HostSetup setup)
     {
+        services.AddDataProtection().UseKeyRing(KeyRing.Folder(setup.Folder));
         services.AddRouting().AddAccess(setup.IsServing ? IdentityProvider.FromEnvironment() : null);
         services.AddSingleton<DefinitionModel>().AddSingleton<Starter>().AddSingleton<FirstExecution>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
@@ -24,7 +24,6 @@ internal static class WebRoutes
 
     private static IServiceCollection AddPages(this IServiceCollection services, HostSetup setup)
     {
-        services.AddDataProtection().SetApplicationName("masterplan").PersistKeysToFileSystem(KeyRing.Folder(setup.Folder));
         services.AddSingleton<StudioPackage>().AddSingleton<ClustersPage>().AddSingleton<RunsPage>().AddSingleton<RunPage>();
         services.AddApiDocument();
         if (setup.AutoscalerPort is not null)

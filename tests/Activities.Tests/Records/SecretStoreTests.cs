@@ -1,8 +1,8 @@
 using System.Text;
-using System.Xml.Linq;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Records;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -36,15 +36,26 @@ public sealed class SecretStoreTests : IAsyncLifetime
         made.Select(bytes => bytes[0]).Distinct().ShouldHaveSingleItem();
     }
 
-    [Fact]
-    public void A_copy_of_the_key_ring_opens_what_is_encrypted_years_later()
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(1, false)]
+    [InlineData(90, true)]
+    public void A_copy_of_the_key_ring_opens_later_secrets_though_its_key_expires_or_another_is_added(int daysLeft, bool isAnotherAdded)
     {
         var folder = Directory.CreateTempSubdirectory("masterplan-keys-");
-        using (var services = new ServiceCollection().AddSecrets(folder).BuildServiceProvider())
-            services.GetRequiredService<IDataProtector>().Protect("x"u8.ToArray());
-        var key = XDocument.Load(folder.GetFiles().ShouldHaveSingleItem().FullName).Root!;
-        ((DateTimeOffset)key.Element("expirationDate")!).ShouldBeGreaterThan(TimeProvider.System.GetUtcNow().AddYears(9));
+        var (ring, copy, now) = (folder.CreateSubdirectory("ring"), folder.CreateSubdirectory("copy"), TimeProvider.System.GetUtcNow());
+        using var plain = new ServiceCollection().AddDataProtection().PersistKeysToFileSystem(ring).Services.BuildServiceProvider();
+        plain.GetRequiredService<IKeyManager>().CreateNewKey(now.AddDays(-90), now.AddDays(daysLeft));
+        ring.GetFiles().Single().CopyTo(Path.Combine(copy.FullName, "key-copy.xml"));
+        if (isAnotherAdded)
+            plain.GetRequiredService<IKeyManager>().CreateNewKey(now.AddDays(-3), now.AddDays(90));
+
+        Protector(copy).Unprotect(Protector(ring).Protect("later")).ShouldBe("later");
+
+        ring.GetFiles().Length.ShouldBe(isAnotherAdded ? 2 : 1);
         folder.Delete(recursive: true);
+
+        static IDataProtector Protector(DirectoryInfo keys) => new ServiceCollection().AddSecrets(keys).BuildServiceProvider().GetRequiredService<IDataProtector>();
     }
 
     [Fact]

@@ -1,0 +1,32 @@
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption;
+using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption.ConfigurationModel;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Activities.Composition;
+
+/// <summary>The oldest key encrypts everything and is never replaced, so one copy of the key ring opens all later backups.</summary>
+public static class KeyRingSetup
+{
+    public static IServiceCollection AddSecrets(this IServiceCollection services, DirectoryInfo keys) => services
+        .AddSingleton(_ => DataProtectionProvider.Create(keys, builder => builder.UseKeyRing(keys)).CreateProtector("masterplan.secrets"))
+        .AddSingleton<ISecretStore, SecretStore>();
+
+    public static void UseKeyRing(this IDataProtectionBuilder protection, DirectoryInfo keys)
+    {
+        protection.SetApplicationName("masterplan").PersistKeysToFileSystem(keys).SetDefaultKeyLifetime(TimeSpan.FromDays(3650))
+            .UseCryptographicAlgorithms(new AuthenticatedEncryptorConfiguration { EncryptionAlgorithm = EncryptionAlgorithm.AES_256_GCM })
+            .Services.AddSingleton<IDefaultKeyResolver, OldestKey>();
+        if (Directory.Exists(keys.FullName) && keys.EnumerateFiles("key-*.xml").Any())
+            protection.DisableAutomaticKeyGeneration();
+    }
+
+    private sealed class OldestKey : IDefaultKeyResolver
+    {
+        public DefaultKeyResolution ResolveDefaultKeyPolicy(DateTimeOffset now, IEnumerable<IKey> allKeys) =>
+            allKeys.Where(key => !key.IsRevoked).MinBy(key => key.CreationDate) is { } oldest
+                ? new() { DefaultKey = oldest } : new() { ShouldGenerateNewKey = true };
+    }
+}
