@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
@@ -18,6 +19,9 @@ public sealed class CertificateFactory(TimeProvider clock)
     private static readonly TimeSpan Backdating = TimeSpan.FromMinutes(5);
     private readonly SecureRandom _random = new();
 
+    /// <summary>Importing an authority's key takes longer than signing with it.</summary>
+    private readonly ConcurrentDictionary<IssuedCertificate, (X509Certificate, ECDsa)> _authorities = new();
+
     public IssuedCertificate CreateAuthority(string commonName)
     {
         var keys = CreateKeys();
@@ -25,12 +29,14 @@ public sealed class CertificateFactory(TimeProvider clock)
         generator.AddExtension(X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: true));
         generator.AddExtension(X509Extensions.KeyUsage, critical: true,
             new KeyUsage(KeyUsage.DigitalSignature | KeyUsage.KeyCertSign | KeyUsage.CrlSign));
-        return Finish(generator, keys.Private, keys.Private);
+        using var signingKey = Pem.ReadKey(keys.Private);
+        return Finish(generator, keys.Private, signingKey);
     }
 
     public IssuedCertificate CreateLeaf(CertificateProfile profile, IssuedCertificate authority, TimeSpan? lifetime = null)
     {
-        var issuer = Pem.ReadCertificate(authority.Certificate);
+        var (issuer, signingKey) =
+            _authorities.GetOrAdd(authority, pem => (Pem.ReadCertificate(pem.Certificate), Pem.ReadKey(pem.PrivateKey)));
         var keys = CreateKeys();
         var generator = Begin(issuer.SubjectDN, Name(profile.CommonName, profile.Organization), keys.Public,
             issuer.SubjectPublicKeyInfo, lifetime ?? LeafLifetime);
@@ -39,7 +45,7 @@ public sealed class CertificateFactory(TimeProvider clock)
         generator.AddExtension(X509Extensions.ExtendedKeyUsage, critical: false, new ExtendedKeyUsage([.. Usages(profile.Purposes)]));
         if (profile.DnsNames.Count + profile.Addresses.Count > 0)
             generator.AddExtension(X509Extensions.SubjectAlternativeName, critical: false, AlternativeNames(profile));
-        return Finish(generator, keys.Private, authority.PrivateKey);
+        return Finish(generator, keys.Private, signingKey);
     }
 
     public TimeSpan Left(CertificateFacts facts) => facts.NotAfter - clock.GetUtcNow();
@@ -68,7 +74,7 @@ public sealed class CertificateFactory(TimeProvider clock)
         return generator;
     }
 
-    private static IssuedCertificate Finish(X509V3CertificateGenerator generator, string key, string signingKey)
+    private static IssuedCertificate Finish(X509V3CertificateGenerator generator, string key, ECDsa signingKey)
     {
         using var signer = new Signer(signingKey);
         var certificate = generator.Generate(signer);
@@ -102,7 +108,7 @@ public sealed class CertificateFactory(TimeProvider clock)
     ]);
 
     /// <summary>The system's library also signs faster.</summary>
-    private sealed class Signer(string pem) : MemoryStream, ISignatureFactory, IStreamCalculator<IBlockResult>
+    private sealed class Signer(ECDsa key) : MemoryStream, ISignatureFactory, IStreamCalculator<IBlockResult>
     {
         public object AlgorithmDetails => new AlgorithmIdentifier(X9ObjectIdentifiers.ECDsaWithSha256);
 
@@ -112,9 +118,8 @@ public sealed class CertificateFactory(TimeProvider clock)
 
         public IBlockResult GetResult()
         {
-            using var key = ECDsa.Create();
-            key.ImportFromPem(pem);
-            return new SimpleBlockResult(key.SignData(ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence));
+            lock (key)
+                return new SimpleBlockResult(key.SignData(ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence));
         }
     }
 }
@@ -136,4 +141,11 @@ internal static class Pem
     public static string Write(string label, byte[] content) => PemEncoding.WriteString(label, content) + "\n";
 
     public static X509Certificate ReadCertificate(string pem) => new(Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]));
+
+    public static ECDsa ReadKey(string pem)
+    {
+        var key = ECDsa.Create();
+        key.ImportFromPem(pem);
+        return key;
+    }
 }
