@@ -27,7 +27,8 @@ public sealed class ConfigureNode : NodeActivity
         await ApplyAsync(scope, node, desired, changes, early);
         if (memory.EtcdJoins is not null && await JoinEtcd.PromoteAsync(scope, node) is { } joining)
             return joining;
-        await node.UploadAsync([.. changes.StaticPods.Except(early).Select(pod => pod.Manifest)], scope.CancellationToken);
+        if (early.Count < changes.StaticPods.Count)
+            await node.UploadAsync([.. changes.StaticPods.Except(early).Select(pod => pod.Manifest)], scope.CancellationToken);
         await RememberAsync(scope, name);
         return Progress.Done;
     }
@@ -104,19 +105,17 @@ public sealed class ConfigureNode : NodeActivity
         IReadOnlyList<StaticPod> pods)
     {
         var units = changes.Units.Select(unit => unit.File).ToList();
-        await scope.UploadAsync(node, changes.Files);
         if (units.Count > 0)
             await node.UploadAsync([.. changes.Units.Select(unit => unit.RestartDue)], scope.CancellationToken);
-        await scope.UploadAsync(node, units);
+        await scope.UploadAsync(node, [.. changes.Files, .. units]);
         if (units.Count > 0)
             await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
         var names = desired.Units.Select(unit => unit.Name).ToList();
         var disabled = await node.DisabledAsync(names, scope.CancellationToken);
         if (disabled.Count > 0)
             await node.MustRunAsync(scope.CancellationToken, ["systemctl", "enable", "--no-reload", .. disabled]);
-        var due = changes.Units.Select(unit => unit.Name).Union(await node.InactiveAsync(names, scope.CancellationToken))
-            .OrderBy(names.IndexOf).ToList();
-        await scope.RestartAsync(node, due);
+        var inactive = units.Count < names.Count ? await node.InactiveAsync(names, scope.CancellationToken) : [];
+        await scope.RestartAsync(node, [.. changes.Units.Select(unit => unit.Name).Union(inactive).OrderBy(names.IndexOf)]);
         if (units.Count > 0)
             await node.DeleteAsync([.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
         await scope.RemoveAsync(node, await node.StrayPathsAsync(desired, scope.CancellationToken));

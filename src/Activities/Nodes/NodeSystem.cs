@@ -69,7 +69,7 @@ public interface INode : IAsyncDisposable
     Task<IReadOnlyDictionary<string, FileFact>> InspectAsync(
         IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default);
 
-    /// <summary>Replaces each file as a whole.</summary>
+    /// <summary>Replaces each file as a whole, in the given order.</summary>
     Task UploadAsync(IReadOnlyCollection<NodeFile> files, CancellationToken cancellationToken = default);
 
     /// <summary>Returns fewer bytes at the end of the file.</summary>
