@@ -10,14 +10,15 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
-        var instances = await OursAsync(scope, node.Name);
+        var entry = await scope.FindInstanceAsync(node.Name);
+        var instances = await OursAsync(scope, node.Name, entry);
         if (instances.Count == 0)
-            return await CreateAsync(scope, node);
+            return await CreateAsync(scope, node, entry);
         if (instances.Count > 1)
             return await DeleteAsync(scope, instances[^1], "a duplicate");
         var instance = instances[0];
         // A machine of another data folder has a new host key. The cloud's list vouches for the machine.
-        if ((await scope.FindInstanceAsync(node.Name))?.ResourceId != instance.Id.ToString())
+        if (entry?.ResourceId != instance.Id.ToString())
             await scope.Registry.RememberAsync(scope.Cluster, node.Name, row => row.HostKey = null, scope.CancellationToken);
         // Without a public address, the first boot needs the private network.
         var network = instance.IsPrivate ? await AttachPrivateNetworks.OfNodesAsync(scope) : null;
@@ -36,9 +37,8 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
     }
 
     /// <summary>Until the ledger has an address, the whole list is read: an order whose response was lost may appear late.</summary>
-    private static async Task<IReadOnlyList<Instance>> OursAsync(ClusterScope scope, string name)
+    private static async Task<IReadOnlyList<Instance>> OursAsync(ClusterScope scope, string name, LedgerEntry? entry)
     {
-        var entry = await scope.FindInstanceAsync(name);
         if (entry is { ResourceId: { } id, SshAddress: not null }
             && await scope.Cloud.Instances.FindAsync(Guid.Parse(id), scope.CancellationToken) is { } known && !known.IsLeaving)
             return [known];
@@ -49,12 +49,13 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
         CloudStep.ChangeAsync(scope, $"Deleting instance '{instance.Name}' ({instance.Id}), {why}",
             () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
 
-    private static async Task<CloudStep> CreateAsync(ClusterScope scope, PlannedNode node)
+    private static async Task<CloudStep> CreateAsync(ClusterScope scope, PlannedNode node, LedgerEntry? old)
     {
         // A new machine has a new host key and no configuration.
         await scope.Registry.ForgetMachineAsync(scope.Plan, node, scope.CancellationToken);
         var request = await RequestAsync(scope, node);
-        await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
+        if (old is not null)
+            await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         return await CloudStep.CreateAsync(scope, ResourceKinds.Instance, node.Name, $"Creating instance '{node.Name}'",
             () => scope.Cloud.Instances.CreateAsync(request, scope.CancellationToken));
     }

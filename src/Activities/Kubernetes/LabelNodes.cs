@@ -14,11 +14,10 @@ public sealed class LabelNodes : ClusterActivity
         var changes = scope.Plan.AllNodes
             .Select(planned => (planned.Name,
                 Patch: nodes.TryGetValue(planned.Name, out var node) ? NodeMarks.Compare(planned, node) : null))
-            .Where(change => change.Patch is not null);
-        await Parallel.ForEachAsync(changes,
-            new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = scope.CancellationToken }, async (change, token) =>
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Labelling node '{change.Name}'")],
-                () => api.PatchAsync($"/api/v1/nodes/{change.Name}", change.Patch!, token)));
+            .Where(change => change.Patch is not null).ToList();
+        await scope.ChangeAsync([.. changes.Select(change => new Change(ChangeKind.Api, $"Labelling node '{change.Name}'"))], () =>
+            Parallel.ForEachAsync(changes, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = scope.CancellationToken },
+                async (change, token) => await api.PatchAsync($"/api/v1/nodes/{change.Name}", change.Patch!, token)));
         return await InstanceLinks.AdvanceAsync(scope, api, nodes) ?? Progress.Done;
     }
 }

@@ -71,9 +71,12 @@ public static class ClusterScopeExtensions
             $"Cluster '{scope.Cluster}' has no elastic IP yet. Run `masterplan bootstrap {scope.Cluster}` to reserve it.",
             isTransient: true);
 
-    public static async Task<INode> OpenAsync(this ClusterScope scope, string node)
+    public static async Task<INode> OpenAsync(this ClusterScope scope, string node) =>
+        await scope.OpenAsync(await scope.InstanceAsync(node));
+
+    public static async Task<INode> OpenAsync(this ClusterScope scope, LedgerEntry entry)
     {
-        var entry = await scope.InstanceAsync(node);
+        var node = entry.Name;
         var target = new NodeTarget(scope.Cluster, node, entry.SshAddress!, scope.Secrets.SshKey(scope.Cluster));
         if (entry.Address is null)
         {

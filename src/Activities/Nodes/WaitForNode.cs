@@ -11,8 +11,7 @@ public sealed class WaitForNode : NodeActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        await scope.LaunchedAsync(name);
-        await using var node = await scope.OpenAsync(name);
+        await using var node = await scope.OpenAsync(await scope.LaunchedAsync(name));
         var state = await UnpackingAsync(scope, node);
         if (state == "inactive" && !await WasUnpackedAsync(scope, node))
             state = await DownloadAsync(scope, node);

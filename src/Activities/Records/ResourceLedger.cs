@@ -3,24 +3,13 @@ namespace Masterplan.Activities.Records;
 /// <summary>Rows are written before a resource is requested, so that an interrupted request is found again by its name.</summary>
 public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
-    public async Task PlanAsync(string cluster, string kind, string name, string run, string step,
-        CancellationToken cancellationToken = default)
-    {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        if (await FindAsync(database, cluster, kind, name, cancellationToken) is not null)
-            return;
-        database.Ledger.Add(new() { Cluster = cluster, Kind = kind, Name = name, Run = run, Step = step, PlannedAt = clock.GetUtcNow() });
-        try
-        {
-            await database.SaveChangesAsync(cancellationToken);
-        }
-        catch (DbUpdateException)
-        {
-            // Another host may have inserted the row since it was checked.
-            if (await FindAsync(database, cluster, kind, name, cancellationToken) is null)
-                throw;
-        }
-    }
+    private long Now => ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow());
+
+    public Task PlanAsync(string cluster, string kind, string name, string run, string step,
+        CancellationToken cancellationToken = default) => databases.UseAsync(database => database.Database.ExecuteSqlAsync($"""
+        INSERT INTO Ledger (Cluster, Kind, Name, Run, Step, PlannedAt) VALUES ({cluster}, {kind}, {name}, {run}, {step}, {Now})
+        ON CONFLICT (Cluster, Kind, Name) DO NOTHING
+        """, cancellationToken), cancellationToken);
 
     /// <summary>Keeps known addresses unless it gets others.</summary>
     public async Task RecordAsync(
@@ -29,15 +18,15 @@ public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases,
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var row = await FindAsync(database, cluster, kind, name, cancellationToken);
-        var known = (row?.ResourceId, row?.Address, row?.PrivateAddress);
-        var next = (resourceId, address ?? known.Address, privateAddress ?? known.PrivateAddress);
-        if (row is not null && known == next)
-            return;
-        row ??= new() { Cluster = cluster, Kind = kind, Name = name, Run = run, Step = "adopted", PlannedAt = clock.GetUtcNow() };
-        // A row without an id is inserted.
-        database.Attach(row);
-        ((row.ResourceId, row.Address, row.PrivateAddress), row.MadeAt) = (next, clock.GetUtcNow());
-        await database.SaveChangesAsync(cancellationToken);
+        if (row?.ResourceId != resourceId || (address ?? row.Address) != row.Address
+            || (privateAddress ?? row.PrivateAddress) != row.PrivateAddress)
+            await database.Database.ExecuteSqlAsync($"""
+                INSERT INTO Ledger (Cluster, Kind, Name, Run, Step, PlannedAt, MadeAt, ResourceId, Address, PrivateAddress)
+                VALUES ({cluster}, {kind}, {name}, {run}, 'adopted', {Now}, {Now}, {resourceId}, {address}, {privateAddress})
+                ON CONFLICT (Cluster, Kind, Name) DO UPDATE SET MadeAt = excluded.MadeAt, ResourceId = excluded.ResourceId,
+                Address = coalesce(excluded.Address, Ledger.Address),
+                PrivateAddress = coalesce(excluded.PrivateAddress, Ledger.PrivateAddress)
+                """, cancellationToken);
     }
 
     public Task RemoveAsync(string cluster, string kind, string name, CancellationToken cancellationToken = default) => databases.UseAsync(

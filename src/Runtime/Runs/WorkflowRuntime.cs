@@ -164,8 +164,7 @@ internal sealed partial class WorkflowRuntime(
     {
         await using var context = store.Read();
         await using var snapshot = await store.SnapshotAsync(context, cancellationToken);
-        var row = await context.Instances.AsNoTracking().FirstOrDefaultAsync(candidate => candidate.Id == instanceId, cancellationToken)
-            ?? throw new RunNotFoundException(instanceId);
+        var row = await store.Queries.Instance(context, instanceId) ?? throw new RunNotFoundException(instanceId);
         if (health.StuckBy(instanceId) is { } error)
             throw new RunStateException(instanceId, $"Run '{instanceId}' cannot be executed: {error.Message}");
         if (row.Status == WorkflowStatus.Finished || await IsAtRestAsync(context, row, cancellationToken))
@@ -173,10 +172,9 @@ internal sealed partial class WorkflowRuntime(
         return null;
     }
 
-    private static async Task<bool> IsAtRestAsync(RuntimeDbContext context, InstanceRow row, CancellationToken cancellationToken)
+    private async Task<bool> IsAtRestAsync(RuntimeDbContext context, InstanceRow row, CancellationToken cancellationToken)
     {
-        if (!await context.Instances.AnyAsync(
-            member => member.RootInstanceId == row.RootInstanceId && (member.IsPaused || member.IncidentCount > 0), cancellationToken))
+        if (!await store.Queries.IsHeldUp(context, row.RootInstanceId))
             return false;
         var tree = (await WorkflowInstances.TreeAsync(context, row.Id, cancellationToken)).Prepend(row)
             .Where(member => member.Status == WorkflowStatus.Running).ToList();

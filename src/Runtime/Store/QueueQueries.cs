@@ -8,6 +8,9 @@ internal sealed class QueueQueries
     public Func<RuntimeDbContext, string, Task<InstanceRow?>> Instance { get; } = EF.CompileAsyncQuery(
         (RuntimeDbContext context, string id) => context.Instances.AsNoTracking().FirstOrDefault(row => row.Id == id));
 
+    public Func<RuntimeDbContext, string, Task<bool>> IsHeldUp { get; } = EF.CompileAsyncQuery((RuntimeDbContext context, string root) =>
+        context.Instances.Any(row => row.RootInstanceId == root && (row.IsPaused || row.IncidentCount > 0)));
+
     public Func<RuntimeDbContext, string, IAsyncEnumerable<InstancePart>> Parts { get; } = EF.CompileAsyncQuery(
         (RuntimeDbContext context, string id) => context.Parts.AsNoTracking().Where(part => part.InstanceId == id));
 

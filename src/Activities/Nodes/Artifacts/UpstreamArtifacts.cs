@@ -105,20 +105,11 @@ public sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, I
         if (await RecordQueries.Of(database).Checksum(database, cluster, url, cancellationToken) is { } known)
             return known;
         var checksum = await resolve();
-        database.ArtifactPins.Add(new() { Cluster = cluster, Url = url, Checksum = checksum });
-        try
-        {
-            await database.SaveChangesAsync(cancellationToken);
-        }
-        catch (DbUpdateException)
-        {
-            // Another node's launch pinned the same artifact first; its pin holds.
-            database.ChangeTracker.Clear();
-            return (await database.ArtifactPins.AsNoTracking()
-                .FirstAsync(row => row.Cluster == cluster && row.Url == url, cancellationToken)).Checksum;
-        }
-
-        return checksum;
+        // If another launch pinned the artifact meanwhile, its pin holds.
+        await database.Database.ExecuteSqlAsync(
+            $"INSERT INTO ArtifactPins (Cluster, Url, Checksum) VALUES ({cluster}, {url}, {checksum}) ON CONFLICT DO NOTHING",
+            cancellationToken);
+        return await RecordQueries.Of(database).Checksum(database, cluster, url, cancellationToken) ?? checksum;
     }
 }
 
