@@ -1,4 +1,5 @@
-using Masterplan.Activities.Cloud;
+using System.Security.Cryptography;
+using System.Text;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsals.Harness;
 
@@ -82,8 +83,11 @@ public sealed class VolumesTests
         await stage.ShouldBeEmptyAsync();
     }
 
-    [Fact]
-    public async Task A_restore_returns_a_moved_volume_after_it_is_unmounted()
+    [Theory]
+    [InlineData("/var/lib/kubelet/plugins/kubernetes.io/csi/csi.exoscale.com/HANDLE/vol_data.json")]
+    [InlineData("/var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/NAME/data/vol_data.json")]
+    [InlineData("/etc/mtab")]
+    public async Task A_restore_returns_a_moved_volume_after_it_is_unmounted(string record)
     {
         await using var stage = new Stage();
         (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, AddOns), "--speed", Stage.Speed)).ShouldSucceed();
@@ -98,8 +102,8 @@ public sealed class VolumesTests
         var moved = await cloud.BlockStorage.GetAsync(before.Id, Token);
         moved.Instance.ShouldNotBe(before.Instance);
         await using var holder = await stage.DoorAsync(nodes[moved.Instance!.Id]);
-        var mounted = ReturnVolumes.MountRecord("ch-gva-2", before.Id);
-        await holder.WriteAsync(mounted, 0, "{}"u8.ToArray(), Token);
+        var mounted = record.Replace("NAME", before.Name).Replace("HANDLE", Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"ch-gva-2/{before.Id}"))));
+        await holder.WriteAsync(mounted, 0, Encoding.UTF8.GetBytes($"/dev/disk/by-id/virtio-{before.Id.ToString()[..20]} /data ext4 rw 0 0"), Token);
 
         using var restore = stage.Start("restore", "demo");
         (await restore.NextAsync(line => line.Text.Contains("still uses volume", StringComparison.Ordinal))).ShouldNotBeNull();

@@ -10,10 +10,7 @@ namespace Masterplan.Activities.Cloud;
 public sealed class ReturnVolumes : CloudActivity
 {
     private const string Attachments = "/apis/storage.k8s.io/v1/volumeattachments";
-
-    /// <summary>The kubelet writes this file before it mounts a volume, and deletes it after unmounting.</summary>
-    public static string MountRecord(string zone, Guid volume) => "/var/lib/kubelet/plugins/kubernetes.io/csi/csi.exoscale.com/"
-        + $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{zone}/{volume}")))}/vol_data.json";
+    private const string Plugins = "/var/lib/kubelet/plugins/kubernetes.io/csi";
 
     protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
@@ -36,16 +33,27 @@ public sealed class ReturnVolumes : CloudActivity
             if (nodes.Find(entry => entry.ResourceId == $"{volume.Instance?.Id}")?.Name is not { } holder
                 || expected.Exists(one => $"{one["spec"]!["nodeName"]}" == holder))
                 continue;
-            // The Node object's list of volumes in use may still be that of the backup.
-            await using var node = await scope.OpenAsync(holder);
-            if (volume.State != VolumeState.Attached
-                || (await node.InspectAsync([MountRecord(scope.Plan.Spec.Zone, volume.Id)], token)).Count > 0)
+            if (volume.State != VolumeState.Attached || await IsUsedAsync(scope, holder, volume, names[$"{volume.Id}"].Append(volume.Name)))
                 waiting = CloudStep.Waiting($"Node '{holder}' still uses volume '{volume.Name}'");
             else
                 moved.Add(volume);
         }
 
         return moved.Count == 0 ? waiting : await ClusterVolumes.DetachAsync(scope, moved);
+    }
+
+    /// <summary>Asks the node, because the Node object's list of volumes in use may still be that of the backup.</summary>
+    private static async Task<bool> IsUsedAsync(ClusterScope scope, string holder, Volume volume, IEnumerable<string> names)
+    {
+        await using var node = await scope.OpenAsync(holder);
+        // The kubelet keeps a record from before it mounts a file system or maps a raw device, until it has released it.
+        var handle = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{scope.Plan.Spec.Zone}/{volume.Id}")));
+        var folders = names.Distinct().Select(name => $"volumeDevices/{name}/data").Append($"csi.exoscale.com/{handle}");
+        if ((await node.InspectAsync([.. folders.Select(folder => $"{Plugins}/{folder}/vol_data.json")], scope.CancellationToken)).Any())
+            return true;
+        // A virtio serial number has 20 characters. findmnt exits with 1 if nothing matches.
+        var disk = $"/dev/disk/by-id/virtio-{volume.Id.ToString()[..20]}";
+        return await node.RunAsync(new("findmnt", "--source", disk), scope.CancellationToken) is not { ExitCode: 1 };
     }
 
     /// <summary>The driver then attaches the volume at once.</summary>

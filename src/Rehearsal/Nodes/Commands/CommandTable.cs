@@ -14,6 +14,7 @@ public sealed class CommandTable
         _programs["journalctl"] = invocation => Task.FromResult(ReadJournal(invocation));
         _programs["ip"] = invocation => Task.FromResult(ShowInterface(invocation));
         _programs["networkctl"] = invocation => Task.FromResult(invocation.Arguments is ["reload"] ? Ok() : Fail(1, "Unknown verb."));
+        _programs["findmnt"] = invocation => Task.FromResult(FindMount(invocation));
         _programs["ss"] = _ => Task.FromResult(ListPorts());
         _programs["systemctl"] = new SystemctlCommand(machine).Run;
         _programs["crictl"] = new CrictlCommand(machine).Run;
@@ -72,6 +73,10 @@ public sealed class CommandTable
         var index = _machine.Addresses.ToList().IndexOf(address);
         return Ok(index < 0 ? "" : $"{index + 2}: eth{index}    inet {address}/22 scope global dynamic eth{index}\n");
     }
+
+    private CommandResult FindMount(Invocation invocation) => invocation.Arguments is ["--source", var source]
+        && Encoding.UTF8.GetString(_machine.Disk.Read("/etc/mtab") ?? []).Contains($"{source} ", StringComparison.Ordinal)
+            ? Ok(source) : Fail(1, "");
 
     private CommandResult ListPorts() => Ok(string.Concat(_machine.Ports.All.Select(l =>
         $"LISTEN 0      4096   {l.Host}:{l.Port}   0.0.0.0:*   users:((\"{l.Process}\",pid={l.Pid},fd=7))\n")));
