@@ -6,9 +6,10 @@ namespace Masterplan.Activities.Kubernetes;
 internal static class InstanceLinks
 {
     private const string ReplacedProperty = "Replaced";
+    private const string WaitedProperty = "Waited";
 
     /// <summary>More than a kubelet needs to register.</summary>
-    private static readonly TimeSpan RegistrationTime = TimeSpan.FromSeconds(20);
+    private const int RegistrationSeconds = 20;
 
     public static async Task<Progress?> AdvanceAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
     {
@@ -45,14 +46,16 @@ internal static class InstanceLinks
 
         // A kubelet registers only when it starts.
         var missing = replaced.Where(name => !nodes.ContainsKey(name)).ToList();
-        foreach (var name in missing)
+        var waited = stale.Count > 0 ? 0 : scope.Context.GetProperty<int>(WaitedProperty);
+        foreach (var name in waited % RegistrationSeconds == 0 ? missing : [])
         {
             await using var node = await scope.OpenAsync(name);
             await scope.RestartAsync(node, [NodeUnits.Kubelet]);
         }
 
+        scope.Context.SetProperty(WaitedProperty, missing.Count > 0 ? waited + 1 : 0);
         if (missing.Count > 0)
-            return Progress.NotYet($"{string.Join(", ", missing)} registers again with the new instance", RegistrationTime);
+            return Progress.NotYet($"{string.Join(", ", missing)} registers again with the new instance", TimeSpan.FromSeconds(1));
         return replaced.FirstOrDefault(name => !nodes[name].IsReady()) is { } starting
             ? Progress.NotYet($"Node '{starting}' is starting: {nodes[starting].WhyNotReady()}") : null;
     }
