@@ -10,6 +10,20 @@ public sealed class WorkerPoolTests
     private const string Small = "instanceType: standard.medium, diskGib: 50";
 
     [Fact]
+    public async Task Add_ons_keep_their_last_untainted_worker_and_a_bootstrap_says_why_they_do_not_start()
+    {
+        await using var stage = new Stage();
+        var spec = stage.Spec(more: $"workerPools: [{{name: gpu, {Small}, taints: ['gpu=true:NoSchedule']}}]");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", spec, "--speed", Stage.Speed)).ShouldSucceed();
+        (await stage.RunAsync("worker-remove", "demo", "--workers", "0")).ShouldExitWith(2).Errors.ShouldContain("the add-ons would stop");
+        (await stage.RunAsync("worker-remove", "demo", "--node", "demo-gpu-1")).ShouldSucceed();
+
+        (await stage.KubectlAsync("drain", "demo-worker-1", "--ignore-daemonsets", "--delete-emptydir-data")).ShouldSucceed();
+        using var bootstrap = stage.Start("bootstrap", "demo");
+        (await bootstrap.NextAsync(line => line.Text.Contains("has 0 of 1 replicas (Unschedulable: 0/", StringComparison.Ordinal))).ShouldNotBeNull();
+    }
+
+    [Fact]
     public async Task A_pool_grows_gets_other_labels_and_instances_and_goes()
     {
         await using var stage = new Stage();

@@ -21,7 +21,7 @@ public static class SpecRevision
             spec = ClusterSpecReader.Read(yaml, name);
         }
 
-        if (specYaml.Length > 0 && RepelsAddOns(new(spec)))
+        if (specYaml.Length > 0 && RepelsAddOns(new(spec), []))
             throw new ConfigurationException($"The spec of cluster '{name}'", "addOns", "Every worker has a NoSchedule or NoExecute taint, "
                 + "so the add-ons would never start. Add a worker without such taints, or switch the add-ons off.");
         if (known is not null)
@@ -33,7 +33,8 @@ public static class SpecRevision
     }
 
     /// <summary>CoreDNS and metrics-server can run on masters too.</summary>
-    private static bool RepelsAddOns(ClusterPlan plan) => plan.Workers.Count > 0 && plan.Workers.All(IsTainted)
+    public static bool RepelsAddOns(ClusterPlan plan, IEnumerable<string> leaving) =>
+        plan.Workers.ExceptBy(leaving, node => node.Name).ToList() is { Count: > 0 } workers && workers.TrueForAll(IsTainted)
         && (plan.Spec.AddOns is { Ingress: not "none" } or { Volumes: true }
             || (plan.Masters.All(IsTainted) && plan.Spec.AddOns is { CoreDns: true } or { MetricsServer: true }));
 

@@ -81,8 +81,18 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
         await BootstrapAsync("", workers, input.Text(ClusterWorkflows.Pool));
     }
 
-    public async Task WorkerRemoveAsync() => WorkerRemoval.Surplus(await PlanAsync(), input.Number(ClusterWorkflows.Workers),
-        input.Text(ClusterWorkflows.Pool), input.Text(ClusterWorkflows.Nodes));
+    public async Task WorkerRemoveAsync()
+    {
+        var plan = await PlanAsync();
+        var leaving = WorkerRemoval.Surplus(plan, input.Number(ClusterWorkflows.Workers), input.Text(ClusterWorkflows.Pool),
+            input.Text(ClusterWorkflows.Nodes));
+        // Workers that were never configured run no add-on, and an autoscaler must be able to give them up.
+        var known = await Registry.NodesAsync(_cluster, cancellationToken);
+        if (SpecRevision.RepelsAddOns(plan, leaving) && !SpecRevision.RepelsAddOns(plan, [])
+            && known.Any(node => node.ConfiguredAt is not null && leaving.Contains(node.Name)))
+            throw new ConfigurationException($"The workers of cluster '{_cluster}'", "workers", "Every remaining worker has a NoSchedule "
+                + "or NoExecute taint, so the add-ons would stop. Keep a worker without such taints, or switch the add-ons off.");
+    }
 
     public async Task UpgradeAsync()
     {
