@@ -22,6 +22,7 @@ public sealed class BesideTests
         (await growing).ShouldSucceed();
         await stage.ShouldBeAsPlannedAsync();
         (await stage.RunAsync("audit")).ShouldSucceed().Lines.Select(line => line["who"]).ShouldContain($"{Environment.UserName} (command line)");
+        (await stage.BashAsync("./masterplan audit | grep '(command line) *POST /workflows/cluster-bootstrap '")).ShouldSucceed();
         (await stage.RunAsync("audit", "--verify")).ShouldSucceed();
         serving.Stop();
         (await serving.EndAsync()).ShouldSucceed();

@@ -124,6 +124,9 @@ internal static class Output
         var table = new Table().Border(TableBorder.None).AddColumns(columns);
         foreach (var row in rows)
             table.AddRow([.. row.Select(Markup.Escape)]);
+        // Programs such as grep need each row on one line.
+        if (Console.IsOutputRedirected)
+            AnsiConsole.Profile.Width = short.MaxValue;
         AnsiConsole.Write(table);
     }
 }
