@@ -14,6 +14,9 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
 
     /// <summary>A systemd that has only just been started takes no signal yet.</summary>
     private static readonly TimeSpan SignalAgainAfter = TimeSpan.FromSeconds(2);
+
+    /// <summary>The nodes' InhibitDelayMaxSec.</summary>
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(60);
     private readonly string folder = $"{lab.Path}/{LabFolder.NodePrefix}{number}";
     private Task running = Task.CompletedTask;
     private volatile bool isWanted;
@@ -61,13 +64,12 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
         running = KeepRunningAsync();
     }
 
-    /// <summary>Shuts it down in good order.</summary>
+    /// <summary>Shuts it down through logind, as a power button does, so that the kubelet stops its pods first.</summary>
     public async Task StopAsync()
     {
         isWanted = false;
-        do
-            await SignalAsync(PowerOff);
-        while (await Task.WhenAny(running, Task.Delay(SignalAgainAfter, TimeProvider.System)) != running);
+        while (!running.IsCompleted)
+            await Task.WhenAny(running, Task.Delay(await PowerOffAsync() ? LongestDelay : SignalAgainAfter, TimeProvider.System));
         await running;
     }
 
@@ -140,17 +142,22 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
     /// <summary>The memory that the node's processes use, in bytes; what several share is counted once.</summary>
     public long Memory() => Cgroup.Memory(lab.Name, Group);
 
-    /// <summary>Signals the node's systemd: the container's first child.</summary>
-    private async Task SignalAsync(string signal)
+    /// <summary>False if only a signal could be sent to the node's systemd.</summary>
+    private async Task<bool> PowerOffAsync()
     {
         try
         {
-            await Tool.TryAsync("kill", "-s", signal, await LeaderAsync());
+            // Early in a boot, the container's first process still sees the files of this machine, which must stay on.
+            if (await TryAsync("sh", "-c", $"grep -qx {machine.Id:N} /etc/machine-id && systemctl poweroff") is { Code: 0 })
+                return true;
+            await Tool.TryAsync("kill", "-s", PowerOff, await LeaderAsync());
         }
         catch (Exception exception) when (exception is LabException or IOException)
         {
             // It is off already.
         }
+
+        return false;
     }
 
     private async Task<string> LeaderAsync() => container is { HasExited: false } process

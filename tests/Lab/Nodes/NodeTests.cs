@@ -213,6 +213,20 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     }
 
     [LabFact]
+    public async Task Stopped_node_lets_a_program_such_as_the_kubelet_finish_first()
+    {
+        const string name = "lab-master-2";
+        const string isStopping = "busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager PreparingForShutdown | grep -q true";
+        await lab.RunAsync(name, "systemd-run", "systemd-inhibit", "--what=shutdown", "--mode=delay", "sh", "-c", $"touch /run/inhibited; until {isStopping}; do :; done; touch /var/lib/finished");
+        await LabCluster.UntilAsync("the inhibitor", async () => (await lab.RunAsync(name, "test", "-e", "/run/inhibited")).Succeeded);
+        var boot = await BootAsync(name);
+        await lab.Node(name).StopAsync();
+        lab.Node(name).Start();
+        await LabCluster.UntilAsync("another boot", async () => await BootAsync(name) is not "" and var next && next != boot);
+        (await lab.RunAsync(name, "test", "-e", "/var/lib/finished")).Succeeded.ShouldBeTrue();
+    }
+
+    [LabFact]
     public async Task Volume_takes_its_files_to_another_node_and_grows_on_the_way()
     {
         const string other = "lab-master-2";
