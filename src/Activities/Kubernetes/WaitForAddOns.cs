@@ -17,8 +17,9 @@ public sealed class WaitForAddOns : ClusterActivity
         {
             var live = await api.GetAsync(ObjectPath.Of(desired), scope.CancellationToken);
             var (available, replicas) = (Count(live?["status"]?["availableReplicas"]), Count(desired["spec"]!["replicas"]));
+            var name = desired["metadata"]!["name"];
             if (available < replicas)
-                waiting.Add($"'{desired["metadata"]!["name"]}' has {available} of {replicas} replicas{await WhyAsync(scope, api, desired)}");
+                waiting.Add($"'{name}' has {available} of {replicas} replicas{await WhyAsync(scope, api, desired)}");
         }
 
         return waiting.Count == 0 ? Progress.Done : Progress.NotYet($"Add-ons are starting: {string.Join(", ", waiting)}");
