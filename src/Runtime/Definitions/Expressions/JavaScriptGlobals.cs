@@ -119,7 +119,8 @@ internal static partial class JavaScriptGlobals
     }
 
     /// <summary>Elsa's <c>getResultFromAskForName()</c>, and <c>getOutputFrom('AskForName')</c>.</summary>
-    [GeneratedRegex(@"\bget([A-Z]\w*?)From(\w*)(?=\()")]
+    /// <remarks>No word boundary: the text may be JSON, in which escapes such as <c>\n</c> end with a letter.</remarks>
+    [GeneratedRegex(@"get([A-Z]\w*?)From(\w*)(?=\W)")]
     internal static partial Regex OutputCall();
 
     private static void Function(Engine engine, string name, Func<JsValue[], JsValue> body) =>
