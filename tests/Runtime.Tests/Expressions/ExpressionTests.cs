@@ -39,6 +39,18 @@ public sealed class ExpressionTests
     }
 
     [Theory]
+    [InlineData("ask for name", "getResultFromAskForName()")]
+    [InlineData("ask_for-name", "getResultFromAskForName()")]
+    [InlineData("ReadFromDisk", "getResultFromReadFromDisk()")]
+    public async Task Function_for_an_output_has_the_name_of_its_activity_in_Pascal_case(string name, string script)
+    {
+        await using var runtime = await TestRuntime.StartAsync();
+        var source = Activity("Elsa.RunJavaScript", "S", ("name", name), ("script", Literal("7")));
+        await runtime.RunAsync(Definition("named", Sequence(source, WriteJs("W", script))));
+        runtime.Lines.ShouldBe(["7"]);
+    }
+
+    [Theory]
     [InlineData("for (;;) {}", "than allowed")]
     [InlineData("let a = []; for (;;) a.push('x'.repeat(1000))", "than allowed")]
     [InlineData("const f = () => f() + 1; f()", "exceeded the recursion limit")]

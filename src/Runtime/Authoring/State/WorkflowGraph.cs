@@ -37,18 +37,15 @@ internal sealed class WorkflowGraph
         _byId.TryGetValue(activity.Id, out var node) && node.Activity == activity ? activity.Id : activity.NodeId;
 
     /// <summary>Finds an activity by id or name in the same workflow.</summary>
-    public ActivityNode? FindBeside(ActivityNode workflow, string idOrName) =>
-        workflow.Parent is null
-            ? FindById(idOrName) ?? Named(Root, idOrName)
-            : Below(workflow).FirstOrDefault(node => node.Activity.Id == idOrName) ?? Named(workflow, idOrName);
+    public static ActivityNode? FindBeside(ActivityNode workflow, string idOrName) =>
+        Below(workflow).FirstOrDefault(node => node.Activity.Id == idOrName)
+            ?? Below(workflow).FirstOrDefault(node => node.Activity.Name == idOrName);
 
     /// <summary>The workflow's activities, without those of embedded workflows.</summary>
     public IEnumerable<ActivityNode> OwnNodes => Below(Root).Prepend(Root);
 
-    private static ActivityNode? Named(ActivityNode workflow, string name) =>
-        Below(workflow).FirstOrDefault(node => node.Activity.Name == name);
-
-    private static IEnumerable<ActivityNode> Below(ActivityNode node) =>
+    /// <summary>Does not descend into embedded workflows.</summary>
+    public static IEnumerable<ActivityNode> Below(ActivityNode node) =>
         node.Children.SelectMany(child => child.Activity is WorkflowDefinitionActivity ? [child] : Below(child).Prepend(child));
 
     private void Add(ActivityNode node)

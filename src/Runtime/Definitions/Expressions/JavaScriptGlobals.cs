@@ -99,19 +99,19 @@ internal static partial class JavaScriptGlobals
         Function(
             engine, "getOutputFrom",
             arguments => JavaScriptEngine.FromPlain(engine, OutputOf(activity, Text(arguments, 0) ?? "", Text(arguments, 1) ?? "Result")));
-        foreach (Match call in OutputCall().Matches(script))
-            if (workflow.Graph.Nodes.Select(node => node.Activity).FirstOrDefault(
-                one => Pascal((one.Name ?? one.Id ?? "").Replace(" ", "", StringComparison.Ordinal)) == call.Groups[2].Value) is { } source)
-                Function(
-                    engine, call.Groups[0].Value,
-                    _ => JavaScriptEngine.FromPlain(engine, OutputOf(activity, source.Id!, call.Groups[1].Value)));
+        var calls = OutputCall().Matches(script).Select(call => call.Value).ToHashSet();
+        if (calls.Count > 0)
+            foreach (var node in WorkflowGraph.Below(activity.WorkflowContext.ActivityNode))
+                foreach (var output in node.Descriptor.Outputs)
+                    if ($"get{Words(output.Name)}From{Words(node.Activity.Name ?? node.Activity.Id)}" is var name && calls.Remove(name))
+                        Function(engine, name, _ => JavaScriptEngine.FromPlain(engine, OutputOf(activity, node.Activity.Id, output.Name)));
         Function(engine, "getLastResult", _ => JavaScriptEngine.FromPlain(engine, workflow.Outputs.LastResult));
     }
 
     private static object? OutputOf(ActivityExecutionContext activity, string idOrName, string output)
     {
         var workflow = activity.WorkflowExecutionContext;
-        var found = workflow.Graph.FindBeside(activity.WorkflowContext.ActivityNode, idOrName)
+        var found = WorkflowGraph.FindBeside(activity.WorkflowContext.ActivityNode, idOrName)
             ?? throw new ExpressionException($"getOutputFrom: the workflow has no activity '{idOrName}'.");
         return workflow.Outputs.ByActivity.TryGetValue(workflow.Graph.KeyOf(found.Activity), out var outputs)
             ? outputs.FirstOrDefault(pair => string.Equals(pair.Key, output, StringComparison.OrdinalIgnoreCase)).Value
@@ -120,7 +120,7 @@ internal static partial class JavaScriptGlobals
 
     /// <summary>Elsa's <c>getResultFromAskForName()</c>, and <c>getOutputFrom('AskForName')</c>.</summary>
     /// <remarks>No word boundary: the text may be JSON, in which escapes such as <c>\n</c> end with a letter.</remarks>
-    [GeneratedRegex(@"get([A-Z]\w*?)From(\w*)(?=\W)")]
+    [GeneratedRegex(@"get[A-Z]\w*From\w*")]
     internal static partial Regex OutputCall();
 
     private static void Function(Engine engine, string name, Func<JsValue[], JsValue> body) =>
@@ -143,6 +143,8 @@ internal static partial class JavaScriptGlobals
 
     private static string? Text(JsValue[] arguments, int index) =>
         index < arguments.Length && !arguments[index].IsNull() && !arguments[index].IsUndefined() ? arguments[index].ToString() : null;
+
+    private static string Words(string name) => string.Concat(name.Split(' ', '_', '-').Select(Pascal));
 
     internal static string Pascal(string name) => name.Length == 0 ? name : char.ToUpperInvariant(name[0]) + name[1..];
 }

@@ -121,6 +121,20 @@ public sealed class WorkflowDefinitionActivityTests
         runtime.Lines.ShouldBe(["end"]);
     }
 
+    [Fact]
+    public async Task Scripts_read_the_outputs_of_their_own_workflow_if_names_and_ids_repeat()
+    {
+        static JsonObject[] Steps(string value) =>
+        [
+            Activity("Elsa.RunJavaScript", "S", ("name", "Script1"), ("script", Literal($"'{value}'"))),
+            WriteJs("W", "`${getResultFromScript1()} ${getOutputFrom('S')}`"),
+        ];
+        await using var runtime = await TestRuntime.StartAsync();
+        await PublishAsync(runtime, Usable("inner", "Inner", Sequence(Steps("inner"))));
+        await runtime.RunAsync(Definition("outer", Sequence([Activity("Inner", "I"), .. Steps("outer")])));
+        runtime.Lines.ShouldBe(["inner inner", "outer outer"]);
+    }
+
     private static JsonObject Greeting()
     {
         var definition = Usable(
