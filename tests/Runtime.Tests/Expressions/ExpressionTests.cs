@@ -22,6 +22,10 @@ public sealed class ExpressionTests
     [InlineData("stringFromBase64(stringToBase64('Grüezi'))", "Grüezi")]
     [InlineData("newGuid().length", "36")]
     [InlineData("newShortGuid().length", "22")]
+    [InlineData("getGuidString().length + getShortGuid().length", "58")]
+    [InlineData("parseGuid('{0F8FAD5B-D9CB-469F-A165-70867728950E}')", "0f8fad5b-d9cb-469f-a165-70867728950e")]
+    [InlineData("bytesFromString('ü').join() + bytesToString([195, 188])", "195,188ü")]
+    [InlineData("bytesFromBase64('w7w=').join() + bytesToBase64([195, 188])", "195,188w7w=")]
     [InlineData("getLastResult()", "42")]
     [InlineData("getCorrelationId() === null", "true")]
     [InlineData("typeof System + typeof importNamespace", "undefinedundefined")]
@@ -57,6 +61,7 @@ public sealed class ExpressionTests
     [InlineData("let a = []; for (let i = 0; i < 100000; i++) a = [a]; a", "nested deeper than")]
     [InlineData("'x'.repeat(500000000)", "exceeds the memory limit")]
     [InlineData("'x'.padEnd(500000000)", "exceeds the memory limit")]
+    [InlineData("bytesToString([256])", "numbers from 0 to 255")]
     [InlineData("nothing.at.all", "nothing is not defined")]
     public async Task Script_without_bounds_is_stopped_and_becomes_an_incident(string script, string reason)
     {

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using Jint;
 using Jint.Native;
 using Jint.Native.Object;
@@ -13,6 +14,7 @@ internal static partial class JavaScriptGlobals
     public static void Define(Engine engine, ActivityExecutionContext activity, string script)
     {
         DefineHelpers(engine);
+        DefineEncodings(engine);
         DefineVariables(engine, activity);
         DefineInputs(engine, activity);
         DefineOutputs(engine, activity, script);
@@ -35,13 +37,29 @@ internal static partial class JavaScriptGlobals
         Function(engine, "isNullOrEmpty", arguments => string.IsNullOrEmpty(Text(arguments, 0)) ? JsBoolean.True : JsBoolean.False);
         Function(
             engine, "isNullOrWhiteSpace", arguments => string.IsNullOrWhiteSpace(Text(arguments, 0)) ? JsBoolean.True : JsBoolean.False);
-        Function(engine, "newGuid", _ => Guid.NewGuid().ToString());
-        Function(engine, "newGuidString", _ => Guid.NewGuid().ToString());
-        Function(
-            engine, "newShortGuid", _ => Convert.ToBase64String(Guid.NewGuid().ToByteArray())[..22].Replace('/', '_').Replace('+', '-'));
+        foreach (var name in new[] { "newGuid", "newGuidString", "getGuidString" })
+            Function(engine, name, _ => Guid.NewGuid().ToString());
+        foreach (var name in new[] { "newShortGuid", "getShortGuid" })
+            Function(engine, name, _ => Base64Url.EncodeToString(Guid.NewGuid().ToByteArray()));
+        Function(engine, "parseGuid", arguments => Guid.Parse(Text(arguments, 0) ?? "").ToString());
+    }
+
+    /// <summary>Scripts see bytes as an array of numbers.</summary>
+    private static void DefineEncodings(Engine engine)
+    {
+        JsValue Numbers(byte[] bytes) => new JsArray(engine, Array.ConvertAll(bytes, value => (JsValue)(int)value));
         Function(engine, "stringToBase64", arguments => Convert.ToBase64String(Encoding.UTF8.GetBytes(Text(arguments, 0) ?? "")));
         Function(engine, "stringFromBase64", arguments => Encoding.UTF8.GetString(Convert.FromBase64String(Text(arguments, 0) ?? "")));
+        Function(engine, "bytesFromString", arguments => Numbers(Encoding.UTF8.GetBytes(Text(arguments, 0) ?? "")));
+        Function(engine, "bytesFromBase64", arguments => Numbers(Convert.FromBase64String(Text(arguments, 0) ?? "")));
+        Function(engine, "bytesToString", arguments => Encoding.UTF8.GetString(Bytes(arguments.At(0))));
+        Function(engine, "bytesToBase64", arguments => Convert.ToBase64String(Bytes(arguments.At(0))));
     }
+
+    private static byte[] Bytes(JsValue value) =>
+        value is JsArray items && items.All(item => item.IsNumber() && item.AsNumber() is >= 0 and <= 255)
+            ? [.. items.Select(item => (byte)item.AsNumber())]
+            : throw new ExpressionException("Bytes are an array of numbers from 0 to 255.");
 
     public static void DefineOutcomes(Engine engine, Action<List<string>> set)
     {
