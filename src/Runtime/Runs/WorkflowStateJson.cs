@@ -8,6 +8,9 @@ internal static class WorkflowStateJson
         var contexts = parts.Where(part => part.Key.StartsWith(PartKeys.ContextPrefix, StringComparison.Ordinal))
             .Select(part => RuntimeJson.Deserialize<ContextState>(part.Json)!)
             .OrderByDescending(Depth).ThenBy(context => context.Sequence).ToList();
+        var properties = Part(parts, PartKeys.Properties);
+        if (row.ParentInstanceId is { } parent)
+            properties["ParentInstanceId"] = parent;
         return new()
         {
             ["id"] = row.Id,
@@ -30,7 +33,7 @@ internal static class WorkflowStateJson
             ["executionLogSequence"] = row.LogSequence,
             ["input"] = Part(parts, PartKeys.Input),
             ["output"] = Part(parts, PartKeys.Output),
-            ["properties"] = Part(parts, PartKeys.Properties),
+            ["properties"] = properties,
             ["createdAt"] = Node(row.CreatedAt),
             ["updatedAt"] = Node(row.UpdatedAt),
             ["finishedAt"] = row.FinishedAt is null ? null : Node(row.FinishedAt),

@@ -157,6 +157,17 @@ public sealed class DispatchTests
         return others < 2 ? null : children.FirstOrDefault(child => child.SubStatus == WorkflowSubStatus.Suspended);
     }
 
+    [Fact]
+    public async Task State_of_a_child_names_its_parent_among_its_properties()
+    {
+        await using var runtime = await StartAsync();
+        await ImportChildAsync(runtime);
+        var run = await runtime.RunAsync(Definition("parent", Chart([Bulk("[1]", 0)]), variables: ["R:Object"]));
+        var token = TestContext.Current.CancellationToken;
+        var child = (await runtime.Instances.ListAsync(new InstanceFilter { ParentInstanceId = run.Id }, token)).Items.Single();
+        ((string?)(await runtime.Instances.StateAsync(child.Id, token))!["properties"]!["ParentInstanceId"]).ShouldBe(run.Id);
+    }
+
     private static System.Text.Json.Nodes.JsonObject Bulk(string items, int max) => Activity(
         "Elsa.BulkDispatchWorkflows", "Bulk", ("workflowDefinitionId", Literal("child")), ("items", Js(items)), ("maxConcurrency", Literal(max)), ("result", To("v-R")));
 
