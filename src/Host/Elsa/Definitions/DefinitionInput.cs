@@ -2,7 +2,7 @@ namespace Masterplan.Host.Elsa.Definitions;
 
 internal static class DefinitionInput
 {
-    public static JsonObject Document(JsonObject model, string path, Func<string> newId)
+    public static JsonObject Document(JsonObject model, string path, IActivityRegistry registry, Func<string> newId)
     {
         CheckDefaults(model, path);
         var document = (JsonObject)model.DeepClone();
@@ -19,7 +19,7 @@ internal static class DefinitionInput
         var root = document["root"] is JsonObject given ? Restored(given) : EmptyRoot();
         if (root.Parent is null)
             document["root"] = root;
-        ActivityCompletion.Complete(root);
+        ActivityCompletion.Complete(root, registry);
         return document;
     }
 

@@ -12,7 +12,7 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
     /// <summary>A draft that cannot be published is saved all the same.</summary>
     public async Task<WorkflowDefinition> SaveAsync(JsonObject sent, string path, bool publishes)
     {
-        var draft = await definitions.SaveAsync(DefinitionInput.Document(sent, path, IdentityGenerator.GenerateId));
+        var draft = await definitions.SaveAsync(DefinitionInput.Document(sent, path, registry, IdentityGenerator.GenerateId));
         return publishes ? await definitions.PublishAsync(draft.DefinitionId) : draft;
     }
 
@@ -47,7 +47,7 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
         foreach (var variable in model["variables"]!.AsArray().OfType<JsonObject>())
             WriteDefaultAsText(variable);
         var root = model["root"] as JsonObject ?? DefinitionInput.EmptyRoot();
-        if (Shown(ActivityCompletion.Complete(root)) is { Parent: null } shown)
+        if (Shown(ActivityCompletion.Complete(root, registry)) is { Parent: null } shown)
             model["root"] = shown;
         return model;
     }

@@ -39,14 +39,12 @@ internal static class ActivityCompletion
         ["Elsa.Sequence"] = ["activities", "variables"],
     };
 
-    public static JsonObject Complete(JsonObject root) => Complete(root, Workflow);
-
-    private static JsonObject Complete(JsonObject activity, string parent)
+    public static JsonObject Complete(JsonObject activity, IActivityRegistry registry, string parent = Workflow)
     {
         var nodeId = $"{parent}:{References.Text(activity["id"])}";
         activity["nodeId"] = nodeId;
         if (References.Number(activity["version"]) is null)
-            activity["version"] = 1;
+            activity["version"] = registry.Find(References.Text(activity["type"]) ?? "")?.Version ?? 1;
         foreach (var map in Maps.Where(map => activity[map] is not JsonObject))
             activity[map] = new JsonObject();
         foreach (var flag in Flags)
@@ -55,7 +53,7 @@ internal static class ActivityCompletion
             foreach (var list in lists.Where(list => activity[list] is not JsonArray))
                 activity[list] = new JsonArray();
         foreach (var (_, child, _) in DefinitionNodes.Children(activity))
-            Complete(child, nodeId);
+            Complete(child, registry, nodeId);
         return activity;
     }
 }
