@@ -39,6 +39,9 @@ public interface IWorkflowDefinitions
 
     Task<WorkflowDefinition?> FindByVersionIdAsync(string definitionVersionId, CancellationToken cancellationToken = default);
 
+    /// <summary>The version that this activity runs; null if the activity is no embedded workflow.</summary>
+    Task<WorkflowDefinition?> FindEmbeddedAsync(JsonObject activity, CancellationToken cancellationToken = default);
+
     Task<IReadOnlyList<WorkflowDefinition>> ListAsync(VersionOptions version = default, CancellationToken cancellationToken = default);
 
     Task<IReadOnlyList<WorkflowDefinition>> VersionsAsync(string definitionId, CancellationToken cancellationToken = default);

@@ -10,6 +10,11 @@ internal sealed partial class WorkflowDefinitions
             AND (IsPublished OR IsLatest OR EXISTS (SELECT 1 FROM Instances WHERE DefinitionVersionId=d.Id AND Status=0)) AND Id<>@p0
         """;
 
+    public async Task<WorkflowDefinition?> FindEmbeddedAsync(JsonObject activity, CancellationToken cancellationToken = default) =>
+        reader.Workflows.Resolve(activity)?.Descriptor.WorkflowDefinitionVersionId is { } version
+            ? await FindByVersionIdAsync(version, cancellationToken)
+            : null;
+
     public Task<IReadOnlyList<ConsumerUpdate>> UpdateConsumersAsync(
         string definitionId, CancellationToken cancellationToken = default) => ChangeAsync(async () =>
     {

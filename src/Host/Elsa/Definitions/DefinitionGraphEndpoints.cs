@@ -25,7 +25,7 @@ internal static class DefinitionGraphEndpoints
     {
         if (await definitions.FindByVersionIdAsync(id, cancellationToken) is not { } definition)
             return Results.NotFound();
-        var path = Path(model.Of(definition), request.Text("parentNodeId"));
+        var path = await PathAsync(model, definition, request.Text("parentNodeId"), cancellationToken);
         return path is null ? Results.NotFound() : ElsaJson.Json(Node(path[^1]));
     }
 
@@ -35,37 +35,42 @@ internal static class DefinitionGraphEndpoints
         var child = request.Text("childNodeId")
             ?? throw new RequestRefusedException("childNodeId", "The query parameter 'childNodeId' is missing.");
         if (await definitions.FindByVersionIdAsync(id, cancellationToken) is not { } definition
-            || Path(model.Of(definition), child) is not { } path)
+            || await PathAsync(model, definition, child, cancellationToken) is not { } path)
             return Results.NotFound();
+        // Studio draws a workflow or a flowchart as the content of its owner's port.
+        var segments = path.Zip(path.Skip(1), (owner, next) => (Owner: owner, next.Port))
+            .Where(segment => (string?)segment.Owner.Activity["type"] is not ("Elsa.Flowchart" or DefinitionNodes.WorkflowType)).ToList();
         return ElsaJson.Json(new
         {
             ChildNode = Node(path[^1]),
-            Container = Node(path[^Math.Min(2, path.Count)]),
-            PathSegments = path.SkipLast(1).Zip(path.Skip(1), (owner, next) => new
+            Container = Node(segments.Count > 0 ? segments[^1].Owner : path[0]),
+            PathSegments = segments.Select(segment => new
             {
-                ActivityNodeId = owner.Activity["nodeId"],
-                ActivityId = owner.Activity["id"],
-                ActivityType = owner.Activity["type"],
-                ActivityName = owner.Activity["name"],
-                PortName = next.Port,
+                ActivityNodeId = segment.Owner.Activity["nodeId"],
+                ActivityId = segment.Owner.Activity["id"],
+                ActivityType = segment.Owner.Activity["type"],
+                ActivityName = segment.Owner.Activity["name"],
+                PortName = segment.Port,
             }),
         });
     }
 
-    /// <summary>From the root down to the node; null if the node does not exist.</summary>
-    private static List<(string Port, JsonObject Activity)>? Path(JsonObject model, string? nodeId)
+    /// <summary>From the root down to the node, through embedded workflows; null if the node does not exist.</summary>
+    private static async Task<List<(string Port, JsonObject Activity)>?> PathAsync(
+        DefinitionModel model, WorkflowDefinition definition, string? nodeId, CancellationToken cancellationToken)
     {
-        var path = new List<(string Port, JsonObject Activity)> { ("Root", (JsonObject)model["root"]!) };
-        while (nodeId is not null && References.Text(path[^1].Activity["nodeId"]) != nodeId)
+        var path = new List<(string Port, JsonObject Activity)> { ("Root", (JsonObject)model.Of(definition)["root"]!) };
+        while (true)
         {
+            await model.ExpandAsync(path[^1].Activity, cancellationToken);
+            if (nodeId is null || References.Text(path[^1].Activity["nodeId"]) == nodeId)
+                return path;
             var next = DefinitionNodes.Children(path[^1].Activity)
                 .Find(child => $"{nodeId}:".StartsWith($"{child.Activity["nodeId"]}:", StringComparison.Ordinal));
             if (next.Activity is null)
                 return null;
             path.Add((Pascal(next.Port), next.Activity));
         }
-
-        return path;
     }
 
     private static object Node((string Port, JsonObject Activity) step) =>

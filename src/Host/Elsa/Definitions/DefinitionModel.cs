@@ -52,6 +52,23 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
         return model;
     }
 
+    /// <summary>If the activity embeds a workflow, adds that workflow as its member <c>root</c>.</summary>
+    public async Task ExpandAsync(JsonObject activity, CancellationToken cancellationToken)
+    {
+        if (await definitions.FindEmbeddedAsync(activity, cancellationToken) is not { } embedded)
+            return;
+        var model = Of(embedded);
+        var workflow = new JsonObject
+        {
+            ["id"] = ActivityCompletion.Workflow,
+            ["type"] = DefinitionNodes.WorkflowType,
+            ["name"] = embedded.Name,
+            ["variables"] = model["variables"]!.DeepClone(),
+            ["root"] = model["root"]!.DeepClone(),
+        };
+        activity["root"] = ActivityCompletion.Complete(workflow, registry, (string)activity["nodeId"]!);
+    }
+
     private static void WriteDefaultAsText(JsonObject variable)
     {
         variable.TryAdd("isArray", false);

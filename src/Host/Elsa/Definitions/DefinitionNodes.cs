@@ -2,6 +2,7 @@ namespace Masterplan.Host.Elsa.Definitions;
 
 internal static class DefinitionNodes
 {
+    public const string WorkflowType = "Elsa.Workflow";
     private static readonly string[] NoActivities = ["metadata", "customProperties", "connections", "variables"];
 
     /// <summary>An activity has an id and a type; an expression has only a type, a variable an id and a type name.</summary>
@@ -30,7 +31,7 @@ internal static class DefinitionNodes
 /// <summary>Adds members that Studio requires: the node id, flags, and the lists of containers.</summary>
 internal static class ActivityCompletion
 {
-    private const string Workflow = "Workflow1";
+    public const string Workflow = "Workflow1";
     private static readonly string[] Maps = ["metadata", "customProperties"];
     private static readonly string[] Flags = ["canStartWorkflow", "runAsynchronously"];
     private static readonly Dictionary<string, string[]> Lists = new(StringComparer.Ordinal)
