@@ -10,13 +10,14 @@ using Masterplan.Rehearsal.Processes;
 if (args is not [var data, var apiKey])
     throw new ArgumentException("Pass the data folder of a rehearsal, and the API key that the server shall accept.");
 var rehearsal = new RehearsalProcess(data, TimeProvider.System).Describe() ?? throw new InvalidOperationException($"There is no rehearsal in '{data}'. Start it with `masterplan rehearsal start`.");
+var workflows = $"Data Source={Path.Combine(data, "elsa.db")};Cache=Shared";
 
 var builder = WebApplication.CreateBuilder();
 builder.Services.AddElsa(elsa => elsa
-    .UseWorkflowManagement(management => management.UseEntityFrameworkCore(store => store.UseSqlite()))
+    .UseWorkflowManagement(management => management.UseEntityFrameworkCore(store => store.UseSqlite(workflows)))
     .UseWorkflowRuntime(runtime =>
     {
-        runtime.UseEntityFrameworkCore(store => store.UseSqlite());
+        runtime.UseEntityFrameworkCore(store => store.UseSqlite(workflows));
         // The default runtime takes no lock on an instance, so two events at once would overwrite each other.
         runtime.UseDistributedRuntime();
         runtime.DistributedLockingOptions = options => options.AllowLocalLockProviderInDistributedRuntime = true;
