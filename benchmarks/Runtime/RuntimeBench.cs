@@ -78,7 +78,7 @@ internal static class RuntimeBench
                 suspended = happened.Timestamp;
             else if (happened.EventName == "Resumed" && suspended is { } since)
                 late.Add((happened.Timestamp - since - Wait).TotalMilliseconds);
-            else if (happened.EventName == "WorkflowFinished")
+            else if (happened.EventName == "WorkflowFinished" && happened.InstanceId == run[0])
                 break;
         }
 
