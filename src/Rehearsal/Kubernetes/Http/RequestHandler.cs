@@ -41,7 +41,7 @@ public sealed class RequestHandler(ApiServer server)
         }
     }
 
-    public static async Task Write(HttpContext context, int code, JsonNode body, string contentType = "application/json")
+    public static async Task Write(HttpContext context, int code, object body, string contentType = "application/json")
     {
         if (context.Response.HasStarted)
         {

@@ -71,9 +71,7 @@ public sealed class ResourceHandler(ApiServer server)
             return;
         }
 
-        var list = Json.Of(("kind", type.Kind + "List"), ("apiVersion", type.ApiVersion), ("metadata", metadata),
-            ("items", Json.Array(items.Select(i => i.Clone()))));
-        await RequestHandler.Write(context, 200, list);
+        await RequestHandler.Write(context, 200, new { kind = type.Kind + "List", apiVersion = type.ApiVersion, metadata, items });
     }
 
     private IEnumerable<JsonObject> Query(HttpContext context, ResourceType type, string scope)
