@@ -4,7 +4,6 @@ using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Hosting;
 using Masterplan.Runtime.Runs;
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -50,7 +49,6 @@ internal sealed class BenchRuntime : IAsyncDisposable
         foreach (var hosted in services.GetServices<IHostedService>())
             await hosted.StopAsync(CancellationToken.None);
         await services.DisposeAsync();
-        SqliteConnection.ClearAllPools();
         Directory.Delete(folder, recursive: true);
     }
 }

@@ -17,7 +17,6 @@ using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Hosting;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -83,7 +82,6 @@ internal sealed class TestHost : IAsyncDisposable
         await services.DisposeAsync();
         services = null;
         Clock.ForgetTimers();
-        SqliteConnection.ClearAllPools();
     }
 
     /// <summary>Records the cluster 'demo' with the instances of three masters.</summary>

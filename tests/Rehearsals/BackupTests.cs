@@ -158,7 +158,6 @@ public sealed class BackupTests
         // The restore would warn if the bucket's records lacked this key.
         (await stage.RunAsync("certificates", "demo", "--rotate-encryption-key")).ShouldSucceed();
 
-        Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
         foreach (var file in Directory.GetFiles(stage.Data))
             File.Delete(file);
         (await stage.RunAsync("restore", "demo")).ShouldExitWith(2);

@@ -151,12 +151,7 @@ public sealed class BadInputOnClusterTests
             await ExecuteAsync(path, "PRAGMA wal_checkpoint(TRUNCATE)");
     }
 
-    private static Task ReplaceAsync(string path, byte[] content)
-    {
-        // Connections that this process keeps open know the file's content of before.
-        SqliteConnection.ClearAllPools();
-        return File.WriteAllBytesAsync(path, content, TestContext.Current.CancellationToken);
-    }
+    private static Task ReplaceAsync(string path, byte[] content) => File.WriteAllBytesAsync(path, content, TestContext.Current.CancellationToken);
 
     private static async Task ExecuteAsync(string path, string sql)
     {

@@ -44,11 +44,7 @@ public sealed class OutdatedRecordsTests
         foreach (var (file, content) in old)
             await File.WriteAllBytesAsync(file, content);
 
-        string[] Files()
-        {
-            Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
-            return Directory.GetFiles(stage.Data, "masterplan.db*");
-        }
+        string[] Files() => Directory.GetFiles(stage.Data, "masterplan.db*");
     }
 
     private static async Task<string[]> KeysAsync(Stage stage)

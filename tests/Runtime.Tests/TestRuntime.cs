@@ -122,7 +122,6 @@ public sealed class TestRuntime : IAsyncDisposable, IStandardOutStreamProvider
         foreach (var hosted in _services.GetServices<IHostedService>())
             await hosted.StopAsync(CancellationToken.None);
         await _services.DisposeAsync();
-        Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
         Npgsql.NpgsqlConnection.ClearAllPools();
     }
 

@@ -12,7 +12,6 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
     public async Task<T> MakeAsync<T>(string run, string cluster, IReadOnlyCollection<Change> changes, Func<Task<T>> make,
         Func<T, bool>? isMade = null, CancellationToken cancellationToken = default)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
         // One statement for all rows. EF Core would insert and update them one by one.
         var rows = string.Join(", ", changes.Select((_, i) => $"({{{(2 * i) + 3}}}, {{{(2 * i) + 4}}})"));
         object[] values = [run, cluster, ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow()),
@@ -30,8 +29,9 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
 
         Task<int> ExecuteAsync(string statement) => changes.Count == 0
             ? Task.FromResult(0)
-            : database.Database.ExecuteSqlAsync(
-                FormattableStringFactory.Create($"WITH given AS (VALUES {rows}) {statement}", values), cancellationToken);
+            : databases.UseAsync(database => database.Database.ExecuteSqlAsync(
+                FormattableStringFactory.Create($"WITH given AS (VALUES {rows}) {statement}", values), cancellationToken),
+                cancellationToken);
     }
 
     public Task<int> CountAsync(string run, CancellationToken cancellationToken = default) => CountAsync(run, null, cancellationToken);

@@ -39,7 +39,7 @@ public static class RuntimeServiceCollectionExtensions
         .AddSingleton<IStoreStatus>(provider => provider.GetRequiredService<StoreAvailability>())
         .AddSingleton<RuntimeStore>()
         .AddSingleton<ISharedStore>(provider => provider.GetRequiredService<RuntimeStore>())
-        .AddSingleton<StoreEngine>(
+        .AddSingleton<StoreEngine>(_ =>
             options.PostgresConnection is { } connection ? new PostgresEngine(connection) : new SqliteEngine(options.DatabasePath))
         .AddTables<RuntimeDbContext>();
 

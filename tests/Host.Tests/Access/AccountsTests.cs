@@ -2,7 +2,6 @@ using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Composition;
 using Masterplan.Host.Setup;
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Access;
@@ -101,7 +100,6 @@ public sealed class AccountsTests : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await services.DisposeAsync();
-        SqliteConnection.ClearAllPools();
         folder.Dispose();
     }
 }

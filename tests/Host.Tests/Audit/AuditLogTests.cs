@@ -2,7 +2,6 @@ using Masterplan.Host.Access;
 using Masterplan.Host.Composition;
 using Masterplan.Host.Setup;
 using Masterplan.Runtime.Store;
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Audit;
@@ -87,7 +86,6 @@ public sealed class AuditLogTests : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await services.DisposeAsync();
-        SqliteConnection.ClearAllPools();
         folder.Dispose();
     }
 

@@ -18,11 +18,7 @@ public sealed class DataPlaceTests(BuiltCluster cluster, Server server) : IClass
 
     private FileInfo Export => new(Path.Combine(root.Path, "export"));
 
-    public void Dispose()
-    {
-        Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
-        root.Dispose();
-    }
+    public void Dispose() => root.Dispose();
 
     [Fact]
     public async Task Everything_goes_from_a_folder_into_PostgreSQL_and_back_and_every_row_is_the_same()

@@ -11,7 +11,6 @@ using Masterplan.Rehearsal.Nodes.Client;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -106,7 +105,6 @@ internal sealed class TestServer : IAsyncDisposable
         await host.DisposeAsync();
         if (rehearsal is not null)
             await rehearsal.DisposeAsync();
-        SqliteConnection.ClearAllPools();
         folder.Dispose();
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Microsoft.Data.Sqlite;
 [assembly: AssemblyFixture(typeof(Masterplan.Rehearsals.Harness.PreparedClusters))]
 
 namespace Masterplan.Rehearsals.Harness;
@@ -62,8 +61,6 @@ internal sealed class PreparedCluster
 
     private static void Copy(string from, string to)
     {
-        // Connections that are kept open would write into files that are gone.
-        SqliteConnection.ClearAllPools();
         using var copy = Process.Start("cp", ["-a", from, to]);
         copy.WaitForExit();
         copy.ExitCode.ShouldBe(0);

@@ -68,9 +68,5 @@ public sealed class Records : IAsyncDisposable
     /// <summary>A run and everything that it dispatched.</summary>
     public async Task<IReadOnlyList<WorkflowInstance>> TreeAsync(string run) => [await Instances.GetAsync(run), .. await Instances.DescendantsAsync(run)];
 
-    public async ValueTask DisposeAsync()
-    {
-        await services.DisposeAsync();
-        Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
-    }
+    public ValueTask DisposeAsync() => services.DisposeAsync();
 }

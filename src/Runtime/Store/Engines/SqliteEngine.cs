@@ -4,11 +4,12 @@ using SQLitePCL;
 
 namespace Masterplan.Runtime.Store.Engines;
 
-internal sealed class SqliteEngine(string path) : StoreEngine
+internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
 {
     // A check of larger files would delay the start. Damaged pages are then found when they are read.
     private const long LargestChecked = 256L * 1024 * 1024;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private readonly IdleConnections _idle = new();
 
     public override string Name => path;
 
@@ -40,12 +41,12 @@ internal sealed class SqliteEngine(string path) : StoreEngine
     {
         DataSource = path,
         Mode = SqliteOpenMode.ReadWriteCreate,
-        Pooling = true,
+        Pooling = false,
         DefaultTimeout = 30,
     }.ToString();
 
     public override void Configure(DbContextOptionsBuilder options) =>
-        options.UseSqlite(ConnectionString).AddInterceptors(ConnectionSetup.Instance);
+        options.UseSqlite(ConnectionString).AddInterceptors(new ConnectionSetup(_idle));
 
     /// <summary>Uses WAL mode and synchronous writes. Leaves a database that it cannot use unchanged.</summary>
     public override DbConnection Open(IEnumerable<TableSet> tables)
@@ -107,38 +108,22 @@ internal sealed class SqliteEngine(string path) : StoreEngine
     public override Task<IAsyncDisposable> ExcludeAsync(string key, CancellationToken cancellationToken) =>
         Task.FromResult<IAsyncDisposable>(NoExclusion.Instance);
 
+    public void Dispose() => _idle.Dispose();
+
     private SqliteConnection Connect()
     {
-        var connection = new SqliteConnection(new SqliteConnectionStringBuilder(ConnectionString) { Pooling = false }.ToString());
+        var connection = new SqliteConnection(ConnectionString);
         connection.Open();
-        ConnectionSetup.SetBusyTimeout(connection);
+        KeptConnection.SetBusyTimeout(connection);
         return connection;
     }
 
-    private sealed class ConnectionSetup : DbConnectionInterceptor
+    private sealed class ConnectionSetup(IdleConnections idle) : DbConnectionInterceptor
     {
-        private const int Milliseconds = 30_000;
-
-        public static ConnectionSetup Instance { get; } = new();
-
-        /// <summary>SQLite checks for a lock every few milliseconds, .NET's library every 150.</summary>
-        public static void SetBusyTimeout(DbConnection connection) =>
-            SQLitePCL.raw.sqlite3_busy_timeout(((SqliteConnection)connection).Handle!, Milliseconds);
-
-        /// <summary>EF Core's own connections register functions for decimals and regular expressions again for each query.</summary>
         public override DbConnection ConnectionCreated(ConnectionCreatedEventData eventData, DbConnection result)
         {
             using (result)
-                return new SqliteConnection(result.ConnectionString);
-        }
-
-        public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData) => SetBusyTimeout(connection);
-
-        public override Task ConnectionOpenedAsync(
-            DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default)
-        {
-            SetBusyTimeout(connection);
-            return Task.CompletedTask;
+                return new KeptConnection(result.ConnectionString, idle);
         }
     }
 }

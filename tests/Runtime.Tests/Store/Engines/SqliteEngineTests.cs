@@ -89,6 +89,15 @@ public sealed class SqliteEngineTests
         runtime.Lines.ShouldBe(["x", "end"]);
     }
 
+    [Fact]
+    public async Task Stopped_host_leaves_one_file_with_all_its_data()
+    {
+        var folder = await PreparedFolderAsync();
+
+        Directory.GetFiles(folder, "runs.db*").Select(Path.GetFileName).ShouldBe(["runs.db"]);
+        Directory.Delete(folder, recursive: true);
+    }
+
     private static async Task<string> PreparedFolderAsync(string? sql = null)
     {
         var folder = Directory.CreateTempSubdirectory("store-").FullName;
