@@ -44,10 +44,16 @@ public sealed class HappyPathTests
 
     private static async Task UpgradeAsync(Stage stage)
     {
+        var unchanged = await EtcdAndHaproxyAsync(stage);
+        unchanged.Length.ShouldBe(8);
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldSucceed();
+        (await EtcdAndHaproxyAsync(stage)).ShouldBe(unchanged, "The new kubelets must keep these pods running.");
         await stage.ShouldBeAsPlannedAsync();
         var versions = (await stage.KubectlAsync("get", "nodes", "-o", "jsonpath={.items[*].status.nodeInfo.kubeletVersion}")).ShouldSucceed().Output.Split(' ');
         versions.ShouldBe(Enumerable.Repeat("v1.37.1", 8));
         (await stage.KubectlAsync("version", "-o", "json")).ShouldSucceed().Output.ShouldContain("v1.37.1");
     }
+
+    private static async Task<string[]> EtcdAndHaproxyAsync(Stage stage) =>
+        (await stage.KubectlAsync("get", "pods", "-n", "kube-system", "-l", "component in (kubernetes-etcd,haproxy)", "-o", "jsonpath={.items[*].metadata.uid}")).ShouldSucceed().Output.Split(' ');
 }

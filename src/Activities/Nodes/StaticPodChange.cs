@@ -8,8 +8,8 @@ internal static class StaticPodChange
     {
         if (await ReplaceAsync(scope, node, pods) is { } waiting)
             return waiting;
-        var running = (await SandboxesAsync(scope, node)).Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Inputs).ToHashSet();
-        return pods.FirstOrDefault(pod => !running.Contains(pod.InputsAnnotation)) is { } starting
+        var running = (await SandboxesAsync(scope, node)).Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Uid).ToHashSet();
+        return pods.FirstOrDefault(pod => !running.Contains(pod.Uid)) is { } starting
             ? Progress.NotYet($"Static pod '{starting.Name}' on '{node.Name}' is starting")
             : null;
     }
@@ -87,14 +87,13 @@ internal static class StaticPodChange
     {
         var output = await node.MustRunAsync(scope.CancellationToken, "crictl", "pods", "--label", StaticPod.Label, "-o", "json");
         return (JsonNode.Parse(output)?["items"]?.AsArray() ?? []).Select(item => new Sandbox(
-            $"{item!["id"]}", $"{item["metadata"]!["name"]}", $"{item["metadata"]!["uid"]}", $"{item["state"]}" == "SANDBOX_READY",
-            item["annotations"]?[StaticPod.InputsKey]?.ToString()));
+            $"{item!["id"]}", $"{item["metadata"]!["name"]}", $"{item["metadata"]!["uid"]}", $"{item["state"]}" == "SANDBOX_READY"));
     }
 
     /// <summary>Without a port, the old pod is still stopping.</summary>
     private sealed record Obstacle(StaticPod Pod, ListeningPort? Port);
 
-    private sealed record Sandbox(string Id, string Name, string Uid, bool IsReady, string? Inputs)
+    private sealed record Sandbox(string Id, string Name, string Uid, bool IsReady)
     {
         /// <summary>Static pods request processor time but have no limits.</summary>
         public string Slice => $"kubepods-burstable-pod{Uid.Replace('-', '_')}.slice";

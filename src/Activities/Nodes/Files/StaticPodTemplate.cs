@@ -26,11 +26,11 @@ internal sealed record StaticPodTemplate(string Name, string Image)
 
     public StaticPod Render(string inputs)
     {
-        var hash = InputsHash.Of([TextFile.Readable("/manifest", Yaml(inputs))], "/");
-        return new(Name, Image, TextFile.Secret($"{NodePaths.Manifests}/{Name}.yaml", Yaml(hash)), Ports, hash);
+        var uid = TextFile.Readable("/manifest", Yaml(inputs)).Fact.Sha256[..32];
+        return new(Name, Image, TextFile.Secret($"{NodePaths.Manifests}/{Name}.yaml", Yaml(uid)), Ports, uid);
     }
 
-    private string Yaml(string inputs)
+    private string Yaml(string uid)
     {
         var text = new StringBuilder($"""
             apiVersion: v1
@@ -42,8 +42,8 @@ internal sealed record StaticPodTemplate(string Name, string Image)
                 app.kubernetes.io/managed-by: masterplan
                 component: {Name}
                 {StaticPod.Label.Replace("=", ": ")}
-              annotations:
-                {StaticPod.InputsKey}: "{inputs}"
+              # The kubelet restarts this pod only if its uid changes.
+              uid: "{uid}"
             spec:
               hostNetwork: true
               priorityClassName: system-node-critical

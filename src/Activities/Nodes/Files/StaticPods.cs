@@ -110,11 +110,12 @@ internal static class InputsHash
     }
 }
 
-/// <summary>The annotation is a hash of the manifest and of all files that the pod reads.</summary>
-public sealed record StaticPod(string Name, string Image, NodeFile Manifest, IReadOnlyList<int> Ports, string InputsAnnotation)
+/// <summary>
+/// The uid is a hash of the manifest and of all files that the pod reads. The kubelet's own hash changes with its minor version, so an
+/// upgraded kubelet would restart etcd, the API server and haproxy at once.
+/// </summary>
+public sealed record StaticPod(string Name, string Image, NodeFile Manifest, IReadOnlyList<int> Ports, string Uid)
 {
-    public const string InputsKey = "masterplan/inputs";
-
     /// <summary>Every static pod has it, and no other pod.</summary>
     public const string Label = "tier=node";
 

@@ -42,7 +42,5 @@ public sealed class CrictlCommand(SimulatedMachine machine)
     private static JsonObject Describe(PodWorker pod) => Json.Of(
         ("id", IdOf(pod)),
         ("metadata", Json.Of(("name", pod.Name), ("uid", pod.Uid), ("namespace", pod.Scope))),
-        ("state", pod.Containers.Any(c => c.State != "terminated") || pod.Containers.Count == 0 ? "SANDBOX_READY" : "SANDBOX_NOTREADY"),
-        // The kubelet copies a pod's annotations to its sandbox.
-        ("annotations", pod.Pod.At("metadata", "annotations")?.DeepClone() ?? new JsonObject()));
+        ("state", pod.Containers.Any(c => c.State != "terminated") || pod.Containers.Count == 0 ? "SANDBOX_READY" : "SANDBOX_NOTREADY"));
 }

@@ -18,7 +18,7 @@ public sealed class ManifestTests
         {
             var manifest = KubernetesJson.Deserialize<V1Pod>(YamlObjects.Parse(Encoding.UTF8.GetString(pod.Manifest.Content.Span)).Single().ToJsonString());
             manifest.Name().ShouldBe(pod.Name);
-            manifest.Annotations()[StaticPod.InputsKey].ShouldBe(pod.InputsAnnotation);
+            manifest.Uid().ShouldBe(pod.Uid);
             var container = manifest.Spec.Containers.Single();
             container.Image.ShouldBe(pod.Image);
             var mounts = container.VolumeMounts.Select(mount => mount.MountPath).ToList();

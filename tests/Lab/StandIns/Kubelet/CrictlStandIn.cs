@@ -34,6 +34,5 @@ internal static class CrictlStandIn
         ["id"] = pod.Hash,
         ["metadata"] = new JsonObject { ["name"] = pod.Pod.Name(), ["uid"] = pod.Hash, ["namespace"] = pod.Pod.Namespace() },
         ["state"] = "SANDBOX_READY",
-        ["annotations"] = pod.Pod.At("metadata", "annotations")?.DeepClone(),
     };
 }

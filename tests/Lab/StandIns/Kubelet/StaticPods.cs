@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.StandIns.Kubelet;
 
-/// <summary>Runs what lies in the folder of manifests: every file but dotfiles. A changed manifest is another pod: the old one ends before it starts.</summary>
+/// <summary>Runs what lies in the folder of manifests: every file but dotfiles. A manifest with another uid is another pod: the old one ends before it starts.</summary>
 internal sealed class StaticPods(string folder, string node)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -36,7 +36,7 @@ internal sealed class StaticPods(string folder, string node)
             var text = File.ReadAllText(file);
             if (Yaml.Parse(text) is not JsonObject pod || pod.Text("kind") != "Pod" || !pod.Items("spec", "containers").Any())
                 throw new FormatException("couldn't parse as pod");
-            var (unit, hash) = (PodUnit.UnitOf(pod.Name()), Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32]);
+            var (unit, hash) = (PodUnit.UnitOf(pod.Name()), pod.Text("metadata", "uid") ?? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32]);
             pod.Make("metadata")["name"] = $"{pod.Name()}-{node}";
             var annotations = pod.Make("metadata", "annotations");
             annotations["kubernetes.io/config.hash"] = hash;

@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-apiserver
     tier: node
-  annotations:
-    masterplan/inputs: "912606d11ef6b095"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "67ad0e48b57fd2fd21c2e3eddfcc7884"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

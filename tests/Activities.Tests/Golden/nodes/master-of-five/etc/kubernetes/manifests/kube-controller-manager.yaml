@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-controller-manager
     tier: node
-  annotations:
-    masterplan/inputs: "df57c9ededa20dbd"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "767c57b5e7ceb17a587cfaf4e3d8c07e"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

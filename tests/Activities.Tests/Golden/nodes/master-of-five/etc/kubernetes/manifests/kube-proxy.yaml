@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-proxy
     tier: node
-  annotations:
-    masterplan/inputs: "4b1204d8995351ad"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "aa85b44afd3910a92332212d14c9dab9"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

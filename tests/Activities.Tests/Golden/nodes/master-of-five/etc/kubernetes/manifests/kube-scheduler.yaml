@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-scheduler
     tier: node
-  annotations:
-    masterplan/inputs: "cf381a40ebd235b7"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "b8681c2347582ce9993e268fd8afa58a"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

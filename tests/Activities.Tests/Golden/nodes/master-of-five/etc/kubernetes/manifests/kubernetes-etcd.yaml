@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kubernetes-etcd
     tier: node
-  annotations:
-    masterplan/inputs: "27cca7a85e9948b1"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "631bae509bfcf77dd0f1ee855df71900"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

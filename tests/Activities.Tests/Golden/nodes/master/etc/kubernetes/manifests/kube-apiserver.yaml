@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-apiserver
     tier: node
-  annotations:
-    masterplan/inputs: "a60e505553f81c64"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "acf55f5561e9b434d55d4492e6ef6726"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-controller-manager
     tier: node
-  annotations:
-    masterplan/inputs: "dcd56390c673f6b4"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "ebecd74be11f5fb8a52253f8bea970af"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

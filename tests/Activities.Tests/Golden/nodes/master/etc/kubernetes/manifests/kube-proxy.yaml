@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-proxy
     tier: node
-  annotations:
-    masterplan/inputs: "b9860dc9ce399ec2"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "89da2d76766aca2995958a0e04eeaef5"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

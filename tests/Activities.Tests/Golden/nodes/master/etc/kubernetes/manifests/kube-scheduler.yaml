@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-scheduler
     tier: node
-  annotations:
-    masterplan/inputs: "0d6583dbd989b1a0"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "4e36ad74ce183a98106679dc6db9eee3"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kubernetes-etcd
     tier: node
-  annotations:
-    masterplan/inputs: "6148a801dfb038d2"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "245153c983b41205df501cef28940e3e"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

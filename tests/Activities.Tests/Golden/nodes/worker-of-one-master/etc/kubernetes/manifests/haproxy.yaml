@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: haproxy
     tier: node
-  annotations:
-    masterplan/inputs: "3ef08bfcd974777a"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "15ffef5cae66ffae49aa999e6c2de7ed"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

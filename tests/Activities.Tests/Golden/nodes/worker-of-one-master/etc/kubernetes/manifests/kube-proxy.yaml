@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-proxy
     tier: node
-  annotations:
-    masterplan/inputs: "bd8fff513796faac"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "f1488ac2fb2a4864a714e4b1ef7fe915"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: haproxy
     tier: node
-  annotations:
-    masterplan/inputs: "b284404da659a8a5"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "cfad6232214bc59fecd36a33a51e1244"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: masterplan
     component: kube-proxy
     tier: node
-  annotations:
-    masterplan/inputs: "ce1e0c7baa8de614"
+  # The kubelet restarts this pod only if its uid changes.
+  uid: "8bbda5c8b111a2cfffb2eb1a45ba1003"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
