@@ -46,6 +46,19 @@ public sealed class KeptConnectionTests : IDisposable
     }
 
     [Fact]
+    public void Statement_that_failed_holds_no_lock_and_runs_again()
+    {
+        const string add = "INSERT INTO numbers VALUES (@value)";
+        Read(_kept, "CREATE UNIQUE INDEX once ON numbers (n)");
+
+        Should.Throw<SqliteException>(() => Read(_kept, add, 3));
+        Read(_other, add, 4);
+        Read(_kept, add, 5);
+
+        Read(_other, Above, 2).ShouldBe([3, 4, 5]);
+    }
+
+    [Fact]
     public void Query_runs_while_the_same_one_is_being_read()
     {
         using var outer = Command(_kept, Above, 0).ExecuteReader();
