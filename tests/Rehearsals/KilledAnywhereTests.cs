@@ -37,7 +37,7 @@ public sealed class KilledAnywhereTests(ITestOutputHelper output)
     {
         var interruptions = new Interruptions(stage);
         var ended = await interruptions.AtEachCheckpointAsync(command);
-        interruptions.Kills.ShouldBeGreaterThan(20);
+        interruptions.Kills.ShouldBeGreaterThan(15);
         await CheckAsync(stage, ended, interruptions, command[0]);
     }
 

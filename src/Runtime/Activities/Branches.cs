@@ -104,7 +104,7 @@ public sealed class FlowSwitch : Activity, IReadsDefinition, IOffersOutcomes
 
 [Activity("Elsa", "Branching", "Evaluate a Boolean condition to determine which path to execute next.", DisplayName = "Decision")]
 [FlowNode("True", "False")]
-public sealed class FlowDecision : Activity
+public sealed class FlowDecision : Activity, IRoutes
 {
     public Input<bool> Condition { get; set; } = new(false);
 
@@ -113,7 +113,7 @@ public sealed class FlowDecision : Activity
 }
 
 [Activity("Elsa", "Branching", "Branch execution into multiple paths.", DisplayName = "Fork (flow)")]
-public sealed class FlowFork : Activity, IOffersOutcomes
+public sealed class FlowFork : Activity, IRoutes, IOffersOutcomes
 {
     [Input(UIHint = InputUIHints.DynamicOutcomes)]
     public Input<List<string>> Branches { get; set; } = new(new List<string>());

@@ -104,7 +104,7 @@ public enum FlowJoinMode
 }
 
 [Activity("Elsa", "Branching", "Merge multiple branches into a single branch of execution.", DisplayName = "Join (flow)")]
-public sealed class FlowJoin : CodeActivity
+public sealed class FlowJoin : CodeActivity, IRoutes
 {
     [Input(UIHint = InputUIHints.DropDown, DefaultValue = FlowJoinMode.WaitAny)]
     public Input<FlowJoinMode> Mode { get; set; } = new(FlowJoinMode.WaitAny);

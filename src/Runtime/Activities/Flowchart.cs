@@ -3,7 +3,7 @@ namespace Masterplan.Runtime.Activities;
 /// <summary>A join runs once per round. Paths that are not taken do not delay it.</summary>
 [Activity("Elsa", "Flow", "A flowchart is a collection of activities and connections between them.")]
 [HiddenPort("Start")]
-public sealed class Flowchart : Activity, IVariableContainer, IScope, IHidden, IReadsDefinition
+public sealed class Flowchart : Activity, IVariableContainer, IRoutes, IScope, IHidden, IReadsDefinition
 {
     private const string ScopeKey = "FlowScope";
     private readonly Dictionary<string, FlowGraph> _graphs = [];
@@ -83,10 +83,10 @@ public sealed class Flowchart : Activity, IVariableContainer, IScope, IHidden, I
 }
 
 [Activity("Elsa", "Flow", "A milestone activity that marks the start of a flowchart.")]
-public sealed class Start : CodeActivity, IStart;
+public sealed class Start : CodeActivity, IRoutes, IStart;
 
 [Activity("Elsa", "Flow", "A milestone activity that marks the end of a flowchart.")]
-public sealed class End : CodeActivity, ITerminal;
+public sealed class End : CodeActivity, IRoutes, ITerminal;
 
 [Activity("Elsa", "Flow", "Runs the activity that it contains.", DisplayName = "Container")]
 public sealed class FlowNode : Activity

@@ -122,6 +122,9 @@ internal interface IOffersOutcomes
 /// <summary>Users can choose a retry strategy for HTTP.</summary>
 internal interface IResilient;
 
+/// <summary>Only chooses the next steps, so it needs no checkpoint of its own.</summary>
+internal interface IRoutes;
+
 /// <summary>Keeps the progress of its children in properties, which therefore survive a retry.</summary>
 internal interface IScope;
 

@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 namespace Masterplan.Runtime.Authoring;
 
 /// <summary>The types are Literal, Object, Variable, Input, JavaScript, CSharp and Liquid.</summary>
-public sealed record Expression(string Type, object? Value);
+public sealed record Expression(string Type, object? Value)
+{
+    internal bool IsScript => Type is not ("Literal" or "Object" or "Variable" or "Input");
+}
 
 public abstract class Input(Expression expression, Type type)
 {

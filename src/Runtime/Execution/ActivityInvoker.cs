@@ -5,13 +5,16 @@ namespace Masterplan.Runtime.Execution;
 /// <summary>All changes go into the workflow's next checkpoint.</summary>
 internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEngine engine, RuntimeOptions options, RunEventHub events)
 {
-    public async Task ExecuteAsync(ActivityExecutionContext context)
+    public async Task ExecuteAsync(ActivityExecutionContext context, bool isRouting = false)
     {
         workflow.Pending.Remove(context.State.Sequence);
         context.State.StartedAt ??= workflow.Now;
         context.State.ExecutionCount++;
         context.SetStatus(ActivityStatus.Running);
-        LogStart(context);
+        context.AddExecutionLogEntry("Started");
+        // The start of a routing step follows the end of the step before it, which is not stored yet.
+        if (!isRouting)
+            PublishStart();
         await InvokeAsync(context, "execute", async () =>
         {
             InputEvaluation.DeclareVariables(context);
@@ -168,10 +171,9 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.Activity.Type, context.DisplayName, error.Message, error.GetType().FullName ?? error.GetType().Name, error.ToString(),
         workflow.Now);
 
-    private void LogStart(ActivityExecutionContext context)
+    /// <summary>Subscribers see a start at once. Its journal entry is stored when the activity ends or waits.</summary>
+    private void PublishStart()
     {
-        context.AddExecutionLogEntry("Started");
-        // Subscribers see a start at once. Its journal entry is stored when the activity ends or waits.
         var started = workflow.Checkpoint.Events[^1];
         workflow.Checkpoint.Events.RemoveAt(workflow.Checkpoint.Events.Count - 1);
         events.Publish(started);

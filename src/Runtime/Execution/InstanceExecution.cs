@@ -9,6 +9,8 @@ internal sealed class InstanceExecution(
     RunSlot slot,
     CancellationToken stopping)
 {
+    /// <summary>A cycle of decisions must reach a checkpoint, where it can be cancelled.</summary>
+    private const int MostRouted = 8;
     private Queue<WorkItemRow> _items = new(workItems);
 
     private InstanceRow Instance => workflow.Instance;
@@ -35,6 +37,9 @@ internal sealed class InstanceExecution(
                 await services.Store.ReleaseAsync(Instance);
                 return false;
             }
+
+            for (var i = 0; i < MostRouted && NextRouting() is { } routing; i++)
+                await invoker.ExecuteAsync(routing, isRouting: true);
         }
         catch (OperationCanceledException) when (workflow.CancellationToken.IsCancellationRequested)
         {
@@ -227,6 +232,15 @@ internal sealed class InstanceExecution(
         var now = workflow.Now;
         return Instance.IsPaused ? null : workflow.BookmarkList.Where(bookmark => bookmark.DueAt <= now).MinBy(bookmark => bookmark.DueAt);
     }
+
+    /// <summary>
+    /// The next step, if it can share the current checkpoint. A script could end the host. A root run releases its locks before its last
+    /// checkpoint, so the step that needed them must be stored by then.
+    /// </summary>
+    private ActivityExecutionContext? NextRouting() =>
+        Instance.ParentInstanceId is not null && workflow is { FinishReason: FinishReason.None, Checkpoint.Resolved: [] }
+        && _items.Count == 0 && !slot.HasSignal && NextDue() is null && NextPending() is { Activity: IRoutes } next
+        && !next.ActivityDescriptor.Inputs.Any(input => input.Of(next.Activity) is Input { Expression.IsScript: true }) ? next : null;
 
     private ActivityExecutionContext? NextPending() => Instance.IsPaused ? null : workflow.Pending.Values.FirstOrDefault();
 }

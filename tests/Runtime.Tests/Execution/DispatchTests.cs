@@ -168,6 +168,42 @@ public sealed class DispatchTests
         ((string?)(await runtime.Instances.StateAsync(child.Id, token))!["properties"]!["ParentInstanceId"]).ShouldBe(run.Id);
     }
 
+    [Theory]
+    [InlineData(true, "Literal", 3)]
+    [InlineData(true, "JavaScript", 4)]
+    [InlineData(false, "Literal", 7)]
+    public async Task Routing_without_scripts_shares_the_checkpoint_of_the_step_before_it_in_a_child(bool isChild, string condition, long checkpoints)
+    {
+        await using var runtime = await StartAsync();
+        var token = TestContext.Current.CancellationToken;
+        var chart = Chart(
+            [Activity("Elsa.Start", "S"), Activity("Test.Probe", "A"), Activity("Elsa.FlowDecision", "D", ("condition", Input(condition, "true"))), Activity("Test.Probe", "B"), Activity("Elsa.End", "E")],
+            "S:Done->A", "A:Done->D", "D:True->B", "B:Done->E");
+        await runtime.Definitions.ImportAsync(Definition("child", chart).ToJsonString(), token);
+        using var events = runtime.Services.GetRequiredService<Masterplan.Runtime.Execution.IRunEvents>().Subscribe();
+        await runtime.RunAsync(isChild ? Definition("parent", Chart([Bulk("[1]", 0)]), variables: ["R:Object"]) : Definition("child", chart.DeepClone().AsObject()));
+
+        await using var store = runtime.Services.GetRequiredService<Masterplan.Runtime.Store.RuntimeStore>().Read();
+        store.Instances.Single(row => row.DefinitionId == "child").Revision.ShouldBe(checkpoints);
+        var seen = await events.ReadAllAsync(token).Where(happened => happened is { DefinitionId: "child", ActivityId.Length: 1 }).Take(10).ToListAsync(token);
+        seen.Select(happened => $"{happened.ActivityId} {happened.EventName}").ShouldBe("SADBE".SelectMany(id => new[] { $"{id} Started", $"{id} Completed" }));
+    }
+
+    [Fact]
+    public async Task A_child_in_a_cycle_of_decisions_stores_checkpoints_and_can_be_cancelled()
+    {
+        await using var runtime = await StartAsync();
+        var token = TestContext.Current.CancellationToken;
+        var cycle = Chart([Activity("Elsa.Start", "S"), Activity("Elsa.FlowDecision", "D", ("condition", Literal(true)))], "S:Done->D", "D:True->D");
+        await runtime.Definitions.ImportAsync(Definition("child", cycle).ToJsonString(), token);
+        using var events = runtime.Services.GetRequiredService<Masterplan.Runtime.Execution.IRunEvents>().Subscribe(happened => happened is { ActivityId: "D", EventName: "Completed" });
+        var run = await runtime.StartRunAsync(Definition("parent", Chart([Bulk("[1]", 0)]), variables: ["R:Object"]));
+        var child = (await events.ReadAllAsync(token).FirstAsync(token)).InstanceId;
+        await runtime.Runtime.CancelAsync(run, token);
+
+        (await runtime.WaitAsync(child)).SubStatus.ShouldBe(WorkflowSubStatus.Cancelled);
+    }
+
     private static System.Text.Json.Nodes.JsonObject Bulk(string items, int max) => Activity(
         "Elsa.BulkDispatchWorkflows", "Bulk", ("workflowDefinitionId", Literal("child")), ("items", Js(items)), ("maxConcurrency", Literal(max)), ("result", To("v-R")));
 
