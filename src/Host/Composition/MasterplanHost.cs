@@ -14,6 +14,9 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
     /// <summary>In bytes. A definition of 1,000 activities has a tenth of it.</summary>
     private const long LargestBody = 8 * 1024 * 1024;
 
+    /// <summary>SQLite blocks threads. A setting in runtimeconfig.json would prevent SSH from adding threads for its ports.</summary>
+    private const int FewestThreads = 16;
+
     public IServiceProvider Services => app.Services;
 
     public Uri Address => new(app.Urls.First());
@@ -23,6 +26,8 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
 
     public static async Task<MasterplanHost> CreateAsync(HostSetup setup, CancellationToken cancellationToken)
     {
+        ThreadPool.GetMinThreads(out var threads, out var others);
+        ThreadPool.SetMinThreads(Math.Max(threads, FewestThreads), others);
         if (setup.Store.Postgres is { } postgres)
             await PostgresAccess.WaitAsync(postgres, setup.IsServing ? Timeout.InfiniteTimeSpan : Patience, Console.Error.WriteLine,
                 TimeProvider.System, cancellationToken);
