@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Host.Tests.Webhooks;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
@@ -55,6 +56,7 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
     {
         await using var slow = await TestServer.StartWithCloudAsync(speed: 6);
         await using var receiver = await Receiver.StartAsync();
+        await UseNodesBeforeTheyBootAsync(slow);
         using var started = await slow.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Small.Replace("URL", receiver.Url, StringComparison.Ordinal), await slow.TokenAsync(AccessRole.Operator));
         var run = (string)JsonNode.Parse(await started.Content.ReadAsStringAsync(Token))!["run"]!;
         await using var page = await Window.OpenAsync(chromium, slow, AccessRole.Viewer, 1280, 900);
@@ -70,7 +72,19 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         page.Errors.ShouldBeEmpty();
     }
 
-    /// <summary>Studio tells it too: what failed, for the how many-th time, and when it is tried again.</summary>
+    /// <summary>Replaces the wait for a new node with a step that fails until the node has booted.</summary>
+    private static async Task UseNodesBeforeTheyBootAsync(TestServer server)
+    {
+        var definitions = server.Services.GetRequiredService<IWorkflowDefinitions>();
+        var launch = (await definitions.FindAsync("node-launch", cancellationToken: Token))!.Document;
+        var step = launch["root"]!["activities"]!.AsArray().Single(activity => (string?)activity!["id"] == "WaitForBoot")!.AsObject();
+        step["type"] = "Masterplan.AttachPrivateNetworks";
+        step.Remove("answered");
+        launch["variables"]!.AsArray().Single(variable => (string?)variable!["id"] == "answered")!["value"] = "true";
+        await definitions.ImportAsync(launch.ToJsonString(), Token);
+    }
+
+    /// <summary>Studio also shows the error, the number of the attempt and the time of the next one.</summary>
     private async Task CheckViewerAsync(TestServer slow, string run)
     {
         using var told = await slow.SendAsync(HttpMethod.Get, $"/api/runs/{run}", token: await slow.TokenAsync(AccessRole.Viewer));

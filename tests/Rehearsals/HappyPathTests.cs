@@ -12,6 +12,7 @@ public sealed class HappyPathTests
         await using var stage = new Stage();
         var built = (await stage.RunAsync("bootstrap", "demo", "--speed", Stage.Speed)).ShouldSucceed();
         built.Summary["status"].ShouldBe("succeeded");
+        built.Lines.Where(line => line["activity"] == "WaitForBoot").ShouldNotContain(line => line["event"] == "Attempt failed");
         await stage.ShouldBeAsPlannedAsync();
         await UseWithKubectlAsync(stage);
         var grown = (await stage.RunAsync("worker-add", "demo", "--workers", "5")).ShouldSucceed().Output;

@@ -11,12 +11,26 @@ public sealed class WaitForNode : NodeActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        await using var node = await scope.OpenAsync(await scope.LaunchedAsync(name));
-        var state = await UnpackingAsync(scope, node);
+        var (entry, state) = (await scope.LaunchedAsync(name), "");
+        try
+        {
+            await using var node = await scope.OpenAsync(entry);
+            state = await UnpackingAsync(scope, node);
+            return await CheckAsync(scope, node, state);
+        }
+        catch (NodeException exception) when (exception.IsTransient && state.Length == 0)
+        {
+            // A machine that boots does not answer, which is no failure.
+            return Progress.NotYet(exception.Message);
+        }
+    }
+
+    private async Task<Progress> CheckAsync(ClusterScope scope, INode node, string state)
+    {
         if (state == "inactive" && !await WasUnpackedAsync(scope, node))
             state = await DownloadAsync(scope, node);
         if (state is not ("active" or "inactive"))
-            return Progress.NotYet($"Node '{name}' answers; its binaries are not unpacked yet ({state})");
+            return Progress.NotYet($"Node '{node.Name}' answers; its binaries are not unpacked yet ({state})");
         scope.Context.Set(Answered, true);
         return Progress.Done;
     }
