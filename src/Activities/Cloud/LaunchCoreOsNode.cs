@@ -1,6 +1,8 @@
+using System.Runtime.CompilerServices;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ignition;
 using Masterplan.Exoscale.Instances;
+using Masterplan.Exoscale.InstanceTypes;
 
 namespace Masterplan.Activities.Cloud;
 
@@ -8,6 +10,9 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Launch node")]
 public sealed class LaunchCoreOsNode : CloudNodeActivity
 {
+    /// <summary>The id of a type never changes, so the launches of a plan share one list.</summary>
+    private static readonly ConditionalWeakTable<ClusterPlan, IReadOnlyList<InstanceType>> Types = [];
+
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var entry = await scope.FindInstanceAsync(node.Name);
@@ -93,7 +98,11 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
             : throw new ConfigurationException($"The {kind} '{name}'", "",
                 "It does not exist yet, but a node needs it. Run the bootstrap of the cluster.");
 
-    private static async Task<Guid> InstanceTypeAsync(ClusterScope scope, string name) =>
-        (await scope.Cloud.InstanceTypes.ListAsync(scope.CancellationToken)).FirstOrDefault(type => type.Name == name)?.Id
-        ?? throw new ConfigurationException("The instance type", "instanceType", $"The zone has no '{name}'.");
+    private static async Task<Guid> InstanceTypeAsync(ClusterScope scope, string name)
+    {
+        if (!Types.TryGetValue(scope.Plan, out var types) || !types.Any(type => type.Name == name))
+            Types.AddOrUpdate(scope.Plan, types = await scope.Cloud.InstanceTypes.ListAsync(scope.CancellationToken));
+        return types.FirstOrDefault(type => type.Name == name)?.Id
+            ?? throw new ConfigurationException("The instance type", "instanceType", $"The zone has no '{name}'.");
+    }
 }

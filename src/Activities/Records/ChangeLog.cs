@@ -37,8 +37,7 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
     public Task<int> CountAsync(string run, CancellationToken cancellationToken = default) => CountAsync(run, null, cancellationToken);
 
     public Task<int> CountAsync(string run, string? what, CancellationToken cancellationToken) => databases.UseAsync(
-        database => database.Changes.CountAsync(row => row.Run == run && (what == null || row.What == what), cancellationToken),
-        cancellationToken);
+        database => RecordQueries.Of(database).Changes(database, run, what, cancellationToken), cancellationToken);
 
     public Task<IReadOnlyList<string>> ListAsync(
         string run, CancellationToken cancellationToken = default) => databases.UseAsync<IReadOnlyList<string>>(

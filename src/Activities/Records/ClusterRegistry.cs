@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Masterplan.Activities.Records;
 
 public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
+    private static readonly List<PropertyInfo> NodeColumns = [.. typeof(NodeRow).GetProperties()];
     private readonly ConcurrentDictionary<string, ClusterPlan> _plans = new(StringComparer.Ordinal);
 
     public async Task<ClusterPlan> PlanAsync(string cluster, CancellationToken cancellationToken = default)
@@ -54,16 +57,25 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         async database => await database.Nodes.AsNoTracking().Where(row => row.Cluster == cluster).ToListAsync(cancellationToken),
         cancellationToken);
 
+    /// <summary>Writes only the changed columns, because other steps may change the rest at the same time.</summary>
     public async Task RememberAsync(string cluster, string node, Action<NodeRow> change, CancellationToken cancellationToken = default)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var row = await RecordQueries.Of(database).Node(database, cluster, node, cancellationToken);
-        if (row is null)
-            database.Nodes.Add(row = new() { Cluster = cluster, Name = node });
-        else
-            database.Nodes.Attach(row);
+        var stored = await RecordQueries.Of(database).Node(database, cluster, node, cancellationToken);
+        var row = stored ?? new() { Cluster = cluster, Name = node };
+        var before = NodeColumns.ToDictionary(column => column, column => column.GetValue(row));
         change(row);
-        await database.SaveChangesAsync(cancellationToken);
+        var changed = NodeColumns.FindAll(column => !Equals(column.GetValue(row), before[column]));
+        if (stored is not null && changed.Count == 0)
+            return;
+        string[] names = [nameof(row.Cluster), nameof(row.Name), .. changed.Select(column => column.Name)];
+        object?[] values = [cluster, node, .. changed.Select(column => column.GetValue(row))
+            .Select(value => value is DateTimeOffset time ? ClusterDatabase.Stamps.ConvertToProviderTyped(time) : value)];
+        var statement = $"""
+            INSERT INTO Nodes ({string.Join(", ", names)}) VALUES ({string.Join(", ", names.Select((_, i) => $"{{{i}}}"))})
+            ON CONFLICT (Cluster, Name) DO UPDATE SET {string.Join(", ", names.Select(name => $"{name} = excluded.{name}"))}
+            """;
+        await database.Database.ExecuteSqlAsync(FormattableStringFactory.Create(statement, values), cancellationToken);
     }
 
     public Task ForgetMachineAsync(ClusterPlan plan, PlannedNode node, CancellationToken cancellationToken = default) =>

@@ -20,12 +20,18 @@ internal sealed class RecordQueries
         (ClusterDatabase database, string cluster, string kind, string name, CancellationToken _) =>
             database.Ledger.AsNoTracking().FirstOrDefault(row => row.Cluster == cluster && row.Kind == kind && row.Name == name));
 
-    public Func<ClusterDatabase, string, string, CancellationToken, Task<string?>> Checksum { get; } = EF.CompileAsyncQuery(
-        (ClusterDatabase database, string cluster, string url, CancellationToken _) =>
-            database.ArtifactPins.Where(row => row.Cluster == cluster && row.Url == url).Select(row => row.Checksum).FirstOrDefault());
+    public Func<ClusterDatabase, string, IAsyncEnumerable<ArtifactPinRow>> Pins { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string cluster) => database.ArtifactPins.AsNoTracking().Where(row => row.Cluster == cluster));
 
     public Func<ClusterDatabase, string, SecretRow?> Secret { get; } = EF.CompileQuery(
         (ClusterDatabase database, string name) => database.Secrets.AsNoTracking().FirstOrDefault(row => row.Name == name));
+
+    public Func<ClusterDatabase, string, IEnumerable<string>> SecretNames { get; } = EF.CompileQuery(
+        (ClusterDatabase database, string prefix) => database.Secrets.Where(row => row.Name.StartsWith(prefix)).Select(row => row.Name));
+
+    public Func<ClusterDatabase, string, string?, CancellationToken, Task<int>> Changes { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string run, string? what, CancellationToken _) =>
+            database.Changes.Count(row => row.Run == run && (what == null || row.What == what)));
 
     public static RecordQueries Of(ClusterDatabase database) => OfModels.GetOrCreateValue(database.Model);
 }

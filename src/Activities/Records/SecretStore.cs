@@ -14,7 +14,7 @@ public sealed class SecretStore(IDbContextFactory<ClusterDatabase> databases, ID
     public IReadOnlyList<string> List(string prefix)
     {
         using var database = databases.CreateDbContext();
-        return [.. database.Secrets.Where(row => row.Name.StartsWith(prefix)).Select(row => row.Name)];
+        return [.. RecordQueries.Of(database).SecretNames(database, prefix)];
     }
 
     public void Write(string name, ReadOnlySpan<byte> content)

@@ -20,7 +20,7 @@ internal static class RunTelemetry
     public static System.Diagnostics.Activity? Begin(ActivityExecutionContext context, string what)
     {
         var workflow = context.WorkflowExecutionContext;
-        var span = Source.StartActivity(
+        var span = !Source.HasListeners() ? null : Source.StartActivity(
             $"{what} {context.Activity.Type}", System.Diagnostics.ActivityKind.Internal,
             Parent(workflow.Instance.RootInstanceId, workflow.Id));
         if (span is null)

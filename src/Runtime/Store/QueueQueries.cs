@@ -8,6 +8,12 @@ internal sealed class QueueQueries
     public Func<RuntimeDbContext, string, Task<InstanceRow?>> Instance { get; } = EF.CompileAsyncQuery(
         (RuntimeDbContext context, string id) => context.Instances.AsNoTracking().FirstOrDefault(row => row.Id == id));
 
+    /// <summary>Omits the document.</summary>
+    public Func<RuntimeDbContext, string, Task<DefinitionRow?>> Published { get; } = EF.CompileAsyncQuery(
+        (RuntimeDbContext context, string id) => context.Definitions.Where(row => row.DefinitionId == id && row.IsPublished)
+            .Select(row => new DefinitionRow { Id = row.Id, DefinitionId = row.DefinitionId, Version = row.Version, Json = "" })
+            .FirstOrDefault());
+
     public Func<RuntimeDbContext, string, Task<bool>> IsHeldUp { get; } = EF.CompileAsyncQuery((RuntimeDbContext context, string root) =>
         context.Instances.Any(row => row.RootInstanceId == root && (row.IsPaused || row.IncidentCount > 0)));
 

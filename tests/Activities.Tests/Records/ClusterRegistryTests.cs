@@ -27,6 +27,20 @@ public sealed class ClusterRegistryTests
         (await Should.ThrowAsync<ConfigurationException>(host.Registry.PlanAsync("nope", Token))).Message.ShouldBe("Cluster 'nope': No such cluster is known here. `masterplan status` lists those that are.");
     }
 
+    [Fact]
+    public async Task Steps_that_first_remember_different_facts_of_a_node_at_the_same_time_keep_both()
+    {
+        await using var host = await TestHost.StartAsync();
+        var now = host.Clock.GetUtcNow();
+        await host.Registry.RememberAsync("demo", "demo-worker-1", row =>
+        {
+            Task.Run(() => host.Registry.RememberAsync("demo", "demo-worker-1", other => other.HostKey = "key", Token), Token).Wait(Token);
+            (row.RebootBegan, row.RebootMinutes) = (now, 1.5);
+        }, Token);
+        var stored = await host.Registry.NodeAsync("demo", "demo-worker-1", Token);
+        (stored.HostKey, stored.RebootBegan, stored.RebootMinutes).ShouldBe(("key", now, 1.5));
+    }
+
     [Theory]
     [InlineData(3, true, "{}")]
     [InlineData(3, false, null)]

@@ -83,9 +83,10 @@ public sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, I
     public async Task<IReadOnlyDictionary<string, string>> ResolveAsync(
         ClusterPlan plan, KubernetesVersion version, CancellationToken cancellationToken = default)
     {
-        var result = new Dictionary<string, string>(StringComparer.Ordinal);
+        var (known, result) = (await KnownAsync(plan.Name, cancellationToken), new Dictionary<string, string>(StringComparer.Ordinal));
         foreach (var url in NodeArtifacts.Urls(plan.Spec, version))
-            result[url] = await ResolveAsync(plan, url, cancellationToken);
+            result[url] = !plan.Spec.Artifacts.Checksums.ContainsKey(url) && known.TryGetValue(url, out var checksum)
+                ? checksum : await ResolveAsync(plan, url, cancellationToken);
         return result;
     }
 
@@ -101,16 +102,19 @@ public sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, I
 
     private async Task<string> KeepAsync(string cluster, string url, Func<Task<string>> resolve, CancellationToken cancellationToken)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        if (await RecordQueries.Of(database).Checksum(database, cluster, url, cancellationToken) is { } known)
+        if ((await KnownAsync(cluster, cancellationToken)).TryGetValue(url, out var known))
             return known;
         var checksum = await resolve();
         // If another launch pinned the artifact meanwhile, its pin holds.
-        await database.Database.ExecuteSqlAsync(
+        await databases.UseAsync(database => database.Database.ExecuteSqlAsync(
             $"INSERT INTO ArtifactPins (Cluster, Url, Checksum) VALUES ({cluster}, {url}, {checksum}) ON CONFLICT DO NOTHING",
-            cancellationToken);
-        return await RecordQueries.Of(database).Checksum(database, cluster, url, cancellationToken) ?? checksum;
+            cancellationToken), cancellationToken);
+        return (await KnownAsync(cluster, cancellationToken)).GetValueOrDefault(url, checksum);
     }
+
+    private Task<Dictionary<string, string>> KnownAsync(string cluster, CancellationToken cancellationToken) => databases.UseAsync(
+        async database => await RecordQueries.Of(database).Pins(database, cluster)
+            .ToDictionaryAsync(row => row.Url, row => row.Checksum, StringComparer.Ordinal, cancellationToken), cancellationToken);
 }
 
 public interface IArtifactSource

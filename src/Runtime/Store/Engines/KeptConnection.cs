@@ -25,6 +25,7 @@ internal sealed class KeptConnection(string connectionString, IdleConnections id
             return;
         base.Open();
         SetBusyTimeout(this);
+        SQLitePCL.raw.sqlite3_wal_autocheckpoint(Handle!, SqliteEngine.WalPages);
     }
 
     /// <summary>An open reader or transaction would show the next user an old state.</summary>

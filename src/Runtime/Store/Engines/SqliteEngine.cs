@@ -6,6 +6,9 @@ namespace Masterplan.Runtime.Store.Engines;
 
 internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
 {
+    /// <summary>The size at which a connection that commits copies the log into the database. Each connection has its own.</summary>
+    public const int WalPages = 8000;
+
     // A check of larger files would delay the start. Damaged pages are then found when they are read.
     private const long LargestChecked = 256L * 1024 * 1024;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -69,7 +72,7 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
                 connection, "PRAGMA user_version", "PRAGMA page_size=2048; PRAGMA journal_mode=WAL; BEGIN IMMEDIATE",
                 $"PRAGMA user_version={Schema}", tables);
             Execute(connection, "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16000; "
-                + "PRAGMA wal_autocheckpoint=8000;");
+                + $"PRAGMA wal_autocheckpoint={WalPages};");
             return connection;
         }
         catch (Exception e) when (e is not StoreException)
