@@ -10,6 +10,7 @@ public sealed class ObjectStore
     private readonly Dictionary<string, SortedList<string, StoredObject>> _byType = new(StringComparer.Ordinal);
     private readonly Queue<StoreEvent> _history = new();
     private readonly Dictionary<Channel<StoreEvent>, string> _watchers = [];
+    private Written? _written;
     private long _historyBegins;
     private long _seen;
 
@@ -42,9 +43,12 @@ public sealed class ObjectStore
         }
     }
 
+    /// <summary>The store may keep the value, so the caller must not change it afterwards.</summary>
     public StoredObject Put(string key, JsonObject value)
     {
-        _keys.Put(key, JsonSerializer.SerializeToUtf8Bytes(value));
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(value);
+        _written = new(bytes, value);
+        _keys.Put(key, bytes);
         return Get(key)!;
     }
 
@@ -78,10 +82,9 @@ public sealed class ObjectStore
         return key[..(key.IndexOf('/', slash + 1) + 1)];
     }
 
-    private static StoredObject Parse(KeyValue key)
+    private StoredObject Parse(KeyValue key)
     {
-        using var document = JsonDocument.Parse(key.Value);
-        var value = (JsonObject)Json.ParseFully(document.RootElement)!;
+        var value = _written is { } own && own.Bytes == key.Value ? own.Value : (JsonObject)Json.ParseFully(key.Value)!;
         value.Make("metadata")["resourceVersion"] = key.ModRevision.ToString();
         return new StoredObject(key.Key, key.ModRevision, value);
     }
@@ -128,6 +131,8 @@ public sealed class ObjectStore
 
         Changed?.Invoke(happened);
     }
+
+    private sealed record Written(byte[] Bytes, JsonObject Value);
 }
 
 /// <summary>Before is null for a new object, After for a deleted one.</summary>
@@ -137,4 +142,6 @@ public sealed record StoreEvent(long Revision, string Key, StoredObject? Before,
 public sealed record StoredObject(string Key, long Revision, JsonObject Value)
 {
     public string? NodeName { get; } = Value.NodeName();
+
+    public string?[] Owners { get; } = [.. Value.Owners().Select(owner => owner.Text("uid"))];
 }

@@ -24,6 +24,12 @@ public sealed class Registry(ApiCluster cluster)
     public IEnumerable<JsonObject> PodsOn(string? node) =>
         cluster.Store.List(Catalogue.Of("pods").KeyPrefix(null)).Where(s => s.NodeName == node).Select(s => s.Value);
 
+    public IEnumerable<JsonObject> OwnedBy(string plural, JsonObject owner)
+    {
+        var (uid, prefix) = (owner.Uid(), Catalogue.Of(plural).KeyPrefix(owner.Namespace()));
+        return cluster.Store.List(prefix).Where(s => s.Owners.Contains(uid)).Select(s => s.Value);
+    }
+
     public JsonObject Create(ResourceType type, string scope, JsonObject given, WriteOptions? options = null) => Decide(() =>
     {
         options ??= WriteOptions.Plain;
@@ -199,10 +205,10 @@ public sealed class Registry(ApiCluster cluster)
 
         void Restore(string member)
         {
-            if (before[member] is { } value)
-                after[member] = value.DeepClone();
-            else
+            if (before[member] is not { } value)
                 after.Remove(member);
+            else if (!JsonNode.DeepEquals(value, after[member]))
+                after[member] = value.DeepClone();
         }
     }
 

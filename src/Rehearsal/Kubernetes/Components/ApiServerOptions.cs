@@ -63,7 +63,7 @@ public sealed class ApiServerOptions
 
     public bool Authorizes { get; }
 
-    public IReadOnlyList<Uri> EtcdServers => [.. _flags.Items("etcd-servers").Select(url => new Uri(url))];
+    public IReadOnlyList<Uri> EtcdServers => field ??= [.. _flags.Items("etcd-servers").Select(url => new Uri(url))];
 
     public X509Certificate2Collection? EtcdRoots { get; }
 

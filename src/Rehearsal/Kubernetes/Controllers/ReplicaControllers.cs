@@ -19,7 +19,7 @@ public sealed class ReplicaControllers(ApiCluster cluster)
     private List<JsonObject> Live(string plural) => [.. cluster.Objects.List(plural).Where(o => !o.IsEnding())];
 
     private List<JsonObject> Owned(string plural, JsonObject owner) =>
-        [.. cluster.Objects.List(plural, owner.Namespace()).Where(o => o.Owners().Any(r => r.Text("uid") == owner.Uid()) && !o.IsEnding())];
+        [.. cluster.Objects.OwnedBy(plural, owner).Where(o => !o.IsEnding())];
 
     private void Deployment(JsonObject deployment)
     {

@@ -131,7 +131,7 @@ public sealed class ResourceHandler(ApiServer server)
         if ((context.Request.ContentType ?? "").Contains("protobuf", StringComparison.Ordinal))
             throw new ApiException(415, "UnsupportedMediaType",
                 "the body of the request was in an unknown format - accepted media types include: application/json, application/yaml");
-        return text.TrimStart()[0] is '{' or '[' ? JsonNode.Parse(text) : Yaml.Parse(text);
+        return text.TrimStart()[0] is '{' or '[' ? Json.ParseFully(Encoding.UTF8.GetBytes(text)) : Yaml.Parse(text);
     }
 }
 

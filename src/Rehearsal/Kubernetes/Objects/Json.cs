@@ -81,7 +81,13 @@ public static class Json
     public static JsonArray Texts(IEnumerable<string> items) => new([.. items.Select(i => (JsonNode)i)]);
 
     /// <summary>JsonNode.Parse is lazy, which is not safe for parallel readers, and decodes a text each time it is read.</summary>
-    public static JsonNode? ParseFully(JsonElement element) => element.ValueKind switch
+    public static JsonNode? ParseFully(byte[] json)
+    {
+        using var document = JsonDocument.Parse(json);
+        return ParseFully(document.RootElement);
+    }
+
+    private static JsonNode? ParseFully(JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.Object => new JsonObject(
             element.EnumerateObject().Select(member => KeyValuePair.Create(member.Name, ParseFully(member.Value))), Options),

@@ -12,10 +12,12 @@ public sealed class FieldSet
 
     public SortedSet<string> Paths { get; } = new(StringComparer.Ordinal);
 
-    public static FieldSet Of(JsonObject value, bool isCustom)
+    /// <summary>Omits the top-level members that are the same in <c>except</c>.</summary>
+    public static FieldSet Of(JsonObject value, bool isCustom, JsonObject? except = null)
     {
         var set = new FieldSet();
-        set.Collect(value, "", "", isCustom);
+        foreach (var (key, member) in value.Where(pair => except is null || !JsonNode.DeepEquals(pair.Value, except[pair.Key])))
+            set.Collect(member, "f:" + key, key, isCustom);
         set.Paths.RemoveWhere(p => NeverOwned.Contains(p) || NeverOwned.Any(n => p.StartsWith(n + "\n", StringComparison.Ordinal)));
         return set;
     }

@@ -103,7 +103,7 @@ public static class Ownership
     {
         if (options.Manager is null)
             return;
-        var changed = FieldSet.Of(after, type.IsCustom);
+        var changed = FieldSet.Of(after, type.IsCustom, before);
         if (before is not null)
             changed.Paths.RemoveWhere(p => JsonNode.DeepEquals(FieldSet.Read(before, p), FieldSet.Read(after, p)));
         if (changed.Paths.Count == 0)

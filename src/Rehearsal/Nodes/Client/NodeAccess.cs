@@ -60,12 +60,13 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
         using var both = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, machine.Power);
         try
         {
-            var request = await context.Request.ReadFromJsonAsync<T>(both.Token);
-            var answer = await act(machine, request!, both.Token);
+            var request = new byte[context.Request.ContentLength ?? 0];
+            await context.Request.Body.ReadExactlyAsync(request, both.Token);
+            var answer = await act(machine, JsonSerializer.Deserialize<T>(request, JsonSerializerOptions.Web)!, both.Token);
             if (dropsAfterwards)
                 context.Abort();
             else
-                await context.Response.WriteAsJsonAsync(answer, answer.GetType(), CancellationToken.None);
+                await Answer(context, StatusCodes.Status200OK, JsonSerializer.Serialize(answer, JsonSerializerOptions.Web));
         }
         catch (OperationCanceledException)
         {
@@ -80,6 +81,7 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
     private static async Task Answer(HttpContext context, int status, string text)
     {
         context.Response.StatusCode = status;
+        context.Response.ContentLength = Encoding.UTF8.GetByteCount(text);
         await context.Response.WriteAsync(text);
     }
 

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes.Artifacts;
 using CloudEndpoint = Masterplan.Activities.Composition.CloudEndpoint;
@@ -9,6 +8,7 @@ public sealed class RehearsalNode(
     HttpClient http, string name, string address, string publicKey, Func<string, CancellationToken, Task> checkHostKey,
     Action? leave = null, string through = "") : INode
 {
+    private static readonly JsonSerializerOptions Names = JsonSerializerOptions.Web;
     private string? _hostKey;
 
     public string Name => name;
@@ -49,12 +49,13 @@ public sealed class RehearsalNode(
         try
         {
             var path = $"rehearsal/nodes/{address}/{verb}?through={through}";
-            using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = JsonContent.Create(body, body.GetType()) };
+            using var request = new HttpRequestMessage(HttpMethod.Post, path);
+            request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body, Names));
             request.Headers.Add(NodeAccessMessages.KeyHeader, publicKey);
             using var response = await http.SendAsync(request, cancellationToken);
             await CheckHostKey(response, cancellationToken);
             await CheckStatus(response, verb, cancellationToken);
-            return (await response.Content.ReadFromJsonAsync<T>(cancellationToken))!;
+            return JsonSerializer.Deserialize<T>(await response.Content.ReadAsByteArrayAsync(cancellationToken), Names)!;
         }
         catch (Exception e) when (e is HttpRequestException or IOException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
@@ -100,7 +101,8 @@ public static class RehearsalCloud
 /// <summary>As over SSH, one step at a time uses a node. A step that opens it twice deadlocks.</summary>
 internal sealed class RehearsalConnector(CloudEndpoint cloud, HostKeys hostKeys) : INodeConnector, IDisposable
 {
-    private readonly HttpClient _http = new() { BaseAddress = new Uri(cloud.Address!, "/"), Timeout = TimeSpan.FromMinutes(2) };
+    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, ActivityHeadersPropagator = null })
+    { BaseAddress = new Uri(cloud.Address!, "/"), Timeout = TimeSpan.FromMinutes(2) };
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new(StringComparer.Ordinal);
 
     public async Task<INode> OpenAsync(NodeTarget target, CancellationToken cancellationToken = default)
