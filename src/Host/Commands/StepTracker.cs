@@ -65,7 +65,8 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
         var before = (step.Status, step.Message);
         step.Attempts = Read(happened, "Attempt") is { Length: > 0 } attempt && int.TryParse(attempt, out var number) ? number
             : step.Attempts;
-        step.NextIn = Read(happened, "NextIn") ?? "";
+        // The end of a step repeats the data of its last wait.
+        step.NextIn = happened.EventName == "Completed" ? "" : Read(happened, "NextIn") ?? "";
         switch (happened.EventName)
         {
             case "Completed":

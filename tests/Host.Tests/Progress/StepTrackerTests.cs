@@ -29,6 +29,7 @@ public sealed class StepTrackerTests
         (step.Attempts, step.Status, step.Message, step.IsError, step.NextIn).ShouldBe((2, "waiting", "the port is held", true, "1.5 s"));
         Take("Attempt failed", data: new() { ["Attempt"] = 3, ["Error"] = "the port is held", ["NextIn"] = "2 s" }).ShouldNotBeNull().Attempts.ShouldBe(3);
         Take("Suspended").ShouldBeNull();
+        Take("Completed", data: new() { ["Attempt"] = 3, ["NextIn"] = "2 s" }).ShouldNotBeNull().NextIn.ShouldBeEmpty();
     }
 
     [Fact]
