@@ -79,7 +79,8 @@ public sealed class CloudLifeTests
     [Fact]
     public async Task An_instance_deleted_while_it_is_created_never_runs()
     {
-        await using var cloud = await TestCloud.StartAsync();
+        // Slow enough that the deletion arrives first on a busy machine.
+        await using var cloud = await TestCloud.StartAsync(speed: 10);
         var created = await cloud.Api.Instances.CreateAsync(await cloud.NewInstanceAsync(), Cancellation);
 
         await cloud.DoneAsync(cloud.Api.Instances.DeleteAsync(created.ReferenceId, Cancellation));
