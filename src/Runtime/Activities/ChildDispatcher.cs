@@ -6,7 +6,8 @@ internal sealed class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs,
     public async Task<DefinitionRow> PublishedAsync(string definitionId)
     {
         await using var context = store.Read();
-        return await store.Queries.Published(context, definitionId) ?? throw new DefinitionNotFoundException(definitionId, "published");
+        return await store.Queries.Definition(context, definitionId, null, CancellationToken.None)
+            ?? throw new DefinitionNotFoundException(definitionId, "published");
     }
 
     /// <summary>Throws <see cref="AlreadyRunningException"/> if the activation strategy does not allow the run.</summary>

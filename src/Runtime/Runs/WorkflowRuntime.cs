@@ -146,16 +146,10 @@ internal sealed partial class WorkflowRuntime(
         }
     }
 
-    /// <summary>Omits the document.</summary>
     private async Task<DefinitionRow> DefinitionAsync(StartRequest request, CancellationToken cancellationToken)
     {
         await using var context = store.Read();
-        var version = request.DefinitionVersionId is { } id
-            ? context.Definitions.Where(row => row.Id == id && row.DefinitionId == request.DefinitionId)
-            : context.Definitions.Where(row => row.DefinitionId == request.DefinitionId && row.IsPublished);
-        return await version.Select(
-            row => new DefinitionRow { Id = row.Id, DefinitionId = row.DefinitionId, Version = row.Version, Json = "" })
-                .FirstOrDefaultAsync(cancellationToken)
+        return await store.Queries.Definition(context, request.DefinitionId, request.DefinitionVersionId, cancellationToken)
             ?? throw new DefinitionNotFoundException(
                 request.DefinitionId, request.DefinitionVersionId is null ? "published" : $"'{request.DefinitionVersionId}'");
     }

@@ -8,9 +8,10 @@ internal sealed class QueueQueries
     public Func<RuntimeDbContext, string, Task<InstanceRow?>> Instance { get; } = EF.CompileAsyncQuery(
         (RuntimeDbContext context, string id) => context.Instances.AsNoTracking().FirstOrDefault(row => row.Id == id));
 
-    /// <summary>Omits the document.</summary>
-    public Func<RuntimeDbContext, string, Task<DefinitionRow?>> Published { get; } = EF.CompileAsyncQuery(
-        (RuntimeDbContext context, string id) => context.Definitions.Where(row => row.DefinitionId == id && row.IsPublished)
+    /// <summary>The version with that id, or the published one for null. Omits the document.</summary>
+    public Func<RuntimeDbContext, string, string?, CancellationToken, Task<DefinitionRow?>> Definition { get; } = EF.CompileAsyncQuery(
+        (RuntimeDbContext context, string id, string? version, CancellationToken _) => context.Definitions
+            .Where(row => row.DefinitionId == id && (version == null ? row.IsPublished : row.Id == version))
             .Select(row => new DefinitionRow { Id = row.Id, DefinitionId = row.DefinitionId, Version = row.Version, Json = "" })
             .FirstOrDefault());
 
