@@ -5,16 +5,13 @@ namespace Masterplan.Runtime.Execution;
 /// <summary>All changes go into the workflow's next checkpoint.</summary>
 internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEngine engine, RuntimeOptions options, RunEventHub events)
 {
-    public async Task ExecuteAsync(ActivityExecutionContext context, bool isRouting = false)
+    public async Task ExecuteAsync(ActivityExecutionContext context)
     {
         workflow.Pending.Remove(context.State.Sequence);
         context.State.StartedAt ??= workflow.Now;
         context.State.ExecutionCount++;
         context.SetStatus(ActivityStatus.Running);
-        context.AddExecutionLogEntry("Started");
-        // The start of a routing step follows the end of the step before it, which is not stored yet.
-        if (!isRouting)
-            PublishStart();
+        LogStart(context);
         await InvokeAsync(context, "execute", async () =>
         {
             InputEvaluation.DeclareVariables(context);
@@ -171,11 +168,13 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.Activity.Type, context.DisplayName, error.Message, error.GetType().FullName ?? error.GetType().Name, error.ToString(),
         workflow.Now);
 
-    /// <summary>Subscribers see a start at once. Its journal entry is stored when the activity ends or waits.</summary>
-    private void PublishStart()
+    /// <summary>Subscribers see a start at once, unless earlier events still wait for the checkpoint.</summary>
+    private void LogStart(ActivityExecutionContext context)
     {
-        var started = workflow.Checkpoint.Events[^1];
-        workflow.Checkpoint.Events.RemoveAt(workflow.Checkpoint.Events.Count - 1);
+        context.AddExecutionLogEntry("Started");
+        if (workflow.Checkpoint.Events is not [var started])
+            return;
+        workflow.Checkpoint.Events.Clear();
         events.Publish(started);
     }
 }

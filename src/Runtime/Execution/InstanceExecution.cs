@@ -39,7 +39,7 @@ internal sealed class InstanceExecution(
             }
 
             for (var i = 0; i < MostRouted && NextRouting() is { } routing; i++)
-                await invoker.ExecuteAsync(routing, isRouting: true);
+                await invoker.ExecuteAsync(routing);
         }
         catch (OperationCanceledException) when (workflow.CancellationToken.IsCancellationRequested)
         {
