@@ -11,16 +11,17 @@ public sealed class WaitForNode : NodeActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        var (entry, state) = (await scope.LaunchedAsync(name), "");
+        var (entry, hasAnswered) = (await scope.LaunchedAsync(name), false);
         try
         {
             await using var node = await scope.OpenAsync(entry);
-            state = await UnpackingAsync(scope, node);
+            var state = await UnpackingAsync(scope, node);
+            hasAnswered = true;
             return await CheckAsync(scope, node, state);
         }
-        catch (NodeException exception) when (exception.IsTransient && state.Length == 0)
+        catch (NodeException exception) when (exception.IsTransient && !hasAnswered)
         {
-            // A machine that boots does not answer, which is no failure.
+            // A booting machine does not answer yet.
             return Progress.NotYet(exception.Message);
         }
     }
