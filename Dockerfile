@@ -8,7 +8,7 @@ COPY workflows ./workflows
 RUN dotnet publish src/Host --configuration Release -p:RunAnalyzers=false -p:RestoreLockedMode=true --output /program
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
-ENV DOTNET_EnableDiagnostics=0 DOTNET_TieredPGO=0 MASTERPLAN_DATA=/data MASTERPLAN_KEYS=/keys
+ENV DOTNET_EnableDiagnostics=0 MASTERPLAN_DATA=/data MASTERPLAN_KEYS=/keys
 RUN mkdir /data /keys && chown "$APP_UID:$APP_UID" /data /keys && chmod 700 /data /keys
 COPY --from=build /program /program
 USER $APP_UID
