@@ -14,6 +14,10 @@ public sealed class PlanCluster : NamedClusterActivity
     [Input(DisplayName = "Pool", Description = "The workers' pool; empty takes the pool 'worker'.")]
     public Input<string> Pool { get; set; } = new("");
 
+    [Input(DisplayName = "Adopt defaults", DefaultValue = false,
+        Description = "Whether versions and images that the spec does not name become those of this release.")]
+    public Input<bool> AdoptDefaults { get; set; } = new(false);
+
     [Output(DisplayName = "Masters", Description = "The masters' names.")]
     public Output<ICollection<string>> MasterNames { get; set; } = default!;
 
@@ -35,8 +39,13 @@ public sealed class PlanCluster : NamedClusterActivity
         var registry = context.GetRequiredService<ClusterRegistry>();
         var known = await registry.FindAsync(name, cancellationToken);
         var total = context.Get(Workers);
-        var spec = SpecRevision.Next(known, name, context.Get(Spec) ?? "", total, context.Get(Pool));
-        await registry.AcceptAsync(name, spec, cancellationToken);
+        var request = new SpecRequest(context.Get(Spec) ?? "")
+        {
+            Workers = total, Pool = context.Get(Pool), AdoptsDefaults = context.Get(AdoptDefaults),
+        };
+        await registry.AcceptAsync(SpecRevision.Revise(known, name, request), cancellationToken);
+        if (known is not null && StoredSpec.SupportWarning(name, known.Version) is { } warning)
+            context.AddExecutionLogEntry("Warning", warning);
         var plan = await registry.PlanAsync(name, cancellationToken);
         context.Set(MasterNames, plan.Masters.Select(node => node.Name).ToList());
         var configured = total == 0 ? [] : await ConfiguredAsync(context, name, cancellationToken);

@@ -85,7 +85,9 @@ public static class UpgradeRules
             yield break;
         }
 
-        if (!SupportedVersions.Has(wanted))
+        // A cluster that is far behind has to pass through versions that are no longer supported.
+        var catchesUp = SupportedVersions.HasDropped(current) && SupportedVersions.HasDropped(wanted);
+        if (!SupportedVersions.Has(wanted) && !catchesUp)
             yield return new("version", $"{wanted} is not supported; use {SupportedVersions.Range}.");
         if (wanted < current)
             yield return new("version", $"{wanted} is older than the cluster's {current}; Kubernetes has no downgrades.");

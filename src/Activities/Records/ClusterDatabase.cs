@@ -144,6 +144,9 @@ public sealed class ClusterRow
     public required string Version { get; set; }
 
     public required DateTimeOffset CreatedAt { get; init; }
+
+    /// <summary>JSON: the value of every field of the spec. Null for a cluster that was stored in format 1.</summary>
+    public string? Resolved { get; set; }
 }
 
 public sealed class DisruptionLockRow

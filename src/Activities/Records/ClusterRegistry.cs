@@ -7,15 +7,20 @@ namespace Masterplan.Activities.Records;
 public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     private static readonly List<PropertyInfo> NodeColumns = [.. typeof(NodeRow).GetProperties()];
-    private readonly ConcurrentDictionary<string, ClusterPlan> _plans = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (ClusterRow Row, ClusterPlan Plan)> _plans = new(StringComparer.Ordinal);
 
     public async Task<ClusterPlan> PlanAsync(string cluster, CancellationToken cancellationToken = default)
     {
         var row = await FindAsync(cluster, cancellationToken)
             ?? throw new ConfigurationException($"Cluster '{cluster}'", "",
                 "No such cluster is known here. `masterplan status` lists those that are.");
-        return _plans.GetOrAdd($"{cluster} {row.CreatedAt:o}\n{row.SpecYaml}",
-            _ => new ClusterPlan(ClusterSpecReader.Read(row.SpecYaml, cluster)) { CreatedAt = row.CreatedAt });
+        if (_plans.TryGetValue(cluster, out var cached) && Source(cached.Row) == Source(row))
+            return cached.Plan;
+        var plan = new ClusterPlan(row.ReadSpec().Spec) { CreatedAt = row.CreatedAt };
+        _plans[cluster] = (row, plan);
+        return plan;
+
+        static (string, string?, string, DateTimeOffset) Source(ClusterRow row) => (row.SpecYaml, row.Resolved, row.Version, row.CreatedAt);
     }
 
     public Task<ClusterRow?> FindAsync(string cluster, CancellationToken cancellationToken = default) => databases.UseAsync(
@@ -26,22 +31,30 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         async database => await database.Clusters.AsNoTracking().OrderBy(row => row.Name).ToListAsync(cancellationToken),
         cancellationToken);
 
+    /// <summary>Checks only the spec of a new cluster. <see cref="SpecRevision"/> checks changes.</summary>
     public async Task AcceptAsync(string cluster, string specYaml, CancellationToken cancellationToken = default)
     {
+        var known = await FindAsync(cluster, cancellationToken);
+        var next = known is null ? ResolvedSpec.OfNewCluster(specYaml, cluster) : known.ReadSpec().Replace(specYaml);
+        await AcceptAsync(next, cancellationToken);
+    }
+
+    public async Task AcceptAsync(ResolvedSpec next, CancellationToken cancellationToken = default)
+    {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var row = await database.Clusters.FindAsync([cluster], cancellationToken);
+        var row = await database.Clusters.FindAsync([next.Spec.Name], cancellationToken);
         if (row is null)
         {
-            var version = ClusterSpecReader.Read(specYaml, cluster).Kubernetes.Version;
-            database.Clusters.Add(new() { Name = cluster, SpecYaml = specYaml, Version = version, CreatedAt = clock.GetUtcNow() });
-        }
-        else
-        {
-            row.SpecYaml = specYaml;
+            row = new() { Name = next.Spec.Name, SpecYaml = "", Version = next.Spec.Kubernetes.Version, CreatedAt = clock.GetUtcNow() };
+            database.Clusters.Add(row);
         }
 
+        (row.SpecYaml, row.Resolved) = (next.Yaml, next.Resolved);
         await database.SaveChangesAsync(cancellationToken);
     }
+
+    internal Task<bool> WasChangedByAsync(string cluster, string run, CancellationToken cancellationToken) => databases.UseAsync(
+        database => database.Changes.AnyAsync(row => row.Run == run && row.Cluster == cluster, cancellationToken), cancellationToken);
 
     public Task SetVersionAsync(
         string cluster, KubernetesVersion version, CancellationToken cancellationToken = default) => databases.UseAsync(
@@ -110,4 +123,9 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
     }
 
     private static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
+}
+
+public static class ClusterRowExtensions
+{
+    public static StoredSpec ReadSpec(this ClusterRow row) => new(row.Name, row.SpecYaml, row.Resolved, row.Version);
 }

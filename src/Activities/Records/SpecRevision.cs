@@ -3,33 +3,50 @@ namespace Masterplan.Activities.Records;
 public static class SpecRevision
 {
     /// <summary>An empty spec keeps the known one. 0 workers leaves their number to the spec.</summary>
-    public static string Next(ClusterRow? known, string name, string specYaml, int workers, string? pool = null)
+    public static string Next(ClusterRow? known, string name, string specYaml, int workers, string? pool = null) =>
+        Revise(known, name, new(specYaml) { Workers = workers, Pool = pool }).Yaml;
+
+    /// <summary>Checks what the request changes. A request that changes nothing is never refused.</summary>
+    public static ResolvedSpec Revise(ClusterRow? known, string name, SpecRequest request)
     {
-        var yaml = specYaml.Length > 0 || known is null ? specYaml : known.SpecYaml;
-        var spec = ClusterSpecReader.Read(yaml, name);
-        if (specYaml.Length > 0)
+        var stored = known?.ReadSpec();
+        var isNewText = request.Yaml.Length > 0;
+        if (stored is not null && !isNewText && request is { Workers: <= 0, AdoptsDefaults: false })
+            return stored.Keep();
+        var next = Resolve(isNewText || stored is null ? request.Yaml : stored.EditableYaml());
+        if (isNewText)
+            next = Resolve(WithAutoscaled(next.Yaml, next.Spec, stored?.LastKnown));
+        if (request.Workers > 0)
         {
-            yaml = WithAutoscaled(yaml, spec, known is null ? null : ClusterSpecReader.Read(known.SpecYaml, name));
-            spec = ClusterSpecReader.Read(yaml, name);
+            new ClusterPlan(next.Spec).WorkersOf(request.Pool);
+            var (_, grown, held) = next.Spec.PoolsOfWorkers().First(candidate => candidate.Name == ClusterPlan.PoolName(request.Pool));
+            next = Resolve(SpecEditor.WithNumbers(next.Yaml, grown, held, request.Workers, Skipped(held, request.Workers)));
         }
 
-        if (workers > 0)
-        {
-            new ClusterPlan(spec).WorkersOf(pool);
-            var (_, grown, held) = spec.PoolsOfWorkers().First(candidate => candidate.Name == ClusterPlan.PoolName(pool));
-            yaml = SpecEditor.WithNumbers(yaml, grown, held, workers, Skipped(held, workers));
-            spec = ClusterSpecReader.Read(yaml, name);
-        }
+        if (isNewText)
+            CheckAddOns(stored?.LastKnown, next.Spec);
+        if (stored is null)
+            CheckNew(next.Spec);
+        else if (stored.LastKnown is { } current)
+            Compare(current, name, next.Spec);
+        return next;
 
-        if (specYaml.Length > 0 && RepelsAddOns(new(spec), []))
-            throw new ConfigurationException($"The spec of cluster '{name}'", "addOns", "Every worker has a NoSchedule or NoExecute taint, "
-                + "so the add-ons would never start. Add a worker without such taints, or switch the add-ons off.");
-        if (known is not null)
-            Compare(known, name, spec);
-        else if (KubernetesVersion.Parse(spec.Kubernetes.Version).Minor < SupportedVersions.OldestNewMinor)
-            throw new ConfigurationException($"The spec of cluster '{name}'", "kubernetes.version", $"New clusters start with "
+        ResolvedSpec Resolve(string yaml) => stored?.Revise(yaml, request.AdoptsDefaults) ?? ResolvedSpec.OfNewCluster(yaml, name);
+    }
+
+    private static void CheckAddOns(ClusterSpec? current, ClusterSpec wanted)
+    {
+        if (RepelsAddOns(new(wanted), []) && (current is null || !RepelsAddOns(new(current), [])))
+            throw new ConfigurationException($"The spec of cluster '{wanted.Name}'", "addOns",
+                "Every worker has a NoSchedule or NoExecute taint, so the add-ons would never start. "
+                    + "Add a worker without such taints, or switch the add-ons off.");
+    }
+
+    private static void CheckNew(ClusterSpec spec)
+    {
+        if (KubernetesVersion.Parse(spec.Kubernetes.Version).Minor < SupportedVersions.OldestNewMinor)
+            throw new ConfigurationException($"The spec of cluster '{spec.Name}'", "kubernetes.version", $"New clusters start with "
                 + $"v1.{SupportedVersions.OldestNewMinor} or later, because {spec.Kubernetes.Version} gets no more security fixes soon.");
-        return yaml;
     }
 
     /// <summary>CoreDNS and metrics-server can run on masters too.</summary>
@@ -38,7 +55,8 @@ public static class SpecRevision
         && (plan.Spec.AddOns is { Ingress: not "none" } or { Volumes: true }
             || (plan.Masters.All(IsTainted) && plan.Spec.AddOns is { CoreDns: true } or { MetricsServer: true }));
 
-    private static bool IsTainted(PlannedNode node) => node.Pool.Taints.Any(text => NodeTaint.Parse(text)!.Effect != "PreferNoSchedule");
+    private static bool IsTainted(PlannedNode node) =>
+        node.Pool.Taints.Any(text => NodeTaint.Parse(text) is { Effect: not "PreferNoSchedule" });
 
     /// <summary>cluster-autoscaler decides how many workers a pool has, whatever an older file says.</summary>
     private static string WithAutoscaled(string yaml, ClusterSpec wanted, ClusterSpec? current)
@@ -61,13 +79,12 @@ public static class SpecRevision
     private static IReadOnlyList<int> Skipped(WorkersSpec pool, int count) =>
         pool.Autoscale.IsOn() && count > pool.Count ? [.. pool.Skip.Order().Skip(count - pool.Count)] : pool.Skip;
 
-    private static void Compare(ClusterRow known, string name, ClusterSpec wanted)
+    private static void Compare(ClusterSpec current, string name, ClusterSpec wanted)
     {
-        var current = ClusterSpecReader.Read(known.SpecYaml, name);
         var faults = new List<ConfigurationFault>();
-        if (wanted.Kubernetes.Version != current.Kubernetes.Version && wanted.Kubernetes.Version != known.Version)
-            faults.Add(new("kubernetes.version",
-                $"The cluster runs {known.Version}; run `masterplan upgrade {name} --to {wanted.Kubernetes.Version}` to change it."));
+        if (wanted.Kubernetes.Version != current.Kubernetes.Version)
+            faults.Add(new("kubernetes.version", $"The cluster runs {current.Kubernetes.Version}; "
+                + $"run `masterplan upgrade {name} --to {wanted.Kubernetes.Version}` to change it."));
         if (wanted.Masters.Count < current.Masters.Count)
             faults.Add(new("masters.count",
                 $"The cluster has {current.Masters.Count} masters. Masters can be added and replaced, but not removed."));
@@ -90,7 +107,8 @@ public static class SpecRevision
         foreach (var (path, pool, next) in wanted.Pools())
             if (current.Pools().Any(held => held.Name == pool && held.Pool.Count > 0 && held.Pool.AntiAffinity != next.AntiAffinity))
                 faults.Add(new($"{path}.antiAffinity", "It cannot be changed for existing nodes. Keep it, or use a new pool for workers."));
-        if (KubernetesVersion.Parse(wanted.Etcd.Version) < KubernetesVersion.Parse(current.Etcd.Version))
+        if (KubernetesVersion.TryParse(current.Etcd.Version, out var running)
+            && KubernetesVersion.TryParse(wanted.Etcd.Version, out var etcd) && etcd < running)
             faults.Add(new("etcd.version", $"The cluster has {current.Etcd.Version}; an "
                 + $"older etcd may not read its data, so the version only rises, and {wanted.Etcd.Version} is older."));
         faults.AddRange(Fixed(current, wanted).Where(member => member.Before != member.After).Select(member => new ConfigurationFault(
@@ -99,15 +117,21 @@ public static class SpecRevision
             throw new ConfigurationException($"The new spec of cluster '{name}'", faults);
     }
 
-    private static (string Path, string Before, string After)[] Fixed(ClusterSpec current, ClusterSpec wanted) =>
-    [
-        ("zone", current.Zone, wanted.Zone),
-        ("network.plugin", current.Network.Plugin, wanted.Network.Plugin),
-        ("network.private", current.Network.Private, wanted.Network.Private),
-        ("network.podCidr", current.Network.PodCidr, wanted.Network.PodCidr),
-        ("kubernetes.serviceCidr", current.Kubernetes.ServiceCidr, wanted.Kubernetes.ServiceCidr),
-        ("kubernetes.clusterDomain", current.Kubernetes.ClusterDomain, wanted.Kubernetes.ClusterDomain),
-        ("kubernetes.apiPort", $"{current.Kubernetes.ApiPort}", $"{wanted.Kubernetes.ApiPort}"),
-        ("network.vxlanPort", $"{current.Network.VxlanPort}", $"{wanted.Network.VxlanPort}"),
-    ];
+    private static IEnumerable<(string Path, string Before, string After)> Fixed(ClusterSpec current, ClusterSpec wanted) =>
+        from before in SpecField.AllOf(current)
+        join after in SpecField.AllOf(wanted) on before.Key equals after.Key
+        where before.IsFixed
+        select (before.Path, before.Text, after.Text);
+}
+
+/// <summary>An empty text keeps the stored one.</summary>
+public sealed record SpecRequest(string Yaml)
+{
+    /// <summary>The total of the pool. 0 leaves it to the spec.</summary>
+    public int Workers { get; init; }
+
+    public string? Pool { get; init; }
+
+    /// <summary>Versions and images that the text does not name become those of this release.</summary>
+    public bool AdoptsDefaults { get; init; }
 }

@@ -113,7 +113,7 @@ public sealed class ClusterPlan
     public static string Word(NodeRole role) => role == NodeRole.Master ? "master" : "worker";
 
     private IEnumerable<PlannedNode> Nodes(NodeRole role, string name, NodePoolSpec pool, IReadOnlyList<int> skip) =>
-        Enumerable.Range(1, pool.Count + skip.Count).Except(skip).Take(pool.Count).Select(number => new PlannedNode(
+        Enumerable.Range(1, Math.Max(0, pool.Count) + skip.Count).Except(skip).Take(pool.Count).Select(number => new PlannedNode(
         $"{Name}-{name}-{number}", role, number, name, pool,
         pool.AntiAffinity ? $"{Name}-{name}-{1 + ((number - 1) / InstancesPerAntiAffinityGroup)}" : null));
 }

@@ -49,6 +49,9 @@ public sealed record ClusterSpec
     [Description("How often both etcd clusters are backed up, and where to.")]
     public BackupSpec Backup { get; init; } = new();
 
+    [Description("The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.")]
+    public ImagesSpec Images { get; init; } = new();
+
     /// <summary>Masters come first.</summary>
     public IReadOnlyList<(string Path, string Name, NodePoolSpec Pool)> Pools() =>
     [

@@ -13,25 +13,52 @@ public static class ClusterSpecReader
     /// <summary>A few save typing. Dozens can expand to more than fits into memory.</summary>
     private const int MaxAliases = 20;
 
+    /// <summary>Reads and checks the spec of a new cluster. <see cref="StoredSpec"/> reads that of an existing one.</summary>
     public static ClusterSpec Read(string yaml, string name)
     {
-        var faults = new List<ConfigurationFault>();
-        var root = Parse(yaml, faults);
-        var spec = root is null ? new ClusterSpec() : (ClusterSpec)SpecBinder.Bind(typeof(ClusterSpec), root, "", faults);
-        if (spec.Name.Length == 0)
-            spec = spec with { Name = name };
-        else if (name.Length > 0 && spec.Name != name)
-            faults.Add(new("name", $"The file is for cluster '{spec.Name}', the command for '{name}'."));
-        faults.AddRange(ClusterSpecRules.Check(spec).Where(fault => faults.All(known => known.Path != fault.Path)));
-        return faults.Count == 0 ? spec : throw new ConfigurationException($"The spec of cluster '{name}'", faults);
+        var (spec, _, faults) = Bind(yaml, name, isStored: false);
+        Refuse(name, faults, ClusterSpecRules.Check(spec));
+        return spec;
     }
 
-    private static YamlMappingNode? Parse(string yaml, List<ConfigurationFault> faults)
+    /// <summary>A field that could not be read is reported once.</summary>
+    internal static void Refuse(string name, IReadOnlyList<ConfigurationFault> ofText, IEnumerable<ConfigurationFault> ofRules)
+    {
+        List<ConfigurationFault> faults = [.. ofText, .. ofRules.Where(fault => ofText.All(known => known.Path != fault.Path))];
+        if (faults.Count > 0)
+            throw new ConfigurationException($"The spec of cluster '{name}'", faults);
+    }
+
+    /// <summary>Checks no rule. A stored text may be of any size, because earlier releases had no limits.</summary>
+    internal static SpecDraft Bind(string yaml, string name, bool isStored)
+    {
+        var faults = new List<ConfigurationFault>();
+        var root = Parse(yaml, faults, isStored);
+        var spec = root is null ? new ClusterSpec() : (ClusterSpec)SpecBinder.Bind(typeof(ClusterSpec), root, "", faults);
+        if (spec.Name.Length > 0 && name.Length > 0 && spec.Name != name)
+            faults.Add(new("name", $"The file is for cluster '{spec.Name}', the command for '{name}'."));
+        var written = PathsIn(root, "", levels: 4).ToHashSet(StringComparer.Ordinal);
+        return new(spec.Name.Length == 0 ? spec with { Name = name } : spec, written, faults);
+    }
+
+    private static IEnumerable<string> PathsIn(YamlNode? node, string path, int levels)
+    {
+        var children = node switch
+        {
+            _ when levels == 0 => [],
+            YamlMappingNode mapping => mapping.Select(pair => (Path: $"{path}.{(pair.Key as YamlScalarNode)?.Value}", Node: pair.Value)),
+            YamlSequenceNode list when path == SpecField.Pools => list.Select((item, index) => (Path: $"{path}[{index}]", Node: item)),
+            _ => [],
+        };
+        return children.SelectMany(child => PathsIn(child.Node, child.Path.TrimStart('.'), levels - 1)).Append(path);
+    }
+
+    private static YamlMappingNode? Parse(string yaml, List<ConfigurationFault> faults, bool isStored)
     {
         var stream = new YamlStream();
         try
         {
-            if (Excess(yaml) is { } excess)
+            if (!isStored && Excess(yaml) is { } excess)
             {
                 faults.Add(new("", excess));
                 return null;
@@ -43,6 +70,12 @@ public static class ClusterSpecReader
         {
             faults.Add(
                 new("", $"Not readable as YAML at line {exception.Start.Line}, column {exception.Start.Column}: {exception.Message}"));
+            return null;
+        }
+        catch (InvalidOperationException)
+        {
+            // YamlDotNet reports some unclosed brackets like this.
+            faults.Add(new("", "Not readable as YAML. Check its brackets and quotes."));
             return null;
         }
 
@@ -72,6 +105,9 @@ public static class ClusterSpecReader
         return null;
     }
 }
+
+/// <summary>A text as it was read. Fields whose paths are not in <c>Written</c> have the defaults of this release.</summary>
+internal sealed record SpecDraft(ClusterSpec Spec, IReadOnlySet<string> Written, IReadOnlyList<ConfigurationFault> Faults);
 
 internal static class SpecBinder
 {

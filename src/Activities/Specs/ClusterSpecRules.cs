@@ -18,12 +18,14 @@ public static class ClusterSpecRules
     private static readonly Regex PoolNamePattern = new(@"^[a-z][a-z0-9]{0,19}\z");
     private static readonly Regex ReservedLabelPattern = new(@"^(masterplan/pool|topology\.kubernetes\.io/(zone|region)"
         + @"|node-role\.kubernetes\.io/(control-plane|worker)|kubernetes\.io/(hostname|os|arch))\z");
+    private static readonly Regex ImagePattern =
+        new(@"^[a-z0-9][a-z0-9.:-]{0,252}(/[a-z0-9._-]{1,128}){1,8}(:[A-Za-z0-9._-]{1,128})?(@sha256:[0-9a-f]{64})?\z");
     private static readonly Regex Md5Pattern = new(@"^[0-9a-fA-F]{32}\z");
     private static readonly Regex Sha512Pattern = new(@"^[0-9a-fA-F]{128}\z");
 
     public static IEnumerable<ConfigurationFault> Check(ClusterSpec spec) =>
         [.. Names(spec), .. Pools(spec), .. Versions(spec), .. PartVersions(spec), .. Networks(spec), .. Ports(spec), .. Texts(spec),
-            .. Marks(spec), .. SignIn(spec), .. Windows(spec), .. Backups(spec)];
+            .. Marks(spec), .. SignIn(spec), .. Windows(spec), .. Backups(spec), .. Images(spec)];
 
     /// <summary>With the port, if it has one.</summary>
     public static bool IsRegistry(string host) => RegistryPattern.IsMatch(host);
@@ -131,6 +133,12 @@ public static class ClusterSpecRules
             yield return new("operatingSystem.version",
                 $"'{spec.OperatingSystem.Version}' is not a version; write it as {SupportedVersions.OperatingSystem}.");
     }
+
+    /// <summary>Images become parts of manifests and of containerd's configuration.</summary>
+    private static IEnumerable<ConfigurationFault> Images(ClusterSpec spec) =>
+        from field in SpecField.AllOf(spec)
+        where field.IsImage && !ImagePattern.IsMatch(field.Text)
+        select new ConfigurationFault(field.Path, $"'{field.Text}' is not an image with its registry; one is {ImagesSpec.DefaultPause}.");
 
     private static IEnumerable<ConfigurationFault> Networks(ClusterSpec spec)
     {

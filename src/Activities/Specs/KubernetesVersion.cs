@@ -57,6 +57,9 @@ public static class SupportedVersions
 
     public static bool Has(KubernetesVersion version) => version.Major == 1 && EtcdMinors.ContainsKey(version.Minor);
 
+    /// <summary>Older than every supported version. Clusters that still run it keep working.</summary>
+    public static bool HasDropped(KubernetesVersion version) => version.Major == 1 && version.Minor < EtcdMinors.Keys.First();
+
     public static IReadOnlyList<int> EtcdFor(KubernetesVersion version) =>
         Has(version) ? EtcdMinors[version.Minor] : [.. EtcdMinors.Values.SelectMany(minors => minors).Distinct()];
 }

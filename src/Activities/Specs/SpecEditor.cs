@@ -21,6 +21,17 @@ public static class SpecEditor
         return skip.SequenceEqual(known.Skip) ? yaml : WithSkipped(yaml, skip, pool);
     }
 
+    /// <summary>A text that names no version stays as it is.</summary>
+    internal static string WithKubernetesVersion(string yaml, string version)
+    {
+        var stream = new YamlStream();
+        stream.Load(new StringReader(yaml));
+        return stream.Documents is [{ RootNode: YamlMappingNode root }]
+            && root.Children.TryGetValue("kubernetes", out var section) && section is YamlMappingNode kubernetes
+            && kubernetes.Children.TryGetValue("version", out var written) && written.ToString() != version
+            ? Replace(yaml, written, version) : yaml;
+    }
+
     private static string With(string yaml, string? pool, string member, string value)
     {
         var stream = new YamlStream();

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Tests.Specs;
@@ -19,7 +20,7 @@ public sealed class SupportedVersionsTests
     [InlineData("cluster-autoscaler", SupportedVersions.ClusterAutoscaler)]
     public void Manifests_and_docs_have_the_stated_version(string addOn, string version)
     {
-        File.ReadAllText(Repository.PathOf("src", "Activities", "Kubernetes", "AddOns", $"{addOn}.yaml")).ShouldContain($":{version}@sha256:");
+        string.Concat(AddOnManifests.RenderAll(addOn, TestPlans.Plan())).ShouldContain($":{version}@sha256:");
         File.ReadAllText(Repository.PathOf("docs", "cluster.md")).ShouldContain(version.TrimStart('v'));
     }
 

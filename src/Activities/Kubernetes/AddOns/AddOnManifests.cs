@@ -30,7 +30,7 @@ public static class AddOnManifests
         IsWanted(name, plan) ? RenderAll(name, plan, secrets) : [];
 
     public static IReadOnlyList<JsonObject> RenderAll(string name, ClusterPlan plan, IReadOnlyDictionary<string, string>? secrets = null) =>
-        YamlObjects.Parse(Fill(Template(name), plan, secrets ?? new Dictionary<string, string>()));
+        YamlObjects.Parse(Fill(WithImages(Template(name), plan.Spec), plan, secrets ?? new Dictionary<string, string>()));
 
     public static bool IsWanted(string name, ClusterPlan plan) => name switch
     {
@@ -51,6 +51,9 @@ public static class AddOnManifests
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }
+
+    private static string WithImages(string template, ClusterSpec spec) => SpecField.AllOf(spec).Where(field => field.IsImage)
+        .Aggregate(template, (text, image) => text.Replace($"{{{{{image.Path}}}}}", image.Text, StringComparison.Ordinal));
 
     private static string Fill(string template, ClusterPlan plan, IReadOnlyDictionary<string, string> secrets) => SecretNames
         .Aggregate(template, (text, name) => text.Replace($"{{{{{name}}}}}",

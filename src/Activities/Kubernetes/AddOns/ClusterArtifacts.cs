@@ -15,6 +15,6 @@ public sealed record ClusterArtifacts(IReadOnlyList<string> Binaries, IReadOnlyL
         return new(
             NodeArtifacts.Urls(plan.Spec, version),
             [.. Components.Select(name => Nodes.Files.Images.Component(name, version)), Nodes.Files.Images.Etcd(plan.Spec),
-                Nodes.Files.Images.Haproxy, Nodes.Files.Images.Pause, .. addOns.Distinct()]);
+                plan.Spec.Images.Haproxy, plan.Spec.Images.Pause, .. addOns.Distinct()]);
     }
 }

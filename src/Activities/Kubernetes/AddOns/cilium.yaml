@@ -208,7 +208,7 @@ spec:
         effect: NoSchedule
       containers:
       - name: cilium-operator
-        image: quay.io/cilium/operator-generic:v1.20.5@sha256:c6e7de6665aa9701db86c4fe46828a75a0d167afe084a9ffb5bce34b2c4fa8c4
+        image: {{images.ciliumOperator}}
         command: [cilium-operator-generic, --config-dir=/tmp/cilium/config-map]
         env:
         - name: K8S_NODE_NAME
@@ -264,7 +264,7 @@ spec:
       initContainers:
       # systemd's defaults drop packets of new interfaces, so cilium-sysctlfix adds a file to /etc/sysctl.d of the node.
       - name: prepare-node
-        image: quay.io/cilium/cilium:v1.20.5@sha256:aa72499f075ad729947ea91b026218aceba24f1a8e4534bf36b8368c7c561526
+        image: {{images.cilium}}
         command:
         - bash
         - -ec
@@ -280,7 +280,7 @@ spec:
         - {name: proc, mountPath: /host/proc}
       containers:
       - name: cilium-agent
-        image: quay.io/cilium/cilium:v1.20.5@sha256:aa72499f075ad729947ea91b026218aceba24f1a8e4534bf36b8368c7c561526
+        image: {{images.cilium}}
         command: [cilium-agent, --config-dir=/tmp/cilium/config-map]
         env:
         - name: K8S_NODE_NAME

@@ -147,7 +147,7 @@ spec:
         effect: NoSchedule
       containers:
       - name: cluster-autoscaler
-        image: registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.1@sha256:461388d03eb5b55db58941ee7a81d9a619dd15302b01cbab9f5a9946715994b4
+        image: {{images.autoscaler}}
         command:
         - ./cluster-autoscaler
         - --cloud-provider=externalgrpc

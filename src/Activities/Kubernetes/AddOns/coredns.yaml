@@ -128,7 +128,7 @@ spec:
         operator: Exists
       containers:
       - name: coredns
-        image: registry.k8s.io/coredns/coredns:v1.14.7@sha256:7efd3c635b03efd68c4e8398fc45f0d993d0e9ab016f72c1cefb0fd6d01aa286
+        image: {{images.coreDns}}
         args: ["-conf", "/etc/coredns/Corefile"]
         ports:
         - containerPort: 53

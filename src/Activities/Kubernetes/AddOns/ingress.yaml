@@ -147,7 +147,7 @@ spec:
             app: nginx-ingress
       containers:
       - name: nginx-ingress
-        image: docker.io/nginx/nginx-ingress:5.5.4@sha256:379143154a02d16e4b7d56ad505636bdf73b2c190825ef023c803958ba5eb57c
+        image: {{images.ingress}}
         imagePullPolicy: IfNotPresent
         args:
         - -nginx-configmaps=$(POD_NAMESPACE)/nginx-config

@@ -118,7 +118,7 @@ spec:
         effect: NoSchedule
       containers:
       - name: metrics-server
-        image: registry.k8s.io/metrics-server/metrics-server:v0.9.1@sha256:9b0ba1926e1d3089673f45461c3c1416109dea33b3ba3434048defd380df329b
+        image: {{images.metricsServer}}
         args:
         - --tls-cert-file=/etc/metrics-server/tls.crt
         - --tls-private-key-file=/etc/metrics-server/tls.key

@@ -56,7 +56,7 @@ spec:
       - operator: Exists
       containers:
       - name: kube-network-policies
-        image: registry.k8s.io/networking/kube-network-policies:v1.1.2@sha256:c671f98e444825d57c590c92da1b5e66070917c4d3dff1f9279775e6b73254fe
+        image: {{images.networkPolicies}}
         args: [/bin/netpol, "--hostname-override=$(MY_NODE_NAME)", --nfqueue-id=98]
         env:
         - name: MY_NODE_NAME

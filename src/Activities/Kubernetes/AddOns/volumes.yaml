@@ -280,7 +280,7 @@ spec:
             app: exoscale-csi-controller
       containers:
       - name: exoscale-csi-plugin
-        image: docker.io/exoscale/csi-driver:0.34.1
+        image: {{images.volumeDriver}}
         args: [--endpoint=unix:///csi/csi.sock, --mode=controller, "--zones={{zone}}", --v=4]
         env:
         - name: CSI_NODE_NAME
@@ -308,7 +308,7 @@ spec:
         - {name: socket-dir, mountPath: /csi}
         - {name: device-dir, mountPath: /dev}
       - name: csi-provisioner
-        image: registry.k8s.io/sig-storage/csi-provisioner:v3.6.0@sha256:6de50bacfd72627ffe4209e3db8ad7391d04ea6fb741bf51feab6c5dcfd80002
+        image: {{images.volumeProvisioner}}
         args:
         - --csi-address=/csi/csi.sock
         - --volume-name-prefix={{cluster}}
@@ -320,29 +320,29 @@ spec:
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}
       - name: csi-attacher
-        image: registry.k8s.io/sig-storage/csi-attacher:v4.4.1@sha256:033c2e5d3a190686c32298e0ae972a79aff903958db204a084c503356e66967d
+        image: {{images.volumeAttacher}}
         args: [--csi-address=/csi/csi.sock, --leader-election]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 500Mi}}
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}
       - name: csi-snapshotter
-        image: registry.k8s.io/sig-storage/csi-snapshotter:v6.3.0@sha256:93fbf54dd67f586428ea339743160e1a5110c058afde3c2e824f11fbc6efae53
+        image: {{images.volumeSnapshotter}}
         args: [--csi-address=/csi/csi.sock, "--snapshot-name-prefix={{cluster}}", --leader-election]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 200Mi}}
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}
       - name: snapshot-controller
-        image: registry.k8s.io/sig-storage/snapshot-controller:v6.3.0@sha256:0576eac2184b2bca88f30ada56dfec1e98fa8045e27ecb6aedff23c48534a3ca
+        image: {{images.volumeSnapshotController}}
         args: [--leader-election]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 200Mi}}
       - name: csi-resizer
-        image: registry.k8s.io/sig-storage/csi-resizer:v1.9.0@sha256:f1f352df97874442624fcef23eab04aa038f66cb0e361212f6ec09e92998184d
+        image: {{images.volumeResizer}}
         args: [--csi-address=/csi/csi.sock, --leader-election]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 500Mi}}
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}
       - name: liveness-probe
-        image: registry.k8s.io/sig-storage/livenessprobe:v2.11.0@sha256:82adbebdf5d5a1f40f246aef8ddbee7f89dea190652aefe83336008e69f9a89f
+        image: {{images.volumeControllerProbe}}
         args: [--csi-address=/csi/csi.sock]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 100Mi}}
         volumeMounts:
@@ -376,7 +376,7 @@ spec:
       - operator: Exists
       containers:
       - name: exoscale-csi-plugin
-        image: docker.io/exoscale/csi-driver:0.34.1
+        image: {{images.volumeDriver}}
         args: [--endpoint=unix:///csi/csi.sock, --mode=node, --v=4]
         env:
         - name: CSI_NODE_NAME
@@ -409,14 +409,14 @@ spec:
         - {name: kubelet-dir, mountPath: /var/lib/kubelet, mountPropagation: Bidirectional}
         - {name: device-dir, mountPath: /dev}
       - name: csi-node-driver-registrar
-        image: registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.16.0@sha256:ab482308a4921e28a6df09a16ab99a457e9af9641ff44fb1be1a690d07ce8b70
+        image: {{images.volumeRegistrar}}
         args: [--csi-address=/csi/csi.sock, --kubelet-registration-path=/var/lib/kubelet/plugins/csi.exoscale.com/csi.sock]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 100Mi}}
         volumeMounts:
         - {name: plugin-dir, mountPath: /csi}
         - {name: registration-dir, mountPath: /registration}
       - name: liveness-probe
-        image: registry.k8s.io/sig-storage/livenessprobe:v2.18.0@sha256:c4cc074199c045dd73ab85f28897e2a32f4d6f38ffdba4f3b13b8007ccbd3570
+        image: {{images.volumeNodeProbe}}
         args: [--csi-address=/csi/csi.sock]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 100Mi}}
         volumeMounts:

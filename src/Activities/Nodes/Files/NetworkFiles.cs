@@ -23,7 +23,7 @@ internal static class NetworkFiles
             version = 3
 
             [plugins.'io.containerd.cri.v1.images'.pinned_images]
-            sandbox = '{Images.Pause}'
+            sandbox = '{context.Spec.Images.Pause}'
 
             [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
             runtime_type = 'io.containerd.runc.v2'

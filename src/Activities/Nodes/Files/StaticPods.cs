@@ -75,7 +75,7 @@ public static class StaticPods
         }.Render(InputsHash.Of(files, NodePaths.KubeProxyConfig, NodePaths.Kubeconfig("kube-proxy")));
 
     private static StaticPod HaproxyPod(
-        NodeContext context, IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Haproxy, Images.Haproxy)
+        NodeContext context, IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Haproxy, context.Spec.Images.Haproxy)
         {
             // Without a master process: it has no right to signal its worker, so the pod would only stop when it is killed.
             Command = ["haproxy", "-db", "-f", $"{NodePaths.Haproxy}/haproxy.cfg"],
@@ -87,11 +87,11 @@ public static class StaticPods
 
 public static class Images
 {
-    /// <summary>The version that Kubernetes 1.36 uses.</summary>
-    public const string Pause = "registry.k8s.io/pause:3.10.2";
+    /// <summary>For new clusters. An existing cluster has its own in <see cref="ClusterSpec.Images"/>.</summary>
+    public const string Pause = ImagesSpec.DefaultPause;
 
-    /// <summary>The long-term release line.</summary>
-    public const string Haproxy = "docker.io/library/haproxy:3.2.26-alpine";
+    /// <inheritdoc cref="Pause"/>
+    public const string Haproxy = ImagesSpec.DefaultHaproxy;
 
     /// <summary>etcd's own image: the Kubernetes project's tags lag behind security releases.</summary>
     public static string Etcd(ClusterSpec spec) => $"gcr.io/etcd-development/etcd:{spec.Etcd.Version}";

@@ -1,0 +1,47 @@
+namespace Masterplan.Activities.Specs;
+
+/// <summary>A field that a cluster's spec does not name, and for which a new cluster would get another value.</summary>
+public sealed record NewerDefault(string Field, string Current, string Default, bool IsAdoptable)
+{
+    public override string ToString() => $"{Field}: {Short(Current, Default)} -> {Short(Default, Current)}";
+
+    /// <summary>Only versions and images are adoptable. Add-ons, sizes and the like change when the user writes them.</summary>
+    internal static IReadOnlyList<NewerDefault> Find(ClusterSpec spec, Func<SpecField, bool> isWritten) =>
+    [
+        .. SpecField.AllOf(spec).Zip(SpecField.DefaultsOf(spec))
+            .Where(pair => !isWritten(pair.First) && IsOffered(spec, pair.First, pair.Second.Text))
+            .Select(pair => new NewerDefault(pair.First.Key, pair.First.Text, pair.Second.Text,
+                pair.First.IsVersion && pair.First.Path != SpecField.Kubernetes)),
+    ];
+
+    private static bool IsOffered(ClusterSpec spec, SpecField field, string offered)
+    {
+        if (field.Text == offered || field.IsFixed || !field.IsUsedBy(spec))
+            return false;
+        if (field.IsVersion && Numbers(offered).AsSpan().SequenceCompareTo(Numbers(field.Text)) < 0)
+            return false;
+        return field.Path switch
+        {
+            // The version names the template, so it has to match the user's own image.
+            "operatingSystem.version" => spec.OperatingSystem is { ImageUrl: "", ImageMd5: "" },
+            "etcd.version" => KubernetesVersion.TryParse(spec.Kubernetes.Version, out var kubernetes)
+                && SupportedVersions.EtcdFor(kubernetes).Contains(KubernetesVersion.Parse(offered).Minor),
+            _ => field.Member.Name is not (nameof(NodePoolSpec.Count) or nameof(NodePoolSpec.AntiAffinity)),
+        };
+    }
+
+    /// <summary>Of a version, or of an image's tag.</summary>
+    private static int[] Numbers(string text)
+    {
+        var tag = text.Split('@')[0].Split(':')[^1].TrimStart('v');
+        return [.. tag.Split('.', '-').Select(part => int.TryParse(part, out var number) ? number : 0)];
+    }
+
+    /// <summary>A digest is shown only where nothing else differs.</summary>
+    private static string Short(string value, string other) => value.Split('@') switch
+    {
+        [var image, var digest] when image == other.Split('@')[0] => $"{image}@{digest[..Math.Min(digest.Length, 19)]}",
+        [var image, _] => image,
+        _ => value,
+    };
+}

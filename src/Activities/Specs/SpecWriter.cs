@@ -1,0 +1,27 @@
+using YamlDotNet.Serialization;
+
+namespace Masterplan.Activities.Specs;
+
+internal static class SpecWriter
+{
+    /// <summary>Every field but the cluster's name, so that the text also serves for another cluster.</summary>
+    public static string Write(ClusterSpec spec)
+    {
+        var fields = Fields(spec);
+        fields.Remove("name");
+        return new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).WithIndentedSequences().DisableAliases()
+            .Build().Serialize(fields);
+    }
+
+    private static OrderedDictionary<string, object> Fields(object section) => new(
+        ClusterSpecSchema.Members(section.GetType()).OrderBy(member => member.Name != nameof(WorkerPoolSpec.Name))
+            .Select(member => KeyValuePair.Create(SpecBinder.CamelCase(member), Plain(member.GetValue(section)!))),
+        StringComparer.Ordinal);
+
+    private static object Plain(object value) => value switch
+    {
+        IReadOnlyList<WorkerPoolSpec> pools => pools.Select(Fields).ToList(),
+        _ when ClusterSpecSchema.IsSpec(value.GetType()) => Fields(value),
+        _ => value,
+    };
+}
