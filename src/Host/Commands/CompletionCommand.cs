@@ -2,39 +2,45 @@ namespace Masterplan.Host.Commands;
 
 internal static class CompletionCommand
 {
-    private const string Bash = """
-        _masterplan() {
-          local line="${COMP_LINE#* }"
-          local IFS=$'\n'
-          local place=$((COMP_POINT - ${#COMP_LINE} + ${#line}))
-          COMPREPLY=($(compgen -W "$("${COMP_WORDS[0]}" "[suggest:$place]" "$line" 2>/dev/null)" -- "${COMP_WORDS[COMP_CWORD]}"))
-        }
-        complete -F _masterplan masterplan ./masterplan
-        """;
-
-    private const string Zsh = """
-        _masterplan() {
-          local line="${BUFFER#* }"
-          compadd -- ${(f)"$(${words[1]} "[suggest:${#line}]" "$line" 2>/dev/null)"}
-        }
-        compdef _masterplan masterplan ./masterplan
-        """;
-
-    private const string Fish = """
-        complete -c masterplan -f -a '(set -l line (commandline -cp | string replace -r "^\S+ " "")
-          masterplan "[suggest:"(string length -- "$line")"]" "$line")'
-        """;
-
     private static readonly Argument<string> Shell = new("shell") { Description = "bash, zsh or fish." };
 
     public static Command Create()
     {
         Shell.AcceptOnlyFromAmong("bash", "zsh", "fish");
+        var name = CalledName.Current;
         var command = new Command("completion",
-            "Print a script that completes commands, clusters and runs. For bash: source <(./masterplan completion bash)") { Shell };
-        command.SetAction(parsed => Console.WriteLine(parsed.GetValue(Shell) switch { "zsh" => Zsh, "fish" => Fish, _ => Bash }));
+            $"Print a script that completes commands, clusters and runs. For bash: source <({name} completion bash)") { Shell };
+        command.SetAction(parsed =>
+            Console.WriteLine(parsed.GetValue(Shell) switch { "zsh" => Zsh(name), "fish" => Fish(name), _ => Bash(name) }));
         return command;
     }
+
+    // For a command with a path, all three shells use the completion of its last part.
+    private static string Bash(CalledName name) => $$"""
+        _masterplan() {
+          local line="${COMP_LINE#*"${COMP_WORDS[0]}" }"
+          local IFS=$'\n'
+          local place=$((COMP_POINT - ${#COMP_LINE} + ${#line}))
+          COMPREPLY=($(compgen -W "$({{name.FromAnywhere()}} "[suggest:$place]" "$line" 2>/dev/null)" -- "${COMP_WORDS[COMP_CWORD]}"))
+        }
+        complete -F _masterplan {{CalledName.Quote(name.Command)}}
+        """;
+
+    private static string Zsh(CalledName name) => $$"""
+        _masterplan() {
+          local line="${BUFFER#*"${words[1]}" }"
+          compadd -- ${(f)"$({{name.FromAnywhere()}} "[suggest:${#line}]" "$line" 2>/dev/null)"}
+        }
+        compdef _masterplan {{CalledName.Quote(name.Command)}}
+        """;
+
+    private static string Fish(CalledName name) => $"""
+        function _masterplan
+          set -l line (string join " " -- (commandline -opc)[2..] (commandline -ct))
+          {name.FromAnywhere()} "[suggest:"(string length -- "$line")"]" "$line"
+        end
+        complete -c {CalledName.Quote(name.Command)} -f -a '(_masterplan)'
+        """;
 
     public static IEnumerable<string> Clusters(ParseResult parsed) => Read(parsed, async host =>
         (await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", CancellationToken.None)).Select(cluster => cluster.Name));

@@ -27,14 +27,21 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
         if (nodes.Count > MostNodesAtEnd)
             AnsiConsole.MarkupLineInterpolated($"[grey]… and {nodes.Count - MostNodesAtEnd} more nodes[/]");
         foreach (var incident in summary.Incidents)
-            AnsiConsole.MarkupLineInterpolated($"[red]incident at '{incident.DisplayName}'[/]: {incident.Message}");
+            WriteLabelled($"[red]incident at '{incident.DisplayName}'[/]", incident.Message);
         foreach (var warning in summary.Warnings)
-            AnsiConsole.MarkupLineInterpolated($"[yellow]warning[/]: {warning}");
+            WriteLabelled($"[yellow]warning[/]", warning);
         var colour = summary.Status == "succeeded" ? "green" : "yellow";
         AnsiConsole.MarkupLine($"[{colour}]run {summary.Status}[/]: {summary.Changes} changes in {summary.Seconds:0.0} s");
         if (summary.WebhookNote.Length > 0)
-            AnsiConsole.WriteLine(summary.WebhookNote);
-        AnsiConsole.WriteLine(summary.Next);
+            Console.WriteLine(summary.WebhookNote);
+        Console.WriteLine(summary.Next);
+    }
+
+    /// <summary>The message bypasses Spectre, which would put line breaks into a command that is to be pasted.</summary>
+    public static void WriteLabelled(FormattableString label, string message)
+    {
+        AnsiConsole.MarkupInterpolated(label);
+        Console.WriteLine($": {message}");
     }
 
     /// <summary>As many nodes as the terminal has room for.</summary>
@@ -49,7 +56,7 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
             List<Text> own = [Line($"  {step.Node.PadRight(width)}  {step.Step}  {step.Elapsed(steps.Now)}{attempts}",
                 step.IsError ? Color.Yellow : Color.Default)];
             if (step.Message.Length > 0)
-                own.AddRange(Wrapped(step.Message.ReplaceLineEndings(" "), width + 4).Select(line => Line(line, Color.Grey)));
+                own.AddRange(Wrapped(Hints.Apply(step.Message).ReplaceLineEndings(" "), width + 4).Select(line => Line(line, Color.Grey)));
             if (lines.Count + own.Count > room)
                 break;
             lines.AddRange(own);

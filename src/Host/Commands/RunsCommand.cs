@@ -1,5 +1,4 @@
 using System.CommandLine.Completions;
-using Spectre.Console;
 
 namespace Masterplan.Host.Commands;
 
@@ -88,12 +87,11 @@ internal static class RunDetailText
 
         Console.WriteLine($"{detail.Changes.Count} changes");
         foreach (var warning in detail.Warnings)
-            AnsiConsole.MarkupLineInterpolated($"[yellow]warning[/]: {warning}");
+            LiveView.WriteLabelled($"[yellow]warning[/]", warning);
         if (detail.Missed is { } missed)
             Console.WriteLine(missed);
         foreach (var incident in detail.Incidents)
-            AnsiConsole.MarkupLineInterpolated(
-                $"[red]incident at '{incident.DisplayName}'[/] ({incident.Resolution ?? "open"}): {incident.Message}");
+            LiveView.WriteLabelled($"[red]incident at '{incident.DisplayName}'[/] ({incident.Resolution ?? "open"})", incident.Message);
         if (detail.Open.Any())
             Console.WriteLine($"Fix the cause, then: ./masterplan runs retry {run.Id}");
     }

@@ -27,7 +27,7 @@ internal sealed class ClustersPage(ClusterWatch watch, IRunHistory history, Chan
 
     private static Html First => Html.Of($"""
         <p>There is no cluster yet. Create the first one here, or with this command:</p>
-        <pre><code>./masterplan bootstrap demo</code></pre>
+        <pre><code>{Hints.Apply("./masterplan bootstrap demo")}</code></pre>
         """);
 }
 

@@ -18,8 +18,11 @@ internal static class Settings
 
     /// <summary>A folder of ours below one of the XDG base directories.</summary>
     public static string Home(string variable, string standard, string folder = "") =>
-        Path.Combine(Variable(variable) is { Length: > 0 } home ? home
-            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), standard), "masterplan", folder);
+        Path.Combine(Variable(variable) is { Length: > 0 } home ? home : Path.Combine(UserHome, standard), "masterplan", folder);
+
+    /// <summary>Unverified, because .NET answers with an empty path for a missing folder, and data would land in the working one.</summary>
+    private static string UserHome =>
+        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);
 
     public static BucketKey? BucketKey() => Read(Activities.Etcd.Backups.BucketKey.IdSetting) is { } id
         && Read(Activities.Etcd.Backups.BucketKey.SecretSetting) is { } secret ? new(id, secret) : null;

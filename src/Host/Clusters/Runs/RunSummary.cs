@@ -78,7 +78,9 @@ internal sealed record RunSummary(
 
     private string There => Server is null ? "" : $" --server {Server}";
 
-    private string Kubectl => $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There})\" get nodes";
+    /// <summary>With an empty path, kubectl would use the user's default cluster. With a missing file, it fails.</summary>
+    private string Kubectl =>
+        $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" get nodes";
 
     [JsonIgnore]
     public string Next => Status switch
@@ -89,14 +91,15 @@ internal sealed record RunSummary(
             $"Cluster '{Cluster}' is gone; neither the ledger nor the cloud lists anything of it.",
         "succeeded" when Definition == RunWebhooks.DefinitionId => "The webhook was notified.",
         "succeeded" when Definition == "os-maintenance" && Changes == 0 =>
-            $"No node was rebooted. Either none waits for it, or the rest waits for the next window: `runs show {Run}{There}`.",
+            "No node was rebooted. Either none waits for it, or the rest waits for the next window: "
+            + $"`./masterplan runs show {Run}{There}`.",
         "succeeded" when Definition == "cluster-backup" => $"The backup is taken; "
             + $"`./masterplan backup {Cluster} --list{There}` lists all, `./masterplan restore {Cluster}{There}` puts one back.",
         "succeeded" when Changes == 0 => $"Nothing had to change. Next: {Kubectl}",
         "succeeded" => $"Next: {Kubectl}",
         "suspended" when Incidents.Count == 0 => $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
         "suspended" => $"Fix the cause, then: ./masterplan runs "
-            + $"retry {Run}{There}   (or skip, or cancel; details: `runs show {Run}{There}`)",
+            + $"retry {Run}{There}   (or skip, or cancel; details: `./masterplan runs show {Run}{There}`)",
         "failed" when Missed is not null =>
             $"{Missed} If it was changed in Studio, open it there, choose \"Back to the shipped version\", and repeat the command.",
         "cancelled" => "The run was cancelled, and its locks were released. The same command starts a new run.",

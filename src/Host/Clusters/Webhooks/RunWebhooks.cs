@@ -81,7 +81,7 @@ internal sealed record WebhookNotice(string Event, string Run, string Workflow, 
     {
         var status = RunLine.StatusOf(run);
         return Of(run, status, cause is null ? null
-            : new(cause.DisplayName, null, cause.Message, $"See what happened with: ./masterplan runs show {run.Id}"),
+            : new(cause.DisplayName, null, cause.Message, Hints.Apply($"See what happened with: ./masterplan runs show {run.Id}")),
             run.FinishedAt!.Value);
     }
 
@@ -89,7 +89,7 @@ internal sealed record WebhookNotice(string Event, string Run, string Workflow, 
         run,
         RunLine.Suspended,
         new(incident.DisplayName, RunDetail.Input(instance, "Node"), incident.Message,
-            $"Fix the cause, then: ./masterplan runs retry {run.Id}   (or skip, or cancel)"),
+            Hints.Apply($"Fix the cause, then: ./masterplan runs retry {run.Id}   (or skip, or cancel)")),
         incident.Timestamp);
 
     public string ToJson() => JsonSerializer.Serialize(this, Options);

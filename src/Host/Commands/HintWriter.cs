@@ -1,0 +1,34 @@
+namespace Masterplan.Host.Commands;
+
+/// <summary>Rewrites the hints in each line that is written with <c>WriteLine</c>. Text that is written with <c>Write</c> passes
+/// unchanged: tables, and the pieces of coloured lines.</summary>
+internal sealed class HintWriter(TextWriter console, Func<bool> isForPeople) : TextWriter
+{
+    /// <summary>The output of these commands is a file's content.</summary>
+    private static readonly string[] PrintingFiles = ["kubeconfig", "ssh-key", "spec", "completion"];
+
+    public override Encoding Encoding => console.Encoding;
+
+    public static void Install(RootCommand root, string[] args)
+    {
+        var call = new Lazy<ParseResult>(() => root.Parse(args));
+        root.HelpName = CalledName.Current.ToString();
+        Hints.Current = new(CalledName.Current, call);
+        Console.SetOut(new HintWriter(Console.Out, () => !PrintsData(call.Value)));
+        Console.SetError(new HintWriter(Console.Error, () => true));
+    }
+
+    public override void WriteLine(string? value) =>
+        console.WriteLine(value is not null && Hints.MayBeIn(value) && isForPeople() ? Hints.Apply(value) : value);
+
+    public override void Write(char value) => console.Write(value);
+
+    public override void Write(string? value) => console.Write(value);
+
+    public override void Write(char[] buffer, int index, int count) => console.Write(buffer, index, count);
+
+    public override void Flush() => console.Flush();
+
+    private static bool PrintsData(ParseResult call) =>
+        call.GetResult(CommonOptions.Json) is { Implicit: false } || PrintingFiles.Contains(call.CommandResult.Command.Name);
+}

@@ -1,0 +1,37 @@
+namespace Masterplan.Host.Setup;
+
+/// <summary>The words with which a shell starts this program: its name or path, or <c>dotnet</c> and its library.</summary>
+internal sealed record CalledName(params IReadOnlyList<string> Words)
+{
+    /// <summary>A script that starts the program passes its own name in this variable.</summary>
+    private const string Setting = "MASTERPLAN_CALLED_AS";
+
+    /// <summary>.NET replaces the first argument with the path of the library. Linux keeps it here.</summary>
+    private const string Arguments = "/proc/self/cmdline";
+
+    public static CalledName Current { get; } = OfThisProcess();
+
+    /// <summary>The name that shells look completions up by.</summary>
+    public string Command => Words is [var only] ? Path.GetFileName(only) : "masterplan";
+
+    /// <summary>For sh, bash, zsh and fish. A word that needs no quotes gets none.</summary>
+    public static string Quote(string word)
+    {
+        var isPlain = word.Length > 0 && word.All(letter => char.IsLetterOrDigit(letter) || "_-./:@+,".Contains(letter));
+        return isPlain ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    }
+
+    /// <summary>The same program from any working directory.</summary>
+    public CalledName FromAnywhere() => new([.. Words.Select(word => word.Contains('/') ? Path.GetFullPath(word) : word)]);
+
+    public override string ToString() => string.Join(' ', Words.Select(Quote));
+
+    private static CalledName OfThisProcess()
+    {
+        if (Settings.Variable(Setting) is { Length: > 0 } script)
+            return new(script);
+        var program = Environment.ProcessPath!;
+        var typed = File.Exists(Arguments) ? File.ReadAllText(Arguments).Split('\0')[0] : program;
+        return Path.GetFileName(program) == "dotnet" ? new(typed, Environment.GetCommandLineArgs()[0]) : new(typed);
+    }
+}

@@ -1,0 +1,87 @@
+using System.CommandLine.Parsing;
+using System.Text.RegularExpressions;
+
+namespace Masterplan.Host.Setup;
+
+/// <summary>Makes the commands in a message ready to paste. Messages say <c>`masterplan status`</c> or <c>Next: masterplan status</c>,
+/// because they are stored and sent to other machines. Only the process that shows one knows how it was called.</summary>
+internal sealed partial class Hints(CalledName name, Lazy<ParseResult> call)
+{
+    private const string Data = "--data";
+    private const string Server = "--server";
+    private const string Cloud = "--cloud";
+
+    /// <summary>Hints name these commands for somebody on the server's machine.</summary>
+    private static readonly string[] OnTheServer = ["serve", "rehearsal", "keys"];
+
+    /// <summary>Null where the host is part of another program, which prints messages as they are.</summary>
+    public static Hints? Current { get; set; }
+
+    public static string Apply(string text) => Current?.Rewrite(text) ?? text;
+
+    public static bool MayBeIn(string text) => text.Contains("masterplan ", StringComparison.Ordinal);
+
+    public string Rewrite(string text) => MayBeIn(text) ? Hint().Replace(text, Rewrite) : text;
+
+    private string Rewrite(Match hint)
+    {
+        var arguments = hint.Groups["arguments"].Value;
+        var words = arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        if (CommandOf(words) is not { } command)
+            return hint.Groups["prose"].Success ? hint.Value : $"{name}{arguments}";
+        var options = Carried(command, words[0]).Where(option => !words.Contains(option.Name))
+            .Select(option => $" {option.Name} {CalledName.Quote(option.Value)}");
+        return $"{name}{arguments}{string.Concat(options)}";
+    }
+
+    /// <summary>The options of this call without which the pasted command would work on other clusters.</summary>
+    private IEnumerable<(string Name, string Value)> Carried(Command command, string verb)
+    {
+        if (Given(Server) is { } server)
+        {
+            if (Takes(command, Server) && !OnTheServer.Contains(verb))
+                yield return (Server, server);
+            yield break;
+        }
+
+        if (Given(Data) is { } data)
+            yield return (Data, Path.GetFullPath(data));
+        if (Given(Cloud) is { } cloud && Takes(command, Cloud))
+            yield return (Cloud, cloud);
+    }
+
+    private Command? CommandOf(string[] words)
+    {
+        Command? found = null;
+        foreach (var word in words)
+        {
+            var parent = found ?? call.Value.RootCommandResult.Command;
+            if (parent.Subcommands.FirstOrDefault(command => command.Name == word) is not { } next)
+                break;
+            found = next;
+        }
+
+        return found;
+    }
+
+    private string? Given(string option)
+    {
+        for (SymbolResult? level = call.Value.CommandResult; level is CommandResult command; level = level.Parent)
+        {
+            var result = command.Children.OfType<OptionResult>().FirstOrDefault(child => child.Option.Name == option);
+            if (result?.Tokens is [{ Value.Length: > 0 } token])
+                return token.Value;
+        }
+
+        return null;
+    }
+
+    private static bool Takes(Command command, string option) => command.Options.Any(known => known.Name == option);
+
+    /// <summary>A command ends at a backtick, a parenthesis, a pipe, a second space or the punctuation of its sentence.</summary>
+    [GeneratedRegex("""
+        ( (?<=^|[\s`(]) \./ | (?<=`) | (?<=[:|]\ |[$<]\() (?<prose>) )
+        masterplan (?<arguments> (\ [^\s`()|]* [^\s`()|.,;])+ )
+        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex Hint();
+}
