@@ -44,7 +44,7 @@ public sealed class CSharpExpressionTests
     [InlineData("(", "", 100_000, "more than 500 characters")]
     [InlineData("(", "", 497, "expected")]
     [InlineData("", "?.Trim()", 60, "exceed 100000")]
-    [InlineData("(", "??\"\")", 80, "exceed 100000")]
+    [InlineData("(", "??\"\")", 600, "more than 500 characters")]
     public async Task Expression_cannot_exhaust_the_parser(string before, string after, int times, string reason)
     {
         await using var runtime = await TestRuntime.StartAsync(works: false);

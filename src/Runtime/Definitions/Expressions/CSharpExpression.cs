@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using DynamicExpresso;
+using Masterplan.Runtime.Definitions.Expressions.DynamicCSharp;
 using Node = System.Linq.Expressions.Expression;
 
 namespace Masterplan.Runtime.Definitions.Expressions;
@@ -13,6 +14,9 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
     private static readonly Type[] Types = [typeof(object), typeof(string), typeof(decimal), typeof(Guid)];
     private static readonly string[] Methods =
         ["Concat", "Contains", "EndsWith", "IsNullOrEmpty", "Parse", "StartsWith", "Substring", "ToLower", "ToUpper", "Trim"];
+
+    /// <summary>Loops and dispatching steps declare these for their children.</summary>
+    private static readonly string[] Implicit = ["CurrentValue", "CurrentIndex", "Item", "ChildInstanceId"];
     private int _cost;
 
     public static void Check(string script, string path, DefinitionScope scope)
@@ -23,6 +27,9 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
         }
         catch (Exception e)
         {
+            var known = scope.Variables.Select(variable => variable.Name).Concat(Implicit);
+            if (DynamicCSharpParser.TryParse(script) is { Variables: var used } && !used.Except(known).Any())
+                return;
             scope.Fault(path, $"This C# is not supported: {e.Message.TrimEnd('.')}. Write one simple expression, or use JavaScript.");
         }
     }
@@ -31,8 +38,7 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
     {
         try
         {
-            var variables = context.VisibleBlocks().Select(block => block.Variable);
-            return Parse(script, variables, ((Workflow)context.WorkflowContext.Activity).Inputs, context)();
+            return Compile(script, context)();
         }
         catch (Exception e)
         {
@@ -46,6 +52,32 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
             throw new ExpressionException($"Its operations and the characters of its texts exceed {MaxCost}.");
         return node is null || IsAllowed(node) && IsPlain(Nullable.GetUnderlyingType(node.Type) ?? node.Type) ? base.Visit(node)
             : throw new ExpressionException($"'{(node as MethodCallExpression)?.Method.ToString() ?? node.Type.Name}' is not available.");
+    }
+
+    /// <summary>C# would compare two values of the type object by reference.</summary>
+    protected override Node VisitBinary(BinaryExpression node)
+    {
+        var visited = base.VisitBinary(node);
+        if (visited is not BinaryExpression { NodeType: ExpressionType.Equal or ExpressionType.NotEqual } test
+            || (test.Left.Type != typeof(object) && test.Right.Type != typeof(object)))
+            return visited;
+        Node[] operands = [Node.Convert(test.Left, typeof(object)), Node.Convert(test.Right, typeof(object))];
+        var areEqual = Node.Call(typeof(DynamicOperators), nameof(DynamicOperators.AreEqual), null, operands);
+        return test.NodeType == ExpressionType.Equal ? areEqual : Node.Not(areEqual);
+    }
+
+    /// <summary>An expression that cannot be typed beforehand, such as an index into a list, is evaluated dynamically.</summary>
+    private static Func<object?> Compile(string script, ActivityExecutionContext context)
+    {
+        try
+        {
+            var variables = context.VisibleBlocks().Select(block => block.Variable);
+            return Parse(script, variables, ((Workflow)context.WorkflowContext.Activity).Inputs, context);
+        }
+        catch (Exception) when (DynamicCSharpParser.TryParse(script) is { Value: var value })
+        {
+            return () => value(ExpressionGlobals.Of(context));
+        }
     }
 
     private static bool IsPlain(Type type) => type.IsPrimitive || Types.Contains(type);
@@ -66,8 +98,7 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
         foreach (var input in inputs.Where(input => script.Contains(input.Name)))
             Define($"Input_{input.Name}", context?.ExpressionInput.AsReadOnly().GetValueOrDefault(input.Name), input.Type);
         var tree = parser.ParseAsExpression<Func<object?>>(Rewrite(script));
-        new CSharpExpression().Visit(tree.Body);
-        return tree.Compile(preferInterpretation: true);
+        return tree.Update(new CSharpExpression().Visit(tree.Body)!, []).Compile(preferInterpretation: true);
 
         void Define(string name, object? value, Type type) => parser.SetVariable(name, Values.To(value, type), type);
     }

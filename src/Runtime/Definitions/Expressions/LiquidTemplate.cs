@@ -60,17 +60,9 @@ internal static partial class LiquidTemplate
 
     private static Hash GlobalsOf(ActivityExecutionContext context)
     {
-        var variables = new Dictionary<string, object?>();
-        foreach (var block in context.VisibleBlocks())
-            variables.TryAdd(block.Variable.Name, block.Get());
-        var instance = context.WorkflowExecutionContext.Instance;
-        return new Hash
-        {
-            ["Variables"] = Json.Values.Plain(variables),
-            ["Input"] = Json.Values.Plain(context.ExpressionInput),
-            ["WorkflowInstanceId"] = instance.Id,
-            ["WorkflowDefinitionId"] = instance.DefinitionId,
-            ["CorrelationId"] = instance.CorrelationId,
-        };
+        var globals = new Hash();
+        foreach (var (name, value) in ExpressionGlobals.Of(context))
+            globals[name] = Json.Values.Plain(value);
+        return globals;
     }
 }
