@@ -65,6 +65,31 @@ public sealed class OsMaintenanceTests
     }
 
     [Fact]
+    public async Task The_route_of_the_first_release_frees_a_reboot_lock()
+    {
+        const string Route = "api/clusters/demo/reboot-lock/0123456789abcdef";
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await EtcdctlAsync(stage, "put", RebootSemaphore.Key, """{"semaphore":0,"max":1,"holders":["0123456789abcdef"]}""");
+        var remote = await stage.ServeAsync(Token);
+        var viewer = await stage.ServeAsync(Token, "viewer", beside: remote);
+        async Task<int> DeleteAsync(string path, string? key)
+        {
+            remote.Host.Use(key!);
+            using var answer = await remote.Host.Http.DeleteAsync(path, Token);
+            return (int)answer.StatusCode;
+        }
+
+        (await DeleteAsync(Route, viewer.Key)).ShouldBe(403);
+        (await DeleteAsync(Route.Replace("demo", "other"), remote.Key)).ShouldBe(404);
+        (await DeleteAsync(Route, remote.Key)).ShouldBe(204);
+        (await DeleteAsync(Route, remote.Key)).ShouldBe(204);
+        (await SemaphoreAsync(stage)).ShouldBe("""{"semaphore":1,"max":1,"holders":[]}""");
+        (await stage.RunAsync("audit", "--cluster", "demo")).ShouldSucceed().Lines[0]["what"].ShouldBe("Take the reboot lock");
+        await remote.StopAsync();
+    }
+
+    [Fact]
     public async Task Cancelling_in_the_middle_gives_back_both_locks_and_the_cordon()
     {
         await using var stage = new Stage();

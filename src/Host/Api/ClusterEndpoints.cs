@@ -38,6 +38,8 @@ internal static class ClusterEndpoints
             .Answers<IReadOnlyList<ClusterVolume>>("The volumes and snapshots that a cluster has in the cloud.", 404);
         known.MapDelete("/locks/{holder}", UnlockAsync).Audited("Release a lock", AccessRole.Operator)
             .Does("Releases the reboot lock of a machine, or the disruption lock of a run that has ended.", 404, 409);
+        known.MapDelete("/reboot-lock/{machine}", ReleaseRebootLockAsync).Audited("Take the reboot lock", AccessRole.Operator)
+            .Does("Releases the reboot lock of a machine, which its machine id names.", 404);
         known.MapGet("/kubeconfig", KubeconfigAsync).Audited("Read the kubeconfig")
             .Prints(Yaml, "A kubeconfig with a new certificate for one person. Each is recorded.", 404, 409);
         known.MapGet("/kubeconfig/sign-in", SignInAsync)
@@ -151,6 +153,13 @@ internal static class ClusterEndpoints
         await locks.ReleaseAsync(name, holder, cancellationToken);
         return Results.NoContent();
     });
+
+    private static async Task<IResult> ReleaseRebootLockAsync(
+        string name, string machine, ClusterLocks locks, CancellationToken cancellationToken)
+    {
+        await locks.ReleaseRebootLockAsync(name, machine, cancellationToken);
+        return Results.NoContent();
+    }
 
     private static Task<IResult> KubeconfigAsync(
         string name, HttpContext context, ClusterKubeconfig kubeconfig,

@@ -10,8 +10,7 @@ internal sealed class ClusterLocks(IServiceProvider services, DisruptionLock dis
         if ((await disruptionLock.FindAsync(cluster, cancellationToken))?.Owner is not { } owner
             || owner != holder && !owner.StartsWith($"{holder}/", StringComparison.Ordinal))
         {
-            // Resolved on use, because it needs node connections, which a host without a cloud does not have.
-            await services.GetRequiredService<RebootLock>().ReleaseAsync(cluster, holder, cancellationToken);
+            await ReleaseRebootLockAsync(cluster, holder, cancellationToken);
             return;
         }
 
@@ -21,4 +20,8 @@ internal sealed class ClusterLocks(IServiceProvider services, DisruptionLock dis
                 $"Run '{run}' holds it and is still under way. To stop the run and release the lock, use `masterplan runs cancel {run}`.");
         await disruptionLock.ReleaseAsync(cluster, owner, cancellationToken);
     }
+
+    /// <summary>The lock is resolved on use, because it needs node connections, which a host without a cloud does not have.</summary>
+    public Task ReleaseRebootLockAsync(string cluster, string machine, CancellationToken cancellationToken) =>
+        services.GetRequiredService<RebootLock>().ReleaseAsync(cluster, machine, cancellationToken);
 }
