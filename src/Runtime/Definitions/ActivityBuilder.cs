@@ -29,6 +29,7 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         _parent = new ActivityNode(activity, descriptor, parent);
         parent?.Children.Add(_parent);
         ReadMembers(activity, descriptor, json, path);
+        NoteIgnoredInputs(activity, descriptor, json, path);
         if (activity is WorkflowDefinitionActivity user && used is { } found)
         {
             (user.Type, user.Version) = (descriptor.TypeName, descriptor.Version);
@@ -83,6 +84,20 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         (activity as IReadsDefinition)?.Read(json, path, this);
         if (container is not null)
             Scope.Leave();
+    }
+
+    /// <summary>No fault, because every release has accepted them, and Elsa's activities have inputs that ours lack.</summary>
+    private void NoteIgnoredInputs(Activity activity, ActivityDescriptor descriptor, JsonObject json, string path)
+    {
+        foreach (var (name, member) in json)
+        {
+            var value = ((member as JsonObject)?["expression"] as JsonObject)?["value"];
+            if (value is null || References.Text(value) is "" || descriptor.Inputs.Any(input => input.JsonName == name))
+                continue;
+            var known = string.Join(", ", descriptor.Inputs.Where(input => input.IsBrowsable).Select(input => input.JsonName));
+            Scope.IgnoredInputs.Add(new($"{path}.{name}", $"The step '{activity.Id}' ignores '{name}', because {descriptor.TypeName} "
+                + $"has no such input. It has: {(known.Length > 0 ? known : "none")}."));
+        }
     }
 
     private void ReadInput(Activity activity, InputDescriptor input, JsonObject json, string path)

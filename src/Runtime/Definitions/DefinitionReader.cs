@@ -32,9 +32,18 @@ internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActiv
             ?? throw new DefinitionException(References.Text(document["definitionId"]) ?? References.Text(document["name"]) ?? "?", faults);
     }
 
-    public (WorkflowGraph? Graph, IReadOnlyList<DefinitionFault> Faults) TryRead(JsonObject document)
+    public (WorkflowGraph? Graph, IReadOnlyList<DefinitionFault> Faults) TryRead(JsonObject document) =>
+        TryRead(document, new DefinitionScope(expressions));
+
+    public IReadOnlyList<DefinitionFault> IgnoredInputs(JsonObject document)
     {
         var scope = new DefinitionScope(expressions);
+        TryRead(document, scope);
+        return scope.IgnoredInputs;
+    }
+
+    private (WorkflowGraph? Graph, IReadOnlyList<DefinitionFault> Faults) TryRead(JsonObject document, DefinitionScope scope)
+    {
         var builder = new ActivityBuilder(this, scope);
         if (References.Text(document["definitionId"]) is not { Length: > 0 })
             scope.Fault("definitionId", "The definition has no definitionId.");

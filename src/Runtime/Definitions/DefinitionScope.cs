@@ -8,6 +8,8 @@ internal sealed class DefinitionScope(ExpressionChecker expressions)
 
     public IReadOnlyList<DefinitionFault> Faults => _faults;
 
+    public List<DefinitionFault> IgnoredInputs { get; } = [];
+
     public IEnumerable<Variable> Variables => _variables.SelectMany(scope => scope);
 
     public IReadOnlyList<ArgumentDefinition> Inputs { get; set; } = [];

@@ -54,6 +54,9 @@ public interface IWorkflowDefinitions
 
     /// <summary>Empty if the definition can run.</summary>
     IReadOnlyList<DefinitionFault> Validate(string json);
+
+    /// <summary>What is probably a mistake, but does not prevent publishing: unreachable steps and unknown inputs.</summary>
+    IReadOnlyList<string> Warnings(JsonObject document);
 }
 
 public sealed record WorkflowDefinition : DefinitionSummary

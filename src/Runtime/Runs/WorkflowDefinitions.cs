@@ -146,6 +146,12 @@ internal sealed partial class WorkflowDefinitions(
         }
     }
 
+    public IReadOnlyList<string> Warnings(JsonObject document) =>
+    [
+        .. UnreachableSteps.Find(document).Select(step => $"No run can reach the step '{step}': no line leads to it from the start."),
+        .. reader.IgnoredInputs(document).Select(input => input.ToString()),
+    ];
+
     public void Dispose() => _changing.Dispose();
 
     private static string IdOf(JsonObject document) => References.Text(document["definitionId"]) is { Length: > 0 } id

@@ -68,8 +68,7 @@ internal static class DefinitionChangeEndpoints
             AlreadyPublished = alreadyPublished,
             ConsumingWorkflowCount = Updated(definition.Consumers).Count(),
             ValidationErrors = Array.Empty<object>(),
-            Warnings = definition.IsPublished ? UnreachableSteps.Find(definition.Document)
-            .Select(step => $"No run can reach the step '{step}': no line leads to it from the start.") : [],
+            Warnings = definition.IsPublished ? models.Warnings(definition) : [],
         });
 
     private static IEnumerable<string> Updated(IEnumerable<ConsumerUpdate> consumers) =>
@@ -118,8 +117,12 @@ internal static class DefinitionChangeEndpoints
             {
                 var latest = await definitions.FindAsync(id, cancellationToken: cancellationToken);
                 (latest is null ? notFound : latest.IsPublished ? already : done).Add(id);
-                if (latest is { IsPublished: false })
-                    consumers.AddRange((await definitions.PublishAsync(id, cancellationToken)).Consumers);
+                if (latest is not { IsPublished: false })
+                    continue;
+                var published = await definitions.PublishAsync(id, cancellationToken);
+                consumers.AddRange(published.Consumers);
+                if (definitions.Warnings(published.Document) is { Count: > 0 } found)
+                    warnings[id] = found;
             }
             catch (DefinitionException exception)
             {
