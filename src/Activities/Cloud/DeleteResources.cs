@@ -17,10 +17,12 @@ public sealed class DeleteResources : CloudActivity
     [Input(DisplayName = "Only unplanned", Description = "Deletes only what the cluster's plan no longer has.")]
     public Input<bool> OnlyUnplanned { get; set; } = new(false);
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
+        AdvanceAsync(scope, scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string kind, bool onlyUnplanned)
     {
-        var kind = scope.Context.Get(Kind) ?? "";
-        var planned = scope.Context.Get(OnlyUnplanned)
+        var planned = onlyUnplanned
             ? scope.Plan.Resources.Where(one => one.Kind == kind).Select(one => one.Name).ToHashSet(StringComparer.Ordinal) : [];
         var entries = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).Where(entry => entry.Kind == kind).ToList();
         // A new API key has the name of the old one.

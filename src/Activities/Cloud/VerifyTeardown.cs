@@ -9,6 +9,8 @@ public sealed class VerifyTeardown : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        if (await CloudActivity.ConvergeAsync(scope, () => DeleteVolumeKeyAsync(scope)) is { IsDone: false } deleting)
+            return deleting;
         var left = new List<string>();
         foreach (var kind in CloudResources.Kinds)
         {
@@ -35,5 +37,15 @@ public sealed class VerifyTeardown : ClusterActivity
         await scope.Registry.ForgetAsync(scope.Cluster, scope.CancellationToken);
         scope.Secrets.DeleteAll(scope.Cluster);
         return Progress.Done;
+    }
+
+    /// <summary>The teardown of the first release has no steps for the key and its role. They stay while a node could use them.</summary>
+    private static async Task<CloudStep> DeleteVolumeKeyAsync(ClusterScope scope)
+    {
+        var held = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).Select(entry => entry.Kind).ToHashSet();
+        if (held.Contains(ResourceKinds.Instance))
+            return CloudStep.Settled;
+        var step = await DeleteResources.AdvanceAsync(scope, ResourceKinds.ApiKey, onlyUnplanned: false);
+        return step.IsSettled ? await DeleteResources.AdvanceAsync(scope, ResourceKinds.IamRole, onlyUnplanned: false) : step;
     }
 }

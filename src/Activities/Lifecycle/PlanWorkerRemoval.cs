@@ -30,16 +30,27 @@ public sealed class PlanWorkerRemoval : ClusterActivity
     DisplayName = "Lower number of workers")]
 public sealed class LowerWorkers : ClusterActivity
 {
-    [Required]
     [Input(DisplayName = "Nodes", Description = "The names of the removed workers.")]
     public Input<List<string>> Nodes { get; set; } = default!;
+
+    [Input(DisplayName = "Workers", Description = "Retired: the total number of workers that stay.", IsBrowsable = false)]
+    public Input<int?> Workers { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.SpecYaml;
-        var next = WorkerRemoval.Without(scope.Plan, known, scope.Context.Get(Nodes) ?? []);
+        var next = WorkerRemoval.Without(scope.Plan, known, Removed(scope));
         if (next != known)
             await scope.Registry.AcceptAsync(scope.Cluster, next, scope.CancellationToken);
         return Progress.Done;
+    }
+
+    private IReadOnlyCollection<string> Removed(ClusterScope scope)
+    {
+        if (scope.Context.Get(Nodes) is { } named)
+            return named;
+        if (Workers is not null)
+            return WorkerRemoval.Surplus(scope.Plan, scope.Context.Get(Workers));
+        return Nodes is not null ? [] : throw new ConfigurationException($"The step '{scope.Step}'", "nodes", "Name the removed workers.");
     }
 }

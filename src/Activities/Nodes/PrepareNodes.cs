@@ -10,11 +10,14 @@ public sealed class PrepareNodes : ClusterActivity
     [Input(DisplayName = "Version", Description = "The Kubernetes version to fetch, as v1.37.1.")]
     public Input<string> TargetVersion { get; set; } = default!;
 
-    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
+        PrepareAsync(scope, scope.Plan.AllNodes, scope.Context.Get(TargetVersion) ?? "");
+
+    internal static async Task<Progress> PrepareAsync(ClusterScope scope, IEnumerable<PlannedNode> nodes, string targetVersion)
     {
-        var version = KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "");
+        var version = KubernetesVersion.Parse(targetVersion);
         var kubelet = await KubeletAsync(scope, version);
-        return await scope.OnEachAsync(scope.Plan.AllNodes, async node =>
+        return await scope.OnEachAsync(nodes, async node =>
         {
             foreach (var pod in (await scope.ConfigurationAsync(node.Name, version)).StaticPods)
                 await node.PullAsync(pod.Image, scope.CancellationToken);

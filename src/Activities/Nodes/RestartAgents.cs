@@ -4,7 +4,13 @@ namespace Masterplan.Activities.Nodes;
     DisplayName = "Restart node agents")]
 public sealed class RestartAgents : ClusterActivity
 {
-    protected override Task<Progress> AttemptAsync(ClusterScope scope) => scope.OnEachAsync(scope.Plan.AllNodes, async node =>
+    [Input(DisplayName = "Node", Description = "Retired: limits the step to one node.", IsBrowsable = false)]
+    public Input<string> Node { get; set; } = default!;
+
+    protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
+        scope.OnEachAsync(scope.NamedOrAll(Node, scope.Plan.AllNodes), node => RestartAsync(scope, node));
+
+    private static async Task<Progress?> RestartAsync(ClusterScope scope, INode node)
     {
         var mark = TextFile.Readable(NodePaths.AgentsRestarted, $"{scope.Run}\n");
         if ((await node.InspectAsync([mark.Path], scope.CancellationToken)).GetValueOrDefault(mark.Path) == mark.Fact)
@@ -12,5 +18,5 @@ public sealed class RestartAgents : ClusterActivity
         await scope.RestartAsync(node, scope.Plan.Spec.Network.IsFlannel() ? [NodeUnits.Flanneld, NodeUnits.Kubelet] : [NodeUnits.Kubelet]);
         await node.UploadAsync([mark], scope.CancellationToken);
         return null;
-    });
+    }
 }

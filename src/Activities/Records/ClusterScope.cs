@@ -14,10 +14,14 @@ public sealed class ClusterScope(ActivityExecutionContext context, ClusterPlan p
     public static string RunOf(ActivityExecutionContext context) =>
         context.TryGetWorkflowInput<string>("Run", out var run) && run is { Length: > 0 } ? run : context.WorkflowExecutionContext.Id;
 
-    /// <summary>An awaited child that declares the input "Run" is part of its parent's run, unless the step names its cluster.</summary>
+    /// <summary>
+    /// An awaited child that declares the input "Run" is part of its parent's run, unless the step names its cluster. So is the bootstrap
+    /// of the first release, which declares "Spec" but no "Run".
+    /// </summary>
     public static IReadOnlyDictionary<string, string> InheritedInput(
         ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given) =>
-        declared.Contains("Run") && !given.Contains("Cluster") && parent.TryGetWorkflowInput<string>("Cluster", out var cluster)
+        declared.Any(name => name is "Run" or "Spec") && !given.Contains("Cluster")
+            && parent.TryGetWorkflowInput<string>("Cluster", out var cluster)
             ? new Dictionary<string, string> { ["Cluster"] = cluster ?? "", ["Run"] = RunOf(parent) }
             : [];
 
@@ -38,6 +42,10 @@ public sealed class ClusterScope(ActivityExecutionContext context, ClusterPlan p
     public DisruptionLock DisruptionLock => Context.GetRequiredService<DisruptionLock>();
 
     public ClusterSecrets Secrets => Context.GetRequiredService<ClusterSecrets>();
+
+    /// <summary>A step with the retired input "Node" means one node. An empty value is an error, and never means all.</summary>
+    internal IReadOnlyList<PlannedNode> NamedOrAll(Input<string>? node, IEnumerable<PlannedNode> all) =>
+        node is null ? [.. all] : [Plan.Node(Context.Get(node) ?? "")];
 
     public Task ChangeAsync(IReadOnlyCollection<Change> changes, Func<Task> make) => ChangeAsync(
         changes,

@@ -16,7 +16,8 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         await checks.SameCloudAsync();
         if (definitionId != "cluster-teardown")
             await checks.SecretsAsync();
-        var faults = webhooks.Faults(input.Text(ClusterWorkflows.Webhook));
+        IReadOnlyList<ConfigurationFault> faults =
+            [.. await LackingAsync(definitionId, input, cancellationToken), .. webhooks.Faults(input.Text(ClusterWorkflows.Webhook))];
         try
         {
             await ClusterWorkflows.Find(definitionId)!.CheckAsync(checks);
@@ -90,6 +91,19 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
             throw new ConfigurationException("The header Idempotency-Key", "",
                 $"Its value came before with a request for something else, which started run '{known.Id}'. Send another one.");
         return known.Id;
+    }
+
+    /// <summary>A workflow that ignored the pool, for example, would change another one.</summary>
+    private async Task<IEnumerable<ConfigurationFault>> LackingAsync(
+        string definitionId, RunInput input, CancellationToken cancellationToken)
+    {
+        var workflow = ClusterWorkflows.Find(definitionId)!;
+        var asked = workflow.Later.Where(name => ClusterWorkflow.Matters(name, input.Text(name))).ToList();
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        if (asked.Count == 0 || await definitions.FindAsync(definitionId, VersionOptions.Published, cancellationToken) is not { } published)
+            return [];
+        var declared = RunInputReader.Offered(published.Document["inputs"] as JsonArray).Select(one => $"{one["name"]}");
+        return asked.Except(declared).Select(workflow.Lacks);
     }
 
     private static void Refuse(string definitionId, IReadOnlyList<ConfigurationFault> faults)

@@ -17,8 +17,8 @@ internal static class ClusterWorkflows
     private static readonly ClusterWorkflow[] All =
     [
         new("cluster-bootstrap", [Cluster], checks => checks.BootstrapAsync()),
-        new("worker-add", [Cluster, Workers], checks => checks.WorkerAddAsync()) { Distinct = [Pool] },
-        new("worker-remove", [Cluster], checks => checks.WorkerRemoveAsync()) { Distinct = [Workers, Pool, Nodes] },
+        new("worker-add", [Cluster, Workers], checks => checks.WorkerAddAsync()) { Distinct = [Pool], Later = [Pool] },
+        new("worker-remove", [Cluster], checks => checks.WorkerRemoveAsync()) { Distinct = [Workers, Pool, Nodes], Later = [Pool, Nodes] },
         new("cluster-upgrade", [Cluster, Version], checks => checks.UpgradeAsync()),
         new("os-maintenance", [Cluster], checks => checks.MaintenanceAsync()) { ServesAll = true },
         new("master-replace", [Cluster, Node], checks => checks.MasterReplaceAsync()),
@@ -26,7 +26,7 @@ internal static class ClusterWorkflows
         new("encryption-key-rotation", [Cluster], checks => checks.KnownAsync()),
         new("cluster-backup", [Cluster], checks => checks.KnownAsync()) { ServesAll = true },
         new("cluster-restore", [Cluster, Backup], checks => checks.RestoreAsync()),
-        new("cluster-teardown", [Cluster], checks => checks.KnownAsync()),
+        new("cluster-teardown", [Cluster], checks => checks.KnownAsync()) { Later = [DeleteVolumes] },
     ];
 
     /// <summary>A cluster has at most one run of these under way.</summary>
@@ -42,6 +42,24 @@ internal sealed record ClusterWorkflow(string DefinitionId, IReadOnlyList<string
 
     /// <summary>Optional inputs by which two runs differ, as they do by required ones.</summary>
     public IReadOnlyList<string> Distinct { get; init; } = [];
+
+    /// <summary>Optional inputs that the workflow did not have in every release, so that an edited version may lack them.</summary>
+    public IReadOnlyList<string> Later { get; init; } = [];
+
+    /// <summary>Whether a later input asks for more than the workflow does without it.</summary>
+    public static bool Matters(string input, object? value)
+    {
+        var text = value?.ToString() ?? "";
+        return input switch
+        {
+            ClusterWorkflows.Pool => ClusterPlan.PoolName(text) != ClusterPlan.PoolName(null),
+            ClusterWorkflows.DeleteVolumes => text.Length > 0 && !text.Equals(bool.FalseString, StringComparison.OrdinalIgnoreCase),
+            _ => text.Length > 0,
+        };
+    }
+
+    public ConfigurationFault Lacks(string input) => new(RunInputReader.Path(input),
+        $"The published version of '{DefinitionId}' does not have this input. Add it in Studio, or take the shipped version.");
 }
 
 internal static class RunInputReader
@@ -63,7 +81,13 @@ internal static class RunInputReader
         var values = new Dictionary<string, object?>(StringComparer.Ordinal);
         foreach (var (member, value) in Members(content))
         {
-            if (!names.TryGetValue(member, out var name))
+            var later = workflow.Later.FirstOrDefault(input => input.Equals(member, StringComparison.OrdinalIgnoreCase));
+            if (later is not null && !names.ContainsKey(later))
+            {
+                if (ClusterWorkflow.Matters(later, value))
+                    faults.Add(workflow.Lacks(later));
+            }
+            else if (!names.TryGetValue(member, out var name))
                 faults.Add(new(member,
                     $"There is no such input; '{workflow.DefinitionId}' has {string.Join(", ", names.Keys.Select(Path))}."));
             else if (value is null)

@@ -131,6 +131,9 @@ public sealed class BulkDispatchWorkflows : Activity
         if (CorrelationIdFunction.Expression is { Type: "Literal", Value: null })
             return null;
         context.DeclareVariable(context.Get(DefaultItemInputKey) ?? "Item", item);
+        // Definitions of the first release read the item under this name, whatever the key is.
+        if (context.ParentActivityExecutionContext?.GetVariable("Item") is null && !context.ExpressionInput.ContainsKey("Item"))
+            context.DeclareVariable("Item", item);
         return Values.To<string>(context.Evaluate(CorrelationIdFunction.Expression, typeof(string)));
     }
 

@@ -37,6 +37,9 @@ public sealed class InputAttribute : Attribute
     /// <summary>False if the activity evaluates the expression itself.</summary>
     public bool AutoEvaluate { get; set; } = true;
 
+    /// <summary>False hides a retired input in the designer. Definitions that set it keep working.</summary>
+    public bool IsBrowsable { get; set; } = true;
+
     /// <summary>Keeps the value out of the execution record.</summary>
     public bool CanContainSecrets { get; set; }
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 
@@ -22,7 +23,7 @@ internal static partial class ActivityDescriptors
             Description = attribute?.Description,
             Kind = attribute?.Kind ?? ActivityKind.Action,
             IsContainer = typeof(IVariableContainer).IsAssignableFrom(type),
-            IsBrowsable = !typeof(IHidden).IsAssignableFrom(type),
+            IsBrowsable = !typeof(IHidden).IsAssignableFrom(type) && type.GetCustomAttribute<BrowsableAttribute>()?.Browsable != false,
             IsStart = typeof(IStart).IsAssignableFrom(type),
             IsResilient = typeof(IResilient).IsAssignableFrom(type),
             IsTerminal = typeof(ITerminal).IsAssignableFrom(type),
@@ -63,6 +64,7 @@ internal static partial class ActivityDescriptors
             Options = attribute.Options,
             Order = attribute.Order,
             IsWrapped = isWrapped,
+            IsBrowsable = attribute.IsBrowsable,
             IsRequired = property.GetCustomAttribute<RequiredAttribute>() is not null,
             IsSensitive = attribute.CanContainSecrets,
             AutoEvaluate = attribute.AutoEvaluate,

@@ -4,21 +4,28 @@ namespace Masterplan.Activities.Etcd.Backups;
     + "at once, and replaces etcd's data with the staged data. The old data is kept until the next restore.", DisplayName = "Restore etcd")]
 public sealed class RestoreEtcd : ClusterActivity
 {
+    [Input(DisplayName = "Node", Description = "Retired: limits the step to one master.", IsBrowsable = false)]
+    public Input<string> Node { get; set; } = default!;
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        var masters = scope.NamedOrAll(Node, scope.Plan.Masters);
         // Data must not move while a member or an API server uses it.
-        if (await scope.OnEachAsync(scope.Plan.Masters, node => StopAsync(scope, node)) is { IsDone: false } stopping)
+        if (await scope.OnEachAsync(masters, node => StopAsync(scope, node)) is { IsDone: false } stopping)
             return stopping;
-        await scope.OnEachAsync(scope.Plan.Masters, node => SwapAsync(scope, node));
+        await scope.OnEachAsync(masters, node => SwapAsync(scope, node));
         scope.Secrets.SaveEncryptionKeys(scope.Cluster, EncryptionKey.Revive(scope.Secrets.EncryptionKeys(scope.Cluster)));
         return Progress.Done;
     }
 
+    /// <summary>All masters stop together, so they also start etcd together again.</summary>
+    internal static Task TakeOutOfServiceAsync(ClusterScope scope, string master) =>
+        scope.Registry.RememberAsync(scope.Cluster, master, row => (row.ConfiguredAt, row.EtcdJoins) = (null, null),
+            scope.CancellationToken);
+
     private static async Task<Progress?> SwapAsync(ClusterScope scope, INode node)
     {
-        // All masters stop together, so they also start etcd together again.
-        await scope.Registry.RememberAsync(scope.Cluster, node.Name, row => (row.ConfiguredAt, row.EtcdJoins) = (null, null),
-            scope.CancellationToken);
+        await TakeOutOfServiceAsync(scope, node.Name);
         foreach (var data in EtcdCluster.All.Select(etcd => new RestoredData(node, etcd, scope.Run, scope.CancellationToken)))
         {
             if (!await data.IsDoneAsync())
@@ -28,7 +35,7 @@ public sealed class RestoreEtcd : ClusterActivity
         return null;
     }
 
-    private static async Task<Progress?> StopAsync(ClusterScope scope, INode node)
+    internal static async Task<Progress?> StopAsync(ClusterScope scope, INode node)
     {
         if ((await node.InactiveAsync([NodeUnits.InfraEtcd], scope.CancellationToken)).Count == 0)
             await scope.ChangeAsync(

@@ -13,12 +13,15 @@ public sealed class StageEtcdRestore : ClusterActivity
     [Input(DisplayName = "Revision", Description = "The revision at which the etcd clusters continue, the same on all masters.")]
     public Input<string> Revision { get; set; } = default!;
 
+    [Input(DisplayName = "Node", Description = "Retired: limits the step to one master.", IsBrowsable = false)]
+    public Input<string> Node { get; set; } = default!;
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
         var backup = await backups.FindAsync(scope.Cluster, scope.Context.Get(Backup) ?? "", scope.CancellationToken);
         var revision = long.Parse(scope.Context.Get(Revision) ?? "", CultureInfo.InvariantCulture);
-        return await scope.OnEachAsync(scope.Plan.Masters, async node =>
+        return await scope.OnEachAsync(scope.NamedOrAll(Node, scope.Plan.Masters), async node =>
         {
             foreach (var data in EtcdCluster.All.Select(etcd => new RestoredData(node, etcd, scope.Run, scope.CancellationToken)))
             {

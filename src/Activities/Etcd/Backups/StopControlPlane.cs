@@ -1,0 +1,19 @@
+using System.ComponentModel;
+
+namespace Masterplan.Activities.Etcd.Backups;
+
+[Browsable(false)]
+[Activity("Masterplan", "Nodes",
+    "Stops the control plane and both etcd members of a master, until it is configured again. Retired: 'Restore etcd' does this itself.",
+    DisplayName = "Stop control plane")]
+public sealed class StopControlPlane : NodeActivity
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    {
+        await using var node = await scope.OpenAsync(name);
+        if (await RestoreEtcd.StopAsync(scope, node) is { } stopping)
+            return stopping;
+        await RestoreEtcd.TakeOutOfServiceAsync(scope, name);
+        return Progress.Done;
+    }
+}
