@@ -90,17 +90,20 @@ public sealed class ReleasedWorkflowsTests
             await records.Definitions.ImportAsync(await File.ReadAllTextAsync(file, Token), Token);
     }
 
+    private static async Task ShouldBeSettledAsync(Stage stage) =>
+        (await stage.ChangesAsync((await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Run)).ShouldBeEmpty();
+
     private static async Task BuildAsync(Stage stage, bool installsVolumes)
     {
         var receiver = stage.Own(new Receiver());
-        var spec = stage.Spec(3, 1, more: "");
+        var spec = stage.Spec(3, 2, more: "");
         var built = (await stage.RunAsync("bootstrap", "demo", "--spec", spec, "--webhook", receiver.Url)).ShouldSucceed();
         (await receiver.NextAsync()).Body.ShouldContain("\"event\":\"succeeded\"");
         built.Summary["warnings"].Contains("volumes", StringComparison.Ordinal).ShouldBe(!installsVolumes, built.ToString());
         if (!installsVolumes)
-            spec = stage.Spec(3, 1, "addOns: { volumes: false, networkPolicies: false }");
+            spec = stage.Spec(3, 2, "addOns: { volumes: false, networkPolicies: false }");
         (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
-        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
+        await ShouldBeSettledAsync(stage);
         await stage.ShouldBeAsPlannedAsync();
     }
 
@@ -118,7 +121,7 @@ public sealed class ReleasedWorkflowsTests
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldSucceed();
         var versions = await stage.KubectlAsync("get", "nodes", "-o", "jsonpath={.items[*].status.nodeInfo.kubeletVersion}");
         versions.ShouldSucceed().Output.Split(' ').ShouldBe(Enumerable.Repeat("v1.37.1", 5));
-        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
+        await ShouldBeSettledAsync(stage);
     }
 
     private static async Task RestoreAsync(Stage stage)
