@@ -92,7 +92,13 @@ internal static class RunDetailText
             Console.WriteLine(missed);
         foreach (var incident in detail.Incidents)
             LiveView.WriteLabelled($"[red]incident at '{incident.DisplayName}'[/] ({incident.Resolution ?? "open"})", incident.Message);
-        if (detail.Open.Any())
+        if (detail.Blocked is { } blocked)
+        {
+            if (detail.Open.All(incident => incident.Message != blocked))
+                Console.WriteLine(blocked);
+            Console.WriteLine(RunDetail.CancelAdvice(run.Id));
+        }
+        else if (detail.Open.Any())
             Console.WriteLine($"Fix the cause, then: ./masterplan runs retry {run.Id}");
     }
 }

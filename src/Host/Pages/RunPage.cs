@@ -20,6 +20,7 @@ internal sealed class RunPage(IWorkflowInstances instances, IRunHistory history,
             PageSection.Announcement($"{detail.Run.Definition} {detail.Run.Status}, {Words.Count(done, "step", "steps")} "
                 + $"done{(detail.Open.Any() ? $", {Words.Count(detail.Open.Count(), "open incident", "open incidents")}" : "")}"),
             new("head", Head(detail.Run, done, detail.Changes.Count)),
+            new("blocked", Blocked(detail)),
             new("missed", detail.Missed is null ? Html.Empty : Html.Of($"<p class=\"error\">{detail.Missed}</p>")),
             new("warnings", Html.Each(detail.Warnings, warning => Html.Of($"<p class=\"notice\">{warning}</p>"))),
             new("actions", mayAct ? Html.Each(RunAction.All.Where(action => action.IsOffered(detail.Run)), action => Button(action, id))
@@ -31,6 +32,11 @@ internal sealed class RunPage(IWorkflowInstances instances, IRunHistory history,
             new("timeline", Html.Of($"<h2>Steps</h2>{RunTimeline.Draw(detail, clock.GetUtcNow())}")),
         ];
     }
+
+    private static Html Blocked(RunDetail detail) => detail.Blocked is null ? Html.Empty : Html.Of($"""
+        <p class="error">{detail.Blocked}</p>
+        <p>Cancel the run, which releases its locks and cordons, and start it again.</p>
+        """);
 
     private static Html Head(RunLine run, int done, int changed) => Html.Of($"""
         <h1>{run.Definition} {(run.Cluster is { } cluster ? Html.Of($"<span class=\"quiet\">of</span> {cluster}") : Html.Empty)}</h1>

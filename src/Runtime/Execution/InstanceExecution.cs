@@ -100,7 +100,7 @@ internal sealed class InstanceExecution(
                     await SkipAsync(context);
                 break;
             case WorkItemKind.Cancel:
-                await CancelAsync();
+                await RunRelease.CancelAsync(workflow, services.Store.Engine);
                 break;
             case WorkItemKind.Pause:
             case WorkItemKind.Resume:
@@ -137,26 +137,7 @@ internal sealed class InstanceExecution(
         await invoker.SkipAsync(context);
     }
 
-    private async Task CancelAsync()
-    {
-        var instance = Instance.ToInstance();
-        foreach (var handler in workflow.ServiceProvider.GetServices<IWorkflowCancellationHandler>())
-            await TryReleaseAsync(() => handler.OnCancellingAsync(instance, CancellationToken.None));
-        workflow.FinishReason = FinishReason.Cancelled;
-    }
-
-    /// <summary>Errors do not prevent the end of the run. If the database is unavailable, the whole step runs again.</summary>
-    private async Task TryReleaseAsync(Func<Task> release)
-    {
-        try
-        {
-            await release();
-        }
-        catch (Exception e) when (!services.Store.Engine.IsAwayFor(e))
-        {
-            workflow.RootContext.AddExecutionLogEntry("Error", $"Releasing the run's locks failed: {e.Message}");
-        }
-    }
+    private Task TryReleaseAsync(Func<Task> release) => RunRelease.TryAsync(workflow, services.Store.Engine, release);
 
     /// <summary>An edited workflow may complete without doing its work.</summary>
     private async Task CheckResultAsync()

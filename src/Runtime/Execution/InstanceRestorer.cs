@@ -19,6 +19,8 @@ internal static class InstanceRestorer
                 RestoreValues(workflow, part);
         }
 
+        if (!contexts.Exists(state => state.ParentId is null))
+            throw new InvalidOperationException($"The stored state of run '{workflow.Id}' is incomplete.");
         RestoreContexts(workflow, graph, contexts);
         foreach (var part in variables)
             RestoreVariable(workflow, part);

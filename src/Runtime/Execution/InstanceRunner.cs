@@ -66,9 +66,25 @@ internal sealed class InstanceRunner(
 
     private async Task RunAsync(LoadedInstance loaded, RunSlot slot, CancellationToken stopping)
     {
-        var graph = await graphs.GetAsync(loaded.Row.DefinitionVersionId);
         await using var scope = scopes.CreateAsyncScope();
-        var workflow = InstanceRestorer.Restore(loaded, graph, scope.ServiceProvider, slot.Cancellation.Token);
+        WorkflowExecutionContext workflow;
+        try
+        {
+            var graph = await graphs.GetAsync(loaded.Row.DefinitionVersionId);
+            workflow = InstanceRestorer.Restore(loaded, graph, scope.ServiceProvider, slot.Cancellation.Token);
+        }
+        catch (Exception e) when (BlockedRuns.Blocks(e, store.Engine))
+        {
+            await new BlockedRuns(store, services).HandleAsync(loaded, e, scope.ServiceProvider, stopping);
+            return;
+        }
+
+        if (!BlockedRuns.TryUnblock(workflow, loaded.WorkItems))
+        {
+            await store.ReleaseAsync(loaded.Row);
+            return;
+        }
+
         var invoker = new ActivityInvoker(workflow, store.Engine, options, events);
         using var logScope = log.BeginScope(new Dictionary<string, object?>(StringComparer.Ordinal)
         {

@@ -15,6 +15,30 @@ public interface IRunAnnouncer
 /// </summary>
 public sealed record RunAnnouncement(string EventName, object Payload, string? CorrelationId = null);
 
+internal static class RunRelease
+{
+    public static async Task CancelAsync(WorkflowExecutionContext workflow, StoreEngine engine)
+    {
+        var instance = workflow.Instance.ToInstance();
+        foreach (var handler in workflow.ServiceProvider.GetServices<IWorkflowCancellationHandler>())
+            await TryAsync(workflow, engine, () => handler.OnCancellingAsync(instance, CancellationToken.None));
+        workflow.FinishReason = FinishReason.Cancelled;
+    }
+
+    /// <summary>Errors do not prevent the end of the run. If the database is unavailable, the whole step runs again.</summary>
+    public static async Task TryAsync(WorkflowExecutionContext workflow, StoreEngine engine, Func<Task> release)
+    {
+        try
+        {
+            await release();
+        }
+        catch (Exception e) when (!engine.IsAwayFor(e))
+        {
+            workflow.RootContext.AddExecutionLogEntry("Error", $"Releasing the run's locks failed: {e.Message}");
+        }
+    }
+}
+
 internal static class Announcements
 {
     public static async Task AddAsync(WorkflowExecutionContext workflow)

@@ -110,7 +110,8 @@ internal static class InstanceSelection
         if (filter.Status is { } status) rows = rows.Where(row => row.Status == status);
         if (filter.Statuses.Count > 0) rows = rows.Where(row => filter.Statuses.Contains(row.Status));
         if (filter.SubStatuses.Count > 0) rows = rows.Where(row => filter.SubStatuses.Contains(row.SubStatus));
-        if (filter.IsPaused is { } isPaused) rows = rows.Where(row => row.IsPaused == isPaused);
+        if (filter.IsPaused is { } isPaused)
+            rows = rows.Where(row => row.IsPaused == isPaused && row.SubStatus != WorkflowSubStatus.Interrupted);
         if (filter.HasIncidents is { } hasIncidents) rows = rows.Where(row => row.IncidentCount > 0 == hasIncidents);
         if (filter.ParentInstanceId is { } parent) rows = rows.Where(row => row.ParentInstanceId == parent);
         if (filter.RootInstanceId is { } root) rows = rows.Where(row => row.RootInstanceId == root);

@@ -1,6 +1,6 @@
 namespace Masterplan.Runtime.Runs;
 
-internal sealed class RunHistory(RuntimeStore store) : IRunHistory
+internal sealed class RunHistory(RuntimeStore store, WorkflowGraphs graphs) : IRunHistory
 {
     public async Task<ActivityExecutionRecord?> FindExecutionAsync(string id, CancellationToken cancellationToken = default)
     {
@@ -25,6 +25,32 @@ internal sealed class RunHistory(RuntimeStore store) : IRunHistory
 
     public async Task<RunTree> TreeAsync(
         string instanceId, IReadOnlyCollection<string> eventNames, CancellationToken cancellationToken = default)
+    {
+        var tree = await ReadTreeAsync(instanceId, eventNames, cancellationToken);
+        return tree with { Blocked = await BlockedAsync(tree) };
+    }
+
+    /// <summary>A run that nothing has woken since an update has no incident yet.</summary>
+    private async Task<string?> BlockedAsync(RunTree tree)
+    {
+        var unfinished = tree.Instances.Where(run => run.Status == WorkflowStatus.Running);
+        foreach (var run in unfinished.DistinctBy(run => run.DefinitionVersionId))
+        {
+            try
+            {
+                await graphs.GetAsync(run.DefinitionVersionId);
+            }
+            catch (Exception e) when (BlockedRuns.Blocks(e, store.Engine))
+            {
+                return BlockedRuns.Describe(run, e);
+            }
+        }
+
+        return tree.Incidents.FirstOrDefault(one => one is { ResolvedAt: null, ExceptionType: BlockedRuns.IncidentType })?.Message;
+    }
+
+    private async Task<RunTree> ReadTreeAsync(
+        string instanceId, IReadOnlyCollection<string> eventNames, CancellationToken cancellationToken)
     {
         await using var context = store.Read();
         await using var snapshot = await store.SnapshotAsync(context, cancellationToken);
@@ -104,4 +130,8 @@ public sealed record JournalLine(
 /// input.
 /// </summary>
 public sealed record RunTree(IReadOnlyList<WorkflowInstance> Instances, IReadOnlyList<ActivityExecutionRecord> Executions,
-    IReadOnlyList<JournalEntry> Journal, IReadOnlyList<Bookmark> Due, IReadOnlyList<Incident> Incidents);
+    IReadOnlyList<JournalEntry> Journal, IReadOnlyList<Bookmark> Due, IReadOnlyList<Incident> Incidents)
+{
+    /// <summary>Why the run or one of its children cannot be loaded; null if all can.</summary>
+    public string? Blocked { get; init; }
+}

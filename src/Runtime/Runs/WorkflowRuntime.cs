@@ -159,7 +159,7 @@ internal sealed partial class WorkflowRuntime(
         await using var context = store.Read();
         await using var snapshot = await store.SnapshotAsync(context, cancellationToken);
         var row = await store.Queries.Instance(context, instanceId) ?? throw new RunNotFoundException(instanceId);
-        if (health.StuckBy(instanceId) is { } error)
+        if (row.Status != WorkflowStatus.Finished && health.StuckBy(instanceId) is { } error)
             throw new RunStateException(instanceId, $"Run '{instanceId}' cannot be executed: {error.Message}");
         if (row.Status == WorkflowStatus.Finished || await IsAtRestAsync(context, row, cancellationToken))
             return row.ToInstance();

@@ -12,6 +12,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     /// <summary>What the workflow should have changed, and has not.</summary>
     public string? Missed { get; init; }
 
+    /// <summary>Why the run's workflow or state cannot be loaded. Such a run can still be cancelled.</summary>
+    public string? Blocked { get; init; }
+
     /// <summary>What the run left unchanged, and what else people should know.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -33,10 +36,14 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             tree.Incidents,
             await changes.ListAsync(run, cancellationToken))
         {
+            Blocked = tree.Blocked,
             Missed = tree.Journal.FirstOrDefault(entry => entry.EventName == MissedResult)?.Message,
             Warnings = [.. tree.Journal.Where(entry => entry.EventName == Warning).Select(entry => entry.Message ?? "")],
         };
     }
+
+    public static string CancelAdvice(string run) =>
+        $"Cancel the run, which releases its locks and cordons, and start it again: ./masterplan runs cancel {run}";
 
     /// <summary>The node, else the cluster, else the workflow.</summary>
     public static string NodeOf(WorkflowInstance instance) =>

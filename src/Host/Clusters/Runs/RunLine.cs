@@ -33,6 +33,7 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         WorkflowSubStatus.Finished => "succeeded",
         WorkflowSubStatus.Cancelled => "cancelled",
         WorkflowSubStatus.Faulted when run.Status == WorkflowStatus.Finished => "failed",
+        WorkflowSubStatus.Interrupted => Suspended,
         _ => run.IsPaused ? "paused" : incidents > 0 ? Suspended : UnderWay,
     };
 

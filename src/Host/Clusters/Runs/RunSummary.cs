@@ -12,6 +12,7 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
         return new(id, run.DefinitionId, RunLine.ClusterOf(run) ?? "", run.FinishedAt is null ? RunLine.Suspended : detail.Run.Status,
             detail.Changes.Count, 0, await ChainAsync(run, cancellationToken), [.. detail.Open])
         {
+            Blocked = detail.Blocked,
             Missed = detail.Missed,
             Warnings = detail.Warnings,
             Webhook = await webhooks.SettleAsync(id, cancellationToken),
@@ -49,6 +50,8 @@ internal sealed record RunSummary(
     IReadOnlyList<Incident> Incidents)
 {
     public WebhookState? Webhook { get; init; }
+
+    public string? Blocked { get; init; }
 
     public string? Missed { get; init; }
 
@@ -97,6 +100,7 @@ internal sealed record RunSummary(
             + $"`./masterplan backup {Cluster} --list{There}` lists all, `./masterplan restore {Cluster}{There}` puts one back.",
         "succeeded" when Changes == 0 => $"Nothing had to change. Next: {Kubectl}",
         "succeeded" => $"Next: {Kubectl}",
+        "suspended" when Blocked is not null => $"{RunDetail.CancelAdvice(Run)}{There}",
         "suspended" when Incidents.Count == 0 => $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
         "suspended" => $"Fix the cause, then: ./masterplan runs "
             + $"retry {Run}{There}   (or skip, or cancel; details: `./masterplan runs show {Run}{There}`)",
