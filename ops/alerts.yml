@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: A run has stopped at a step and waits for a person.
           description: See /runs; mend the cause, then retry, skip or cancel.
+      - alert: MasterplanClusterBroken
+        expr: max by (cluster) (masterplan_cluster_broken) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The records of cluster {{ $labels.cluster }} cannot be read.
+          description: Schedules may skip it. `masterplan status NAME` names the cause.
       - alert: MasterplanCertificateEnds
         expr: min by (cluster) (masterplan_certificates_days_left) < 21
         for: 1h

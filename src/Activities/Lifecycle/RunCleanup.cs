@@ -14,7 +14,11 @@ public sealed class RunCleanup(ClusterRegistry registry, DisruptionLock disrupti
         var failures = new List<Exception>();
         foreach (var cluster in await registry.ListAsync(cancellationToken))
         {
-            await TryAsync(() => UncordonAsync(cluster.Name, run, cancellationToken), failures);
+            var uncordoning = new List<Exception>();
+            await TryAsync(() => UncordonAsync(cluster.Name, run, cancellationToken), uncordoning);
+            // A broken cluster that the run never changed has none of its cordons.
+            if (uncordoning.Count > 0 && await registry.WasChangedByAsync(cluster.Name, run, cancellationToken))
+                failures.AddRange(uncordoning);
             await TryAsync(() => ReleaseRebootLockAsync(cluster.Name, run, cancellationToken), failures);
             await TryAsync(() => ReleaseDisruptionLockAsync(cluster.Name, run, cancellationToken), failures);
         }

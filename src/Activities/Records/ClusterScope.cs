@@ -120,9 +120,19 @@ public abstract class FindClusters : DurableActivity
         var due = new List<string>();
         foreach (var cluster in await registry.ListAsync(cancellationToken))
         {
-            if (await IsDueAsync(context, await registry.PlanAsync(cluster.Name, cancellationToken), now, cancellationToken)
-                && await IsFreeAsync(context, cluster.Name, cancellationToken))
+            try
+            {
+                if (!await IsDueAsync(context, await registry.PlanAsync(cluster.Name, cancellationToken), now, cancellationToken)
+                    || !await IsFreeAsync(context, cluster.Name, cancellationToken))
+                    continue;
+                // Without its secrets, each firing would leave another suspended run behind.
+                context.GetRequiredService<ClusterSecrets>().CheckReadable(cluster.Name);
                 due.Add(cluster.Name);
+            }
+            catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+            {
+                context.AddExecutionLogEntry("Warning", $"Cluster '{cluster.Name}' is broken and was skipped: {exception.Message}");
+            }
         }
 
         context.Set(Clusters, due);

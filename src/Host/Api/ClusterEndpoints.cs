@@ -31,6 +31,7 @@ internal static class ClusterEndpoints
 
     private static void MapKnown(RouteGroupBuilder known)
     {
+        known.MapSpec();
         known.MapGet("/certificates", CertificatesAsync)
             .Answers<IReadOnlyList<CertificateLine>>("The certificates of a cluster, the first to end first.", 404);
         known.MapGet("/backups", BackupsAsync).Answers<IReadOnlyList<EtcdBackup>>("The backups of a cluster, newest first.", 404);
@@ -59,11 +60,17 @@ internal static class ClusterEndpoints
     /// <summary>In plain SQL, because the first query of EF Core takes as long as the rest of `masterplan status`.</summary>
     private static async Task<IResult> ListAsync(ISharedStore store, IWorkflowInstances instances, CancellationToken cancellationToken)
     {
-        var (clusters, isIdle) = await store.WriteAsync(session => (
-            session.Rows("SELECT Name, Version, CreatedAt FROM Clusters ORDER BY Name",
-                row => new ClusterLine(row.GetString(0), row.GetString(1), ClusterDatabase.Stamps.ConvertFromProviderTyped(row.GetInt64(2)),
-                    null)),
+        var (rows, isIdle) = await store.WriteAsync(session => (
+            session.Rows("SELECT Name, Version, CreatedAt, SpecYaml, Resolved FROM Clusters ORDER BY Name", row => new ClusterRow
+            {
+                Name = row.GetString(0),
+                Version = row.GetString(1),
+                CreatedAt = ClusterDatabase.Stamps.ConvertFromProviderTyped(row.GetInt64(2)),
+                SpecYaml = row.GetString(3),
+                Resolved = row.IsDBNull(4) ? null : row.GetString(4),
+            }),
             session.Scalar("SELECT 1 FROM Instances WHERE Status=@p0 LIMIT 1", WorkflowStatus.Running) is null));
+        var clusters = rows.Select(ClusterLine.Of).ToList();
         if (isIdle)
             return Results.Ok(clusters);
         var underWay = await RunLine.ListAsync(instances,
@@ -83,7 +90,7 @@ internal static class ClusterEndpoints
         CancellationToken cancellationToken)
     {
         context.Concerns(name);
-        return Results.Ok(await previews.ReadAsync(name, request.ToYaml(), cancellationToken));
+        return Results.Ok(await previews.ReadAsync(name, request.ToYaml(), request.AdoptDefaults, cancellationToken));
     }
 
     private static IResult LogIn(string name, string host, RegistryLogin login, HttpContext context, ClusterSecrets secrets)
@@ -140,12 +147,16 @@ internal static class ClusterEndpoints
         [Description("The Kubernetes version, as v1.37.1; the cluster's if unset.")] string? version, CancellationToken cancellationToken)
     {
         var known = await registry.FindAsync(name, cancellationToken);
-        var spec = ClusterSpecReader.Read(SpecRevision.Next(known, name, request.ToYaml(), workers: 0), name);
+        var spec = SpecRevision.Revise(known, name, new(request.ToYaml()) { AdoptsDefaults = request.AdoptDefaults }).Spec;
         version = string.IsNullOrEmpty(version) ? known?.Version ?? spec.Kubernetes.Version : version;
-        return KubernetesVersion.TryParse(version, out var wanted) && SupportedVersions.Has(wanted)
+        return KubernetesVersion.TryParse(version, out var wanted) && (SupportedVersions.Has(wanted) || IsOnTheWay(known, wanted))
             ? Results.Ok(ClusterArtifacts.Of(new(spec), wanted))
             : throw new ConfigurationException("The request", "version", $"'{version}' is not supported; use {SupportedVersions.Range}.");
     }
+
+    /// <summary>A cluster that is past its support still needs its own version, and those that it has to pass through.</summary>
+    private static bool IsOnTheWay(ClusterRow? known, KubernetesVersion wanted) =>
+        SupportedVersions.HasDropped(wanted) && KubernetesVersion.TryParse(known?.Version, out var running) && running <= wanted;
 
     private static Task<IResult> UnlockAsync(
         string name, string holder, ClusterLocks locks, CancellationToken cancellationToken) => OrConflictAsync(async () =>
@@ -197,9 +208,6 @@ internal static class ClusterEndpoints
         $"No cluster is called '{name}'. `masterplan status` lists all.", exitCode: ExitCodes.BadInput);
 }
 
-/// <summary>A cluster with the run under way.</summary>
-internal sealed record ClusterLine(string Name, string Version, DateTimeOffset CreatedAt, RunLine? Run);
-
 internal sealed record FetchRequest(
     [property: Description("The bucket's address.")] string? Url,
     [property: Description("The backup's id; the latest if unset.")] string? Backup = null);
@@ -208,7 +216,9 @@ internal sealed record FetchedBackup(string Backup, bool IsNew);
 
 internal sealed record PlanRequest(
     [property: Description("The cluster's spec, as an object or as YAML in a text; the one known, or the "
-        + "defaults, if unset.")] JsonNode? Spec = null)
+        + "defaults, if unset.")] JsonNode? Spec = null,
+    [property: Description("Whether versions and images that the spec does not name become those of this release.")]
+    bool AdoptDefaults = false)
 {
     /// <summary>JSON is YAML.</summary>
     public string ToYaml() => Spec is JsonValue text ? text.ToString() : Spec?.ToJsonString() ?? "";

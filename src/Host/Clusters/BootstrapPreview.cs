@@ -10,6 +10,9 @@ internal sealed record BootstrapPreview(string Cluster, string Zone, string Vers
     /// <summary>What is allowed, but may not be intended.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>Fields for which the cluster keeps its value, although a new cluster would get another.</summary>
+    public IReadOnlyList<NewerDefault> NewerDefaults { get; init; } = [];
+
     /// <summary>In CHF by list prices, without VAT. Null if a price is unknown.</summary>
     public decimal? CostPerMonth { get; init; }
 
@@ -21,14 +24,20 @@ internal sealed record BootstrapPreview(string Cluster, string Zone, string Vers
 internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedger ledger, ClusterObservations observations,
     IKubernetesClients kubernetes)
 {
-    public async Task<BootstrapPreview> ReadAsync(string cluster, string spec, CancellationToken cancellationToken)
+    private const string Incomparable =
+        "The stored spec cannot be read, so changes cannot be shown. Check that this is the cluster's spec.";
+
+    public async Task<BootstrapPreview> ReadAsync(string cluster, string spec, bool adoptsDefaults, CancellationToken cancellationToken)
     {
-        var input = RunInput.Of(cluster, (ClusterWorkflows.Spec, spec));
+        var input = RunInput.Of(cluster, (ClusterWorkflows.Spec, spec), (ClusterWorkflows.AdoptDefaults, adoptsDefaults));
         var checks = new ClusterChecks(services, input, cancellationToken);
         await checks.SameCloudAsync();
         var plan = await checks.BootstrapAsync();
         var known = await services.GetRequiredService<ClusterRegistry>().FindAsync(cluster, cancellationToken);
-        var current = known is null ? null : ClusterSpecReader.Read(known.SpecYaml, cluster);
+        var current = known?.ReadSpec().LastKnown;
+        var next = SpecRevision.Revise(known, cluster, new(spec) { AdoptsDefaults = adoptsDefaults });
+        var after = new StoredSpec(cluster, next.Yaml, next.Resolved, plan.Spec.Kubernetes.Version);
+        var problems = new[] { after.Problem, known is not null && current is null ? Incomparable : null }.OfType<string>();
         var replaced = current is null ? []
             : await ChangedWorkers.FindAsync(services.GetRequiredService<IClouds>(), ledger, plan, cancellationToken);
         var policies = current is { AddOns.NetworkPolicies: false } && plan.Spec.AddOns.NetworkPolicies
@@ -39,7 +48,8 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
         return new(plan.Name, plan.Spec.Zone, known?.Version ?? plan.Spec.Kubernetes.Version, plan.Masters.Count, plan.Workers.Count,
             missing, missing.Count == 0 ? [] : Chain(plan))
         {
-            CostPerMonth = ClusterCost.PerMonth(plan), Warnings = [.. Warnings(plan, replaced, policies)],
+            CostPerMonth = ClusterCost.PerMonth(plan), NewerDefaults = after.NewerDefaults(),
+            Warnings = [.. problems, .. after.Warnings(), .. Warnings(plan, replaced, policies)],
             Changes = current is null ? [] : SpecChanges.Between(current, plan.Spec),
         };
     }

@@ -12,12 +12,14 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
 
     private ClusterRegistry Registry => services.GetRequiredService<ClusterRegistry>();
 
-    public Task<ClusterPlan> BootstrapAsync() => BootstrapAsync(input.Text(ClusterWorkflows.Spec), workers: 0, pool: "");
+    private SpecRequest Request => new(input.Text(ClusterWorkflows.Spec)) { AdoptsDefaults = input.Flag(ClusterWorkflows.AdoptDefaults) };
 
-    private async Task<ClusterPlan> BootstrapAsync(string specYaml, int workers, string pool)
+    public Task<ClusterPlan> BootstrapAsync() => BootstrapAsync(Request);
+
+    private async Task<ClusterPlan> BootstrapAsync(SpecRequest request)
     {
         var known = await Registry.FindAsync(_cluster, cancellationToken);
-        var spec = ClusterSpecReader.Read(SpecRevision.Next(known, _cluster, specYaml, workers, pool), _cluster);
+        var spec = SpecRevision.Revise(known, _cluster, request).Spec;
         var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
         await services.GetRequiredService<PlanChecks>().CheckAsync(plan, cancellationToken);
@@ -53,10 +55,11 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
     /// <summary>These members make their author root on every node, let others in, or send backups elsewhere.</summary>
     public async Task GuardedAsync()
     {
-        if (input.Text(ClusterWorkflows.Spec) is not { Length: > 0 } specYaml)
+        if (Request.Yaml.Length == 0)
             return;
         var known = await Registry.FindAsync(_cluster, cancellationToken);
-        var (before, after) = (ClusterSpecReader.Read(known?.SpecYaml ?? "", _cluster), ClusterSpecReader.Read(specYaml, _cluster));
+        var before = known?.ReadSpec().LastKnown ?? new();
+        var after = SpecRevision.Revise(known, _cluster, Request).Spec;
         var faults = new (string Path, object Before, object After)[]
         {
             ("access", before.Access, after.Access),
@@ -67,9 +70,17 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
             ("operatingSystem.imageMd5", before.OperatingSystem.ImageMd5, after.OperatingSystem.ImageMd5),
         }.Where(member => JsonSerializer.Serialize(member.Before) != JsonSerializer.Serialize(member.After))
             .Select(member => new ConfigurationFault(member.Path, "Only an admin may change this.")).ToList();
+        faults.AddRange(ForeignImages(before, after).Select(path => new ConfigurationFault(path, "Only an admin may change this.")));
         if (faults.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{_cluster}'", faults);
     }
+
+    /// <summary>Operators may keep an image, or take that of this release.</summary>
+    private static IEnumerable<string> ForeignImages(ClusterSpec before, ClusterSpec after) =>
+        from field in typeof(ImagesSpec).GetProperties()
+        let image = field.GetValue(after.Images)
+        where !Equals(image, field.GetValue(before.Images)) && !Equals(image, field.GetValue(new ImagesSpec()))
+        select $"images.{JsonNamingPolicy.CamelCase.ConvertName(field.Name)}";
 
     public async Task WorkerAddAsync()
     {
@@ -78,11 +89,13 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
             throw new ConfigurationException($"The workers of cluster '{_cluster}'", "workers",
                 $"There cannot be {workers}. Enter the total number, 1 or more.");
         await KnownAsync();
-        await BootstrapAsync("", workers, input.Text(ClusterWorkflows.Pool));
+        await BootstrapAsync(new("") { Workers = workers, Pool = input.Text(ClusterWorkflows.Pool) });
     }
 
     public async Task WorkerRemoveAsync()
     {
+        // The run writes the new number into the text after the workers are gone.
+        (await KnownAsync()).ReadSpec().EditableYaml();
         var plan = await PlanAsync();
         var leaving = WorkerRemoval.Surplus(plan, input.Number(ClusterWorkflows.Workers), input.Text(ClusterWorkflows.Pool),
             input.Text(ClusterWorkflows.Nodes));
@@ -102,7 +115,7 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
         var current = KubernetesVersion.Parse(row.Version);
         if (UpgradeRules.Check(current, version, new Dictionary<string, KubernetesVersion>()).ToList() is { Count: > 0 } faults)
             throw new ConfigurationException(subject, faults);
-        await PublishedAsync(ClusterSpecReader.Read(row.SpecYaml, _cluster), version, subject, "version");
+        await PublishedAsync(row.ReadSpec().Spec, version, subject, "version");
     }
 
     private async Task PublishedAsync(ClusterSpec spec, string version, string subject, string path)

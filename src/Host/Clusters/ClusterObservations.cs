@@ -132,10 +132,11 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
                     .GetAsync(() => reader.LookAsync(cluster, CancellationToken.None), clock, cancellationToken);
             return await reader.ReadAsync(cluster, await look, cancellationToken);
         }
-        catch (ConfigurationException)
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
         {
-            // It was torn down meanwhile.
-            return null;
+            // Without a record, it was torn down meanwhile.
+            return await registry.FindAsync(cluster, cancellationToken) is { } row
+                ? await reader.ReadBrokenAsync(row, exception, cancellationToken) : null;
         }
     }
 

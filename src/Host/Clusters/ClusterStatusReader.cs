@@ -2,7 +2,7 @@ namespace Masterplan.Host.Clusters;
 
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
-    ClusterRuns runs, ClusterObservations observer, IWorkflowInstances instances, TimeProvider clock)
+    ClusterRuns runs, ClusterObservations observer, IWorkflowInstances instances, ClusterSecrets secrets, TimeProvider clock)
 {
     public async Task<ClusterObservation> LookAsync(string cluster, CancellationToken cancellationToken) =>
         await observer.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
@@ -12,11 +12,16 @@ internal sealed class ClusterStatusReader(
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         var held = await ledger.ListAsync(cluster, cancellationToken);
-        var run = await runs.UnderWayAsync(cluster, cancellationToken);
         var row = (await registry.FindAsync(cluster, cancellationToken))!;
+        var stored = row.ReadSpec();
+        var (days, unreadable) = ReadCertificateDays(plan, cancellationToken);
         return new()
         {
             Cluster = cluster,
+            Problem = unreadable?.Message ?? stored.Problem,
+            HasUnreadableSecret = unreadable is not null,
+            Warnings = stored.Warnings(),
+            NewerDefaults = stored.NewerDefaults(),
             Version = row.Version,
             Zone = plan.Spec.Zone,
             ApiServer = look.ApiServer,
@@ -27,12 +32,50 @@ internal sealed class ClusterStatusReader(
             UnknownMachines = look.UnknownMachines,
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
             Maintenance = [.. Enum.GetValues<NodeRole>().Select(role => Window(plan, role))],
-            CertificateDays = certificates.Shortest(plan) is { } left ? CertificateLife.Days(left) : null,
+            CertificateDays = days,
             Backup = Describe(plan, row.CreatedAt, await backups.NewestAsync(cluster, cancellationToken)),
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
-            Run = run is null ? null
-                : RunLine.Of(run, (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count),
+            Run = await RunAsync(cluster, cancellationToken),
         };
+    }
+
+    /// <summary>What is known of a cluster without its spec and its secrets.</summary>
+    public async Task<ClusterStatus> ReadBrokenAsync(ClusterRow row, Exception fault, CancellationToken cancellationToken)
+    {
+        var stored = row.ReadSpec();
+        return new()
+        {
+            Cluster = row.Name,
+            Problem = stored.Problem ?? fault.Message,
+            HasUnreadableSecret = fault is SecretException,
+            Warnings = stored.Warnings(),
+            Version = row.Version,
+            Zone = stored.LastKnown?.Zone ?? "",
+            Nodes = [],
+            Etcd = [],
+            SecurityGroups = [],
+            Maintenance = [],
+            Backup = new(null, null, 0, 0),
+            DisruptionLock = await disruptionLock.FindAsync(row.Name, cancellationToken),
+            Run = await RunAsync(row.Name, cancellationToken),
+        };
+    }
+
+    private async Task<RunLine?> RunAsync(string cluster, CancellationToken cancellationToken) =>
+        await runs.UnderWayAsync(cluster, cancellationToken) is { } run
+            ? RunLine.Of(run, (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count) : null;
+
+    private (int? Days, Exception? Unreadable) ReadCertificateDays(ClusterPlan plan, CancellationToken cancellationToken)
+    {
+        try
+        {
+            secrets.CheckReadable(plan.Name);
+            return (certificates.Shortest(plan) is { } left ? CertificateLife.Days(left) : null, null);
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+        {
+            return (null, exception);
+        }
     }
 
     private static ClusterNode Describe(PlannedNode node, IReadOnlyList<LedgerEntry> held, ClusterObservation look)
@@ -74,6 +117,17 @@ internal sealed record ClusterStatus
     public required string Version { get; init; }
 
     public required string Zone { get; init; }
+
+    /// <summary>Why the cluster is broken. Null if its records can be read.</summary>
+    public string? Problem { get; init; }
+
+    public bool HasUnreadableSecret { get; init; }
+
+    /// <summary>For example, a version that is past its support.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Fields for which the cluster keeps its value, although a new cluster would get another.</summary>
+    public IReadOnlyList<NewerDefault> NewerDefaults { get; init; } = [];
 
     /// <summary>Null if none answers.</summary>
     public string? ApiServer { get; init; }

@@ -5,6 +5,7 @@ internal static class ClusterWorkflows
     public const string Cluster = "Cluster";
     public const string Webhook = "Webhook";
     public const string Spec = "Spec";
+    public const string AdoptDefaults = "AdoptDefaults";
     public const string DeleteVolumes = "DeleteVolumes";
     public const string Version = "Version";
     public const string Workers = "Workers";
@@ -16,7 +17,7 @@ internal static class ClusterWorkflows
 
     private static readonly ClusterWorkflow[] All =
     [
-        new("cluster-bootstrap", [Cluster], checks => checks.BootstrapAsync()),
+        new("cluster-bootstrap", [Cluster], checks => checks.BootstrapAsync()) { Distinct = [AdoptDefaults], Later = [AdoptDefaults] },
         new("worker-add", [Cluster, Workers], checks => checks.WorkerAddAsync()) { Distinct = [Pool], Later = [Pool] },
         new("worker-remove", [Cluster], checks => checks.WorkerRemoveAsync()) { Distinct = [Workers, Pool, Nodes], Later = [Pool, Nodes] },
         new("cluster-upgrade", [Cluster, Version], checks => checks.UpgradeAsync()),
@@ -53,7 +54,8 @@ internal sealed record ClusterWorkflow(string DefinitionId, IReadOnlyList<string
         return input switch
         {
             ClusterWorkflows.Pool => ClusterPlan.PoolName(text) != ClusterPlan.PoolName(null),
-            ClusterWorkflows.DeleteVolumes => text.Length > 0 && !text.Equals(bool.FalseString, StringComparison.OrdinalIgnoreCase),
+            ClusterWorkflows.DeleteVolumes or ClusterWorkflows.AdoptDefaults =>
+                text.Length > 0 && !text.Equals(bool.FalseString, StringComparison.OrdinalIgnoreCase),
             _ => text.Length > 0,
         };
     }

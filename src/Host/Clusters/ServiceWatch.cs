@@ -29,10 +29,9 @@ internal sealed class ServiceWatch(ClusterRegistry registry, ResourceLedger ledg
                 }, cancellationToken);
                 _begun[cluster.Name] = (work, clock.GetUtcNow());
             }
-            catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException
-                || Transience.IsTransient(exception))
+            catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
             {
-                // No API server answers, the cluster was torn down, or a run is at work.
+                // No API server answers, a run is at work, or the cluster is gone or broken. Its status reports that.
             }
         }
     }

@@ -24,12 +24,10 @@ internal static class ClusterCommands
     public static Option<string> Backup { get; } = CommonOptions.Of("--backup", "ID",
         "The backup's id, as `backup NAME --list` shows it (default: the newest).", _ => EtcdBackups.Latest);
 
-    public static Option<FileInfo?> Spec { get; } =
-        CommonOptions.Of<FileInfo?>("--spec", "FILE", "The cluster's spec (YAML); without it the one known, or the defaults.");
-
-    public static Command Bootstrap() => Starting("bootstrap",
-        "Build a cluster, or bring one to what its spec says. May be run at any time.", [Spec, CommonOptions.Yes], "cluster-bootstrap",
-        parsed => [(ClusterWorkflows.Spec, ReadSpec(parsed))]);
+    public static Command Bootstrap() => CommonOptions.Create("bootstrap",
+        "Build a cluster, or bring one to what its spec says. May be run at any time.",
+        CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, CommonOptions.Yes, CommonOptions.Webhook)
+        .WithRehearsal().Running(BootstrapAsync);
 
     public static Command WorkerAdd() => Starting("worker-add", "Add workers up to a total number.", [More, Pool], "worker-add",
         parsed => [("Workers", parsed.GetValue(More)), ("Pool", parsed.GetValue(Pool))]);
@@ -56,16 +54,12 @@ internal static class ClusterCommands
         [DeleteVolumes, CommonOptions.Yes], "cluster-teardown",
         parsed => [(ClusterWorkflows.DeleteVolumes, parsed.GetValue(DeleteVolumes))]);
 
-    public static string ReadSpec(ParseResult parsed)
+    private static async Task<int> BootstrapAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var spec = parsed.GetValue(Spec) switch
-        {
-            null => "",
-            { Exists: true } file => File.ReadAllText(file.FullName),
-            var file => throw new ConfigurationException("The option --spec", "", $"There is no file '{file.FullName}'."),
-        };
-        ClusterSpecReader.Read(spec, parsed.GetValue(CommonOptions.Cluster)!);
-        return spec;
+        List<(string, object?)> input = [(ClusterWorkflows.Spec, await SpecCommand.ReadFileAsync(parsed, cancellationToken))];
+        if (parsed.GetValue(SpecCommand.AdoptDefaults))
+            input.Add((ClusterWorkflows.AdoptDefaults, true));
+        return await RunSession.RunAsync(parsed, "cluster-bootstrap", cancellationToken, [.. input]);
     }
 
     private static async Task<int> CheckAsync(ParseResult parsed, CancellationToken cancellationToken)

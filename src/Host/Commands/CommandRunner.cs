@@ -72,6 +72,7 @@ internal static class RootCommandFactory
             ClusterCommands.Teardown(),
             StatusCommand.Create(),
             PlanCommand.Create(),
+            SpecCommand.Create(),
             KubeconfigCommand.Create(),
             KubeconfigCommand.SshKey(),
             RunsCommand.Create(),

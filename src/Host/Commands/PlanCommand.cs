@@ -9,26 +9,29 @@ internal static class PlanCommand
 
     public static Command Create() =>
         CommonOptions.Create("plan", "Show what a bootstrap would make, and the longest chain of waits. Changes nothing.",
-            CommonOptions.Cluster, ClusterCommands.Spec).WithRehearsal().Running(RunAsync);
+            CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults).WithRehearsal().Running(RunAsync);
 
     public static Command Artifacts() => new("artifacts", "Show what to copy to a mirror.")
     {
-        new Command("list", "List the binaries and images that a cluster's nodes download, "
-            + "one a line.") { CommonOptions.Cluster, ClusterCommands.Spec, To, CommonOptions.Server }
-            .Asking(async (host, parsed, token) =>
-            {
-                var path = parsed.ClusterPath($"/artifacts?version={Uri.EscapeDataString(parsed.GetValue(To) ?? "")}");
-                var artifacts = await host.PostAsync<ClusterArtifacts>(path, new { spec = ClusterCommands.ReadSpec(parsed) }, token);
-                foreach (var artifact in artifacts.Binaries.Concat(artifacts.Images))
-                    parsed.Print(new { artifact }, artifact);
-            }),
+        CommonOptions.Create("list", "List the binaries and images that a cluster's nodes download, one a line.",
+            CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, To, CommonOptions.Server).Asking(ListAsync),
     };
+
+    private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var path = parsed.ClusterPath($"/artifacts?version={Uri.EscapeDataString(parsed.GetValue(To) ?? "")}");
+        var request = new PlanRequest(SpecCommand.ReadFile(parsed), parsed.GetValue(SpecCommand.AdoptDefaults));
+        var artifacts = await host.PostAsync<ClusterArtifacts>(path, request, cancellationToken);
+        foreach (var artifact in artifacts.Binaries.Concat(artifacts.Images))
+            parsed.Print(new { artifact }, artifact);
+    }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var spec = ClusterCommands.ReadSpec(parsed);
+        var spec = await SpecCommand.ReadFileAsync(parsed, cancellationToken);
+        var request = new PlanRequest(spec, parsed.GetValue(SpecCommand.AdoptDefaults));
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
-        var preview = await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), new { spec }, cancellationToken);
+        var preview = await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, cancellationToken);
         parsed.Print([preview], () => Write(preview));
         return ExitCodes.Success;
     }
@@ -49,6 +52,8 @@ internal static class PlanCommand
             Console.WriteLine($"  + {resource}");
         foreach (var warning in preview.Warnings)
             Console.WriteLine($"Warning: {warning}");
+        foreach (var line in NewerDefaultsText.Lines(preview.Cluster, preview.NewerDefaults))
+            Console.WriteLine(line);
         if (preview.Chain.Count == 0)
             return;
         Console.WriteLine($"Longest chain of waits, about {TimeSpan.FromSeconds(preview.WaitChainSeconds):m\\:ss} min:");

@@ -19,28 +19,57 @@ internal static class StatusCommand
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.IfThere, cancellationToken);
         var status = await host.GetAsync<ClusterStatus>($"api/clusters/{Uri.EscapeDataString(name)}?fresh=true", cancellationToken);
         parsed.Print([status], () => ClusterStatusText.Write(status));
-        return ExitCodes.Success;
+        return status.HasUnreadableSecret ? throw new SecretException(status.Problem!) : ExitCodes.Success;
     }
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
         var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken);
+        var listed = clusters.Select(cluster =>
+            new ListedCluster(cluster.Name, cluster.Version, cluster.CreatedAt, cluster.Problem, cluster.Notices));
         if (parsed.GetValue(CommonOptions.Json))
-            Console.WriteLine(JsonSerializer.Serialize(clusters.Select(cluster => new { cluster.Name, cluster.Version, cluster.CreatedAt }),
-                JsonSerializerOptions.Web));
+            Console.WriteLine(JsonSerializer.Serialize(listed, JsonSerializerOptions.Web));
         else if (clusters.Count == 0)
             Console.WriteLine("No clusters yet. `masterplan bootstrap NAME` builds one.");
         else
-            Output.PrintTable(["CLUSTER", "VERSION", "SINCE"],
-                clusters.Select(cluster => new[] { cluster.Name, cluster.Version, $"{cluster.CreatedAt:yyyy-MM-dd HH:mm}" }));
+            Write(clusters);
         return ExitCodes.Success;
     }
+
+    private static void Write(IReadOnlyList<ClusterLine> clusters)
+    {
+        Output.PrintTable(["CLUSTER", "VERSION", "SINCE"],
+            clusters.Select(cluster => new[] { cluster.Name, cluster.Version, $"{cluster.CreatedAt:yyyy-MM-dd HH:mm}" }));
+        foreach (var cluster in clusters)
+        {
+            if (cluster.Problem is { } problem)
+                Console.WriteLine($"Cluster '{cluster.Name}' is broken. {problem}");
+            foreach (var notice in cluster.Notices)
+                Console.WriteLine($"Cluster '{cluster.Name}': {notice}");
+        }
+    }
 }
+
+internal sealed record ListedCluster(string Name, string Version, DateTimeOffset CreatedAt, string? Problem, IReadOnlyList<string> Notices);
 
 internal static class ClusterStatusText
 {
     public static void Write(ClusterStatus status)
+    {
+        if (status.Problem is { } problem)
+            Console.WriteLine($"Cluster '{status.Cluster}' is broken. {problem}");
+        if (status.Nodes.Count > 0)
+            WriteState(status);
+        else if (status.Run is { } run)
+            Console.WriteLine(Describe(run));
+        foreach (var warning in status.Warnings)
+            Console.WriteLine($"Warning: {warning}");
+        foreach (var line in NewerDefaultsText.Lines(status.Cluster, status.NewerDefaults))
+            Console.WriteLine(line);
+    }
+
+    private static void WriteState(ClusterStatus status)
     {
         Console.WriteLine($"Cluster '{status.Cluster}'{(status.IsRehearsal ? " (rehearsal)" : "")}, "
             + $"Kubernetes {status.Version}, "

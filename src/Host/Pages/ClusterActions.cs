@@ -54,7 +54,12 @@ internal sealed record ClusterAction(string Name, string Label, Func<ActionScope
     private static async Task<IReadOnlyList<FormField>> SpecFieldAsync(ActionScope scope)
     {
         var known = await scope.Services.GetRequiredService<ClusterRegistry>().FindAsync(scope.Cluster, scope.Stop);
-        return [new(Value, "Spec", FieldKind.Spec) { Value = known?.SpecYaml ?? "" }];
+        var stored = known?.ReadSpec();
+        var yaml = stored?.LastKnown is null ? known?.SpecYaml : stored.ToYaml();
+        var text = new FormField(Value, "Spec", FieldKind.Spec) { Value = yaml ?? "" };
+        return stored?.NewerDefaults().Any(newer => newer.IsAdoptable) == true
+            ? [text, new(ClusterWorkflows.AdoptDefaults, "Adopt the newer versions and images of this release", FieldKind.Check)]
+            : [text];
     }
 
     private static async Task<IReadOnlyList<FormField>> WorkerFieldsAsync(ActionScope scope)
@@ -91,8 +96,10 @@ internal sealed record ClusterAction(string Name, string Label, Func<ActionScope
 
     private static async Task<ActionPlan> BootstrapAsync(ActionScope scope)
     {
-        var preview = await scope.Services.GetRequiredService<BootstrapPreviews>().ReadAsync(scope.Cluster, scope.Form(Value), scope.Stop);
-        return await scope.Does(
+        var adopts = scope.Form(ClusterWorkflows.AdoptDefaults) == "true";
+        var preview = await scope.Services.GetRequiredService<BootstrapPreviews>()
+            .ReadAsync(scope.Cluster, scope.Form(Value), adopts, scope.Stop);
+        var plan = await scope.Does(
             "cluster-bootstrap", ("Spec", scope.Form(Value)),
             [
                 $"{preview.Masters} masters and {preview.Workers} workers with Kubernetes {preview.Version} in {preview.Zone}.",
@@ -104,6 +111,9 @@ internal sealed record ClusterAction(string Name, string Label, Func<ActionScope
                 .. preview.Chain.Select(link => $"{link.Seconds:0} s: {link.What}."),
                 .. preview.Warnings.Select(warning => $"Warning: {warning}"),
             ]);
+        if (adopts)
+            plan.Input.Values[ClusterWorkflows.AdoptDefaults] = true;
+        return plan;
     }
 
     private static async Task<ActionPlan> TeardownAsync(ActionScope scope)

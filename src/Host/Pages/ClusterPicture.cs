@@ -6,12 +6,15 @@ internal static class ClusterPicture
 
     public static Html Draw(ClusterStatus cluster, RunDetail? run, ClaimsPrincipal user)
     {
+        if (cluster.Nodes.Count == 0)
+            return DrawBroken(cluster, run, user);
         var busy = (run?.Steps ?? []).Where(step => step.IsUnderWay).ToLookup(step => step.Node, StringComparer.Ordinal);
         return Html.Of($"""
             <article class="cluster" aria-labelledby="cluster-{cluster.Cluster}">
             <header><h2 id="cluster-{cluster.Cluster}">{cluster.Cluster}</h2>{Health(cluster)}{(cluster.IsRehearsal
                 ? Words.State("idle", "rehearsal")
                 : Html.Empty)}<p class="quiet">Kubernetes {cluster.Version} in {cluster.Zone}</p></header>
+            {Notices(cluster)}
             {Run(run, user)}
             {Html.Each(cluster.UnknownMachines, machine => Html.Of($"<p class=\"error\">{machine}</p>"))}
             <div class="picture">
@@ -20,13 +23,46 @@ internal static class ClusterPicture
             {Group(cluster, "worker", busy)}
             </div>
             {Facts(cluster)}
+            {NewerDefaults(cluster)}
             {Actions(cluster, user)}
             </article>
             """);
     }
 
+    private static Html DrawBroken(ClusterStatus cluster, RunDetail? run, ClaimsPrincipal user) => Html.Of($"""
+        <article class="cluster" aria-labelledby="cluster-{cluster.Cluster}">
+        <header><h2 id="cluster-{cluster.Cluster}">{cluster.Cluster}</h2>{Health(cluster)}
+        <p class="quiet">Kubernetes {cluster.Version}</p></header>
+        {Notices(cluster)}
+        {Run(run, user)}
+        {Actions(cluster, user)}
+        </article>
+        """);
+
+    private static Html Notices(ClusterStatus cluster)
+    {
+        var problem = cluster.Problem is null ? Html.Empty : Html.Of($"<p class=\"error\">{cluster.Problem}</p>");
+        var warnings = Html.Each(cluster.Warnings, warning => Html.Of($"<p class=\"notice\">{warning}</p>"));
+        return Html.Of($"{problem}{warnings}");
+    }
+
+    private static Html NewerDefaults(ClusterStatus cluster)
+    {
+        if (cluster.NewerDefaults.Count == 0)
+            return Html.Empty;
+        var items = Html.Each(cluster.NewerDefaults, newer => Html.Of($"<li>{newer.ToString()}</li>"));
+        return Html.Of($"""
+            <details id="defaults-{cluster.Cluster}">
+            <summary>{Words.Count(cluster.NewerDefaults.Count, "newer default", "newer defaults")}</summary>
+            <p>The cluster keeps its values. Under Change spec, you can adopt versions and images, and write the other fields.</p>
+            <ul>{items}</ul></details>
+            """);
+    }
+
     private static Html Health(ClusterStatus cluster)
     {
+        if (cluster.Problem is not null)
+            return Words.State("bad", "broken");
         var ready = cluster.Nodes.Count(node => node.IsReady);
         var text = $"{ready} of {Words.Count(cluster.Nodes.Count, "node", "nodes")} Ready";
         if (cluster.OpenIncidents > 0)

@@ -21,7 +21,7 @@ internal sealed class ClustersPage(ClusterWatch watch, IRunHistory history, Chan
         ];
     }
 
-    private static string Say(ClusterStatus cluster) =>
+    private static string Say(ClusterStatus cluster) => cluster.Problem is not null ? $"{cluster.Cluster}: broken" :
         $"{cluster.Cluster}: {cluster.Nodes.Count(node => node.IsReady)} "
             + $"of {cluster.Nodes.Count} nodes Ready{(cluster.Run is { } run ? $", {run.Definition} {run.Status}" : "")}";
 

@@ -47,11 +47,21 @@ internal sealed class AutoscalerTrust(ClusterRegistry registry, ClusterSecrets s
 
     public async ValueTask<SslServerAuthenticationOptions> AuthenticateAsync(CancellationToken cancellationToken)
     {
-        var served = new List<ClusterPlan>();
+        var served = new List<Client>();
         foreach (var cluster in await registry.ListAsync(cancellationToken))
-            if (await registry.PlanAsync(cluster.Name, cancellationToken) is { Spec.AddOns.Autoscaler.Length: > 0 } plan)
-                served.Add(plan);
-        var hosts = served.Select(plan => new Uri($"https://{plan.Spec.AddOns.Autoscaler}").Host).Distinct().Order(StringComparer.Ordinal);
+        {
+            try
+            {
+                if (await registry.PlanAsync(cluster.Name, cancellationToken) is { Spec.AddOns.Autoscaler: { Length: > 0 } address })
+                    served.Add(new(cluster.Name, new Uri($"https://{address}").Host));
+            }
+            catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+            {
+                // The cluster's status reports it.
+            }
+        }
+
+        var hosts = served.Select(client => client.Host).Distinct().Order(StringComparer.Ordinal);
         return new()
         {
             ServerCertificate = Serve([.. hosts]),
@@ -59,16 +69,18 @@ internal sealed class AutoscalerTrust(ClusterRegistry registry, ClusterSecrets s
             CertificateChainPolicy = CertificateTrust.Offline,
             ApplicationProtocols = [SslApplicationProtocol.Http2],
             RemoteCertificateValidationCallback = (_, presented, _, _) =>
-                presented is not null && served.Exists(plan => IsOf(plan.Name, presented)),
+                presented is not null && served.Exists(client => IsOf(client.Cluster, presented)),
         };
     }
 
+    /// <summary>The name comes first, so that no other cluster's secret is read.</summary>
     private bool IsOf(string cluster, X509Certificate presented)
     {
-        using var authority = X509Certificate2.CreateFromPem(secrets.Authority(cluster, CertificateAuthorityName.Kubernetes).Certificate);
         using var certificate = new X509Certificate2(presented);
-        return certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == CertificateProfiles.AutoscalerOf(cluster)
-            && CertificateTrust.IsOf(authority, certificate);
+        if (certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) != CertificateProfiles.AutoscalerOf(cluster))
+            return false;
+        using var authority = X509Certificate2.CreateFromPem(secrets.Authority(cluster, CertificateAuthorityName.Kubernetes).Certificate);
+        return CertificateTrust.IsOf(authority, certificate);
     }
 
     /// <summary>The certificate has the names by which pods reach the server, as the clusters' specs list them.</summary>
@@ -86,6 +98,8 @@ internal sealed class AutoscalerTrust(ClusterRegistry registry, ClusterSecrets s
 
         return X509Certificate2.CreateFromPem(served.Certificate.Certificate, served.Certificate.PrivateKey);
     }
+
+    private sealed record Client(string Cluster, string Host);
 
     private sealed record Served(string Hosts, IssuedCertificate Certificate);
 }

@@ -35,7 +35,7 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
                 [.. waits.Select(wait => wait.Subject)
                     .Where(name => name.StartsWith(cluster + "-master-", StringComparison.Ordinal)
                         || name.StartsWith(cluster + "-worker-", StringComparison.Ordinal))], waits),
-            _ when await registry.FindAsync(cluster, cancellationToken) is null => 0,
+            _ when (await registry.FindAsync(cluster, cancellationToken))?.ReadSpec() is not { Problem: null } => 0,
             "cluster-upgrade" => WaitChain.OfUpgrade(await registry.PlanAsync(cluster, cancellationToken), waits),
             "certificate-renewal" => WaitChain.OfRenewal(await registry.PlanAsync(cluster, cancellationToken), waits),
             _ => WaitChain.OfBuild(await registry.PlanAsync(cluster, cancellationToken), waits),

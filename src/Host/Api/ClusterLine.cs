@@ -1,0 +1,22 @@
+namespace Masterplan.Host.Api;
+
+/// <summary>A cluster with the run under way.</summary>
+internal sealed record ClusterLine(string Name, string Version, DateTimeOffset CreatedAt, RunLine? Run)
+{
+    /// <summary>Why the cluster's spec cannot be read. Null if it can.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>A version that is past its support, and newer defaults.</summary>
+    public IReadOnlyList<string> Notices { get; init; } = [];
+
+    public static ClusterLine Of(ClusterRow row)
+    {
+        var stored = row.ReadSpec();
+        var notices = new List<string>();
+        if (StoredSpec.SupportWarning(row.Name, row.Version) is { } warning)
+            notices.Add(warning);
+        if (stored.NewerDefaults().Any(newer => newer.IsAdoptable))
+            notices.Add($"This release has newer defaults. `masterplan status {row.Name}` lists them.");
+        return new(row.Name, row.Version, row.CreatedAt, null) { Problem = stored.Problem, Notices = notices };
+    }
+}

@@ -1,0 +1,22 @@
+using System.ComponentModel;
+
+namespace Masterplan.Host.Api;
+
+internal static class SpecEndpoints
+{
+    private const string Yaml = "application/yaml";
+    private const string OnlyDefaults = "# Every field has its default. The resolved spec shows the values.\n";
+
+    public static void MapSpec(this RouteGroupBuilder known) => known.MapGet("/spec", PrintAsync).Demand(AccessRole.Operator)
+        .Prints(Yaml, "The current spec of a cluster, ready to apply again.", 400, 404);
+
+    private static async Task<IResult> PrintAsync(
+        string name, [Description("true adds every default that the cluster got.")] string? resolved, ClusterRegistry registry,
+        CancellationToken cancellationToken)
+    {
+        if (await registry.FindAsync(name, cancellationToken) is not { } row)
+            return Results.NotFound();
+        var yaml = resolved == "true" ? row.ReadSpec().ToResolvedYaml() : row.ReadSpec().ToYaml();
+        return Results.Text(yaml.Length > 0 ? yaml : OnlyDefaults, Yaml);
+    }
+}

@@ -1,0 +1,18 @@
+namespace Masterplan.Host.Commands;
+
+internal static class NewerDefaultsText
+{
+    public static IEnumerable<string> Lines(string cluster, IReadOnlyList<NewerDefault> defaults) =>
+        from newer in defaults.OrderByDescending(newer => newer.IsAdoptable)
+        group $"  {newer}" by Heading(cluster, newer) into section
+        from line in section.Prepend(section.Key)
+        select line;
+
+    private static string Heading(string cluster, NewerDefault newer) => newer switch
+    {
+        { IsAdoptable: true } => $"This release has newer defaults. To adopt them, run `masterplan bootstrap {cluster} --adopt-defaults`:",
+        { Field: "kubernetes.version" } =>
+            $"New clusters get a newer Kubernetes. To upgrade, run `masterplan upgrade {cluster} --to {newer.Default}`:",
+        _ => "New clusters get other values for these fields. To change one, write it into the spec:",
+    };
+}

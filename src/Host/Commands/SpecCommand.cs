@@ -1,0 +1,64 @@
+namespace Masterplan.Host.Commands;
+
+/// <summary>Prints a cluster's spec, and reads the spec files of other commands.</summary>
+internal static class SpecCommand
+{
+    private static readonly Option<bool> Resolved =
+        CommonOptions.Of<bool>("--resolved", null, "Print every field, with the defaults that the cluster got.");
+
+    public static Option<FileInfo?> File { get; } =
+        CommonOptions.Of<FileInfo?>("--spec", "FILE", "The cluster's spec (YAML); without it the one known, or the defaults.");
+
+    public static Option<bool> AdoptDefaults { get; } = CommonOptions.Of<bool>("--adopt-defaults", null,
+        "Take this release's versions and images where the spec names none. Without it, the cluster keeps its own.");
+
+    public static Command Create() => CommonOptions.Create("spec", "Print a cluster's current spec, ready to apply again.",
+        CommonOptions.Cluster, Resolved, CommonOptions.Server).Asking(PrintAsync);
+
+    public static string ReadFile(ParseResult parsed) => parsed.GetValue(File) switch
+    {
+        null => "",
+        { Exists: true } file => System.IO.File.ReadAllText(file.FullName),
+        var file => throw new ConfigurationException("The option --spec", "", $"There is no file '{file.FullName}'."),
+    };
+
+    /// <summary>Refuses a bad spec before a rehearsal starts. Only the host can judge that of an existing cluster.</summary>
+    public static async Task<string> ReadFileAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var (spec, name) = (ReadFile(parsed), parsed.GetValue(CommonOptions.Cluster)!);
+        try
+        {
+            ClusterSpecReader.Read(spec, name);
+        }
+        catch (ConfigurationException) when (MayHaveClusters(parsed))
+        {
+            await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
+            var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken);
+            if (clusters.All(cluster => cluster.Name != name))
+                throw;
+            // Unlike a plan, the list of artifacts checks a spec without a cloud.
+            await host.PostAsync(parsed.ClusterPath("/artifacts"), new PlanRequest(spec), cancellationToken);
+        }
+
+        return spec;
+    }
+
+    /// <summary>Bad input must not create a database.</summary>
+    private static bool MayHaveClusters(ParseResult parsed)
+    {
+        var folder = DataFolder.Choose(parsed.GetValue(CommonOptions.Data));
+        return parsed.GetValue(CommonOptions.Server) is not null || Settings.Read("MASTERPLAN_POSTGRES") is not null
+            || (Directory.Exists(folder) && Directory.EnumerateFiles(folder).Any());
+    }
+
+    private static async Task PrintAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var query = parsed.GetValue(Resolved) ? "?resolved=true" : "";
+        var spec = await host.TextAsync(parsed.ClusterPath($"/spec{query}"), cancellationToken);
+        // More line ends than the text has would lengthen a block of text at its end.
+        var text = spec.EndsWith('\n') ? spec[..^1] : spec;
+        parsed.Print(new PrintedSpec(parsed.GetValue(CommonOptions.Cluster)!, spec), text);
+    }
+}
+
+internal sealed record PrintedSpec(string Cluster, string Spec);

@@ -1,0 +1,54 @@
+using System.Text.Json.Nodes;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Runtime.Authoring;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Activities.Tests.Records;
+
+public sealed class BrokenClusterTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("Masterplan.FindDueBackups", """["demo"]""")]
+    [InlineData("Masterplan.FindEndingCertificates", "[]")]
+    [InlineData("Masterplan.FindOpenWindows", "[]")]
+    public async Task A_schedule_skips_broken_clusters_and_serves_the_others(string activity, string found)
+    {
+        await using var host = await StartAsync();
+        var run = await host.RunAsync(activity);
+        (await host.EndAsync(run)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
+        var step = (await host.Instances.ExecutionsAsync(run, cancellationToken: Token)).Single(step => step.ActivityId == "Step");
+        JsonNode.Parse(step.Outputs!)!["Clusters"]!.ToJsonString().ShouldBe(found);
+    }
+
+    [Fact]
+    public async Task The_cleanup_of_a_run_is_not_stopped_by_clusters_that_it_never_changed()
+    {
+        await using var host = await StartAsync();
+        await Should.NotThrowAsync(() => host.Services.GetRequiredService<RunCleanup>().CleanAsync("run", Token));
+    }
+
+    [Theory]
+    [InlineData("v1.32.1", "v1.33.1", true)]
+    [InlineData("v1.32.1", "v1.34.1", false)]
+    [InlineData("v1.38.1", "v1.39.0", false)]
+    public void A_cluster_that_is_far_behind_may_pass_through_dropped_versions(string current, string target, bool isAllowed) =>
+        UpgradeRules.Check(KubernetesVersion.Parse(current), target, new Dictionary<string, KubernetesVersion>())
+            .Any().ShouldBe(!isAllowed);
+
+    private static async Task<TestHost> StartAsync()
+    {
+        var host = await TestHost.StartAsync();
+        await host.Registry.AcceptAsync("demo", "masters: {count: 1}", Token);
+        await host.Registry.RememberAsync("demo", "demo-master-1", row => row.ConfiguredAt = host.Clock.GetUtcNow(), Token);
+        await using var database = await host.Services.GetRequiredService<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync(Token);
+        foreach (var (name, yaml) in new[] { ("a-text", "masters: ["), ("a-zone", "maintenance: {timeZone: Moon/Base}") })
+            database.Clusters.Add(new() { Name = name, SpecYaml = yaml, Version = "v1.36.5", CreatedAt = default });
+        await database.SaveChangesAsync(Token);
+        return host;
+    }
+}
