@@ -38,14 +38,17 @@ internal sealed class Window : IAsyncDisposable
     /// <summary>What the pages' scripts, and the browser about them, complained of.</summary>
     public List<string> Errors { get; } = [];
 
-    public static async Task<Window> OpenAsync(Chromium chromium, TestServer server, AccessRole role, int width = 1600, int height = 1000)
+    public static Task<Window> OpenAsync(Chromium chromium, TestServer server, AccessRole role, int width = 1600, int height = 1000) =>
+        OpenAsync(chromium, server.Address, role.ToString(), TestServer.Password, width, height);
+
+    public static async Task<Window> OpenAsync(Chromium chromium, Uri server, string user, string password, int width = 1600, int height = 1000)
     {
-        var context = await chromium.WindowAsync(new() { BaseURL = server.Address.ToString(), ViewportSize = new() { Width = width, Height = height }, ReducedMotion = ReducedMotion.Reduce });
+        var context = await chromium.WindowAsync(new() { BaseURL = server.ToString(), ViewportSize = new() { Width = width, Height = height }, ReducedMotion = ReducedMotion.Reduce });
         context.SetDefaultTimeout(Patience);
-        var window = new Window(context, await context.NewPageAsync(), server.Address.ToString());
+        var window = new Window(context, await context.NewPageAsync(), server.ToString());
         await window.Page.GotoAsync("/login");
-        await window.Page.FillAsync("[name=name]", role.ToString());
-        await window.Page.FillAsync("[name=password]", TestServer.Password);
+        await window.Page.FillAsync("[name=name]", user);
+        await window.Page.FillAsync("[name=password]", password);
         await window.Page.ClickAsync("main button");
         await window.Page.WaitForSelectorAsync("h1:has-text('Clusters')");
         return window;

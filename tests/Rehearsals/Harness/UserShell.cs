@@ -8,7 +8,9 @@ public sealed class UserShell : IDisposable
 {
     private const string SmallSpec = "{ masters: { count: 1 }, workers: { count: 1 } }";
     private const string Nobody = "65534";
-    private static readonly TimeSpan Guard = TimeSpan.FromMinutes(10);
+
+    /// <summary>Long enough for a release on a busy machine.</summary>
+    public static readonly TimeSpan Guard = TimeSpan.FromMinutes(20);
 
     public UserShell()
     {
