@@ -42,7 +42,7 @@ public sealed partial class DocumentationTests
     {
         foreach (var command in Commands().Matches(Text(page)).Select(match => match.Groups[1].Value))
         {
-            var words = Words().Matches(command.Split(" #")[0]).Select(word => word.Value.Trim('\'', '"')).TakeWhile(word => word is not ("|" or ">" or "…")).ToArray();
+            var words = Words().Matches(command.Split(" #")[0]).Select(word => word.Value.Trim('\'', '"')).TakeWhile(word => word is not ("|" or "||" or ">" or "…")).ToArray();
             RootCommandFactory.Create().Parse(words).Errors.Select(error => error.Message).ShouldBeEmpty($"{page}: {command}");
         }
     }
@@ -80,7 +80,7 @@ public sealed partial class DocumentationTests
     [GeneratedRegex(@"^#+ (.+)$", RegexOptions.Multiline)]
     private static partial Regex Headings();
 
-    [GeneratedRegex(@"\./masterplan ([^`)\n]+)")]
+    [GeneratedRegex(@"(?:\./masterplan|^masterplan(?:ctl)?) ([^`)\n]+)", RegexOptions.Multiline)]
     private static partial Regex Commands();
 
     [GeneratedRegex("""'[^']*'|"[^"]*"|\S+""")]
