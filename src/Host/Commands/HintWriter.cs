@@ -1,8 +1,10 @@
+using System.CommandLine.Help;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>Rewrites the hints in each line that is written with <c>WriteLine</c>. Text that is written with <c>Write</c> passes
 /// unchanged: tables, and the pieces of coloured lines.</summary>
-internal sealed class HintWriter(TextWriter console, Func<bool> isForPeople) : TextWriter
+internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : TextWriter
 {
     /// <summary>The output of these commands is a file's content.</summary>
     private static readonly string[] PrintingFiles = ["kubeconfig", "ssh-key", "spec", "completion"];
@@ -14,12 +16,12 @@ internal sealed class HintWriter(TextWriter console, Func<bool> isForPeople) : T
         var call = new Lazy<ParseResult>(() => root.Parse(args));
         root.HelpName = CalledName.Current.ToString();
         Hints.Current = new(CalledName.Current, call);
-        Console.SetOut(new HintWriter(Console.Out, () => !PrintsData(call.Value)));
+        Console.SetOut(new HintWriter(Console.Out, () => !IsVerbatim(call.Value)));
         Console.SetError(new HintWriter(Console.Error, () => true));
     }
 
     public override void WriteLine(string? value) =>
-        console.WriteLine(value is not null && Hints.MayBeIn(value) && isForPeople() ? Hints.Apply(value) : value);
+        console.WriteLine(value is not null && Hints.MayBeIn(value) && mayRewrite() ? Hints.Apply(value) : value);
 
     public override void Write(char value) => console.Write(value);
 
@@ -29,6 +31,8 @@ internal sealed class HintWriter(TextWriter console, Func<bool> isForPeople) : T
 
     public override void Flush() => console.Flush();
 
-    private static bool PrintsData(ParseResult call) =>
-        call.GetResult(CommonOptions.Json) is { Implicit: false } || PrintingFiles.Contains(call.CommandResult.Command.Name);
+    /// <summary>The help has the right name already, and loading the pattern would make it a twentieth slower.</summary>
+    private static bool IsVerbatim(ParseResult call) => call.Action is HelpAction
+        || call.GetResult(CommonOptions.Json) is { Implicit: false }
+        || PrintingFiles.Contains(call.CommandResult.Command.Name);
 }
