@@ -11,7 +11,9 @@ namespace Masterplan.Activities.Composition;
 public static class KeyRingSetup
 {
     public static IServiceCollection AddSecrets(this IServiceCollection services, DirectoryInfo keys) => services
-        .AddSingleton(_ => DataProtectionProvider.Create(keys, builder => builder.UseKeyRing(keys)).CreateProtector("masterplan.secrets"))
+        .AddSingleton(provider => new KeyRingCheck(keys, provider.GetRequiredService<IDbContextFactory<ClusterDatabase>>()))
+        .AddSingleton<IDataProtector>(provider =>
+            new CheckedProtector(new(() => Protector(keys)), keys, provider.GetRequiredService<KeyRingCheck>()))
         .AddSingleton<ISecretStore, SecretStore>();
 
     public static void UseKeyRing(this IDataProtectionBuilder protection, DirectoryInfo keys)
@@ -22,6 +24,13 @@ public static class KeyRingSetup
         if (Directory.Exists(keys.FullName) && keys.EnumerateFiles("key-*.xml").Any())
             protection.DisableAutomaticKeyGeneration();
     }
+
+    /// <summary>Only its owner can open it.</summary>
+    public static void CreateFolder(DirectoryInfo keys) =>
+        Directory.CreateDirectory(keys.FullName, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+
+    internal static IDataProtector Protector(DirectoryInfo keys) =>
+        DataProtectionProvider.Create(keys, builder => builder.UseKeyRing(keys)).CreateProtector("masterplan.secrets");
 
     private sealed class OldestKey : IDefaultKeyResolver
     {

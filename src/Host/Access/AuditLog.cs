@@ -6,7 +6,7 @@ namespace Masterplan.Host.Access;
 internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISharedStore store, TimeProvider clock)
 {
     /// <summary>This document holds the hash of the last line, so that its removal is noticed.</summary>
-    private const string Last = "audit";
+    public const string Last = "audit";
 
     public DateTimeOffset Now => clock.GetUtcNow();
 
@@ -66,7 +66,7 @@ internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISh
         });
     }
 
-    private static string HashOf(string before, long? intent, string json) =>
+    public static string HashOf(string before, long? intent, string json) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{before}\n{intent}\n{json}")));
 }
 

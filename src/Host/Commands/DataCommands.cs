@@ -67,7 +67,7 @@ internal static class DataCommands
         using var hold = folder.Take("migrate", TimeProvider.System);
         await using var from = await DataPlace.OpenAsync(folder, StoreSettings.Embedded, cancellationToken);
         await using var to = await DataPlace.OpenAsync(folder, new StoreSettings(postgres, null), cancellationToken);
-        var copied = await to.FillAsync((await from.SnapshotAsync(cancellationToken)).Tables, cancellationToken);
+        var copied = await to.FillAsync(from.Schema, (await from.SnapshotAsync(cancellationToken)).Tables, cancellationToken);
         await to.Audit.AddAsync(to.Audit.Command($"migrate {folder.Root}"));
         Console.WriteLine($"{copied} rows were "
             + $"copied; '{folder.Root}' stays as it was. With MASTERPLAN_POSTGRES set, the next start continues the runs under way.");

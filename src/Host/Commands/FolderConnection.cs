@@ -18,6 +18,9 @@ internal sealed class FolderConnection(
 
     public bool IsHost => _own is not null;
 
+    /// <summary>Without the key ring, users can still cancel runs and delete clusters.</summary>
+    private bool EndsSomething => command.Split(' ') is ["teardown", ..] or ["runs", "cancel", ..];
+
     /// <summary>Connects, or becomes the host.</summary>
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
@@ -116,7 +119,10 @@ internal sealed class FolderConnection(
         try
         {
             var cloud = await findCloud(cancellationToken);
-            var setup = new HostSetup(folder, role, $"http://unix:{taken.Socket}") { Cloud = cloud, Begin = _begin.Task };
+            var setup = new HostSetup(folder, role, $"http://unix:{taken.Socket}")
+            {
+                Cloud = cloud, Begin = _begin.Task, NeedsKeyRing = role == HostRole.Works && !EndsSomething,
+            };
             _own = await MasterplanHost.CreateAsync(setup, cancellationToken);
             await _own.StartAsync(cancellationToken);
             if (isHeld)

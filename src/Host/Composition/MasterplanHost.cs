@@ -1,3 +1,4 @@
+using Masterplan.Host.Formats;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.EntityFrameworkCore;
@@ -37,7 +38,12 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
         var definitions = Task.CompletedTask;
         try
         {
-            app.Services.GetRequiredService<ISharedStore>().Open();
+            await StoredData.OpenAsync(app.Services, setup.Folder, setup.Store, cancellationToken);
+            if (setup.NeedsKeyRing)
+                app.Services.GetRequiredService<KeyRingCheck>().RefuseOther();
+            // Sessions need a key before the first secret does.
+            if (setup.IsServing)
+                KeyRingSetup.CreateFolder(KeyRing.Folder(setup.Folder));
             // Without a cloud, they could not run.
             if (setup is { Role: not HostRole.Answers, Cloud: not null })
                 definitions = Task.Run(() => app.Services.GetRequiredService<IWorkflowDefinitions>()

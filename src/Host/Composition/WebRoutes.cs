@@ -3,6 +3,7 @@ using Masterplan.Host.Elsa;
 using Masterplan.Host.Elsa.Hub;
 using Masterplan.Host.Elsa.Runs;
 using Masterplan.Host.Pages;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.FileProviders;
 
 namespace Masterplan.Host.Composition;
@@ -12,18 +13,27 @@ internal static class WebRoutes
 {
     public static IServiceCollection AddWeb(this IServiceCollection services, HostSetup setup)
     {
-        services.AddDataProtection().UseKeyRing(KeyRing.Folder(setup.Folder));
         services.AddRouting().AddAccess(setup.IsServing ? IdentityProvider.FromEnvironment() : null);
         services.AddSingleton<DefinitionModel>().AddSingleton<Starter>().AddSingleton<FirstExecution>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
             .AddSingleton<ClusterRequests>().AddSingleton<RunEventStream>().AddSingleton<FollowedRuns>();
         services.ConfigureHttpJsonOptions(json => (json.SerializerOptions.DefaultIgnoreCondition,
             json.SerializerOptions.Encoder) = (JsonIgnoreCondition.WhenWritingNull, ElsaJson.Options.Encoder));
-        return setup.IsServing ? services.AddPages(setup) : services;
+        return setup.IsServing ? services.AddPages(setup) : services.WithoutSessions();
+    }
+
+    /// <summary>Authentication adds Data Protection, whose hosted service would create a key although there are no sessions.</summary>
+    private static IServiceCollection WithoutSessions(this IServiceCollection services)
+    {
+        services.AddDataProtection().UseEphemeralDataProtectionProvider();
+        services.Remove(services.Single(service => service.ServiceType == typeof(IHostedService)
+            && service.ImplementationType?.Assembly == typeof(EphemeralDataProtectionProvider).Assembly));
+        return services;
     }
 
     private static IServiceCollection AddPages(this IServiceCollection services, HostSetup setup)
     {
+        services.AddDataProtection().UseKeyRing(KeyRing.Folder(setup.Folder));
         services.AddSingleton<StudioPackage>().AddSingleton<ClustersPage>().AddSingleton<RunsPage>().AddSingleton<RunPage>();
         services.AddApiDocument();
         if (setup.AutoscalerPort is not null)

@@ -25,7 +25,8 @@ internal sealed class DataExport(DataPlace place, TimeProvider clock)
             await using (var stream = new FileStream(beside,
                 new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly }))
             {
-                rows = await ExportWriter.WriteAsync(stream, ExportHeader.New(underWay, clock), passphrase, tables, cancellationToken);
+                var header = ExportHeader.New(place.Schema, underWay, clock);
+                rows = await ExportWriter.WriteAsync(stream, header, passphrase, tables, cancellationToken);
                 stream.Flush(flushToDisk: true);
             }
 
@@ -56,12 +57,13 @@ internal sealed class DataImport(DataPlace place)
         {
             await using var stream = file.OpenRead();
             var export = new ExportReader(stream, file.FullName);
-            export.Header.RefuseOther(file.FullName);
+            export.Header.RefuseNewer(file.FullName, place.Schema);
             // Before the passphrase is asked for, and again when the tables are filled.
             await place.RefuseFullAsync(cancellationToken);
             var key = export.Open(passphrase());
             await export.CheckAsync(key, cancellationToken);
-            return (await place.FillAsync(export.Tables(key).ToAsyncEnumerable(), cancellationToken), export.Header);
+            var tables = export.Tables(key).ToAsyncEnumerable();
+            return (await place.FillAsync(export.Header.Schema, tables, cancellationToken), export.Header);
         }
         catch (DbException exception)
         {

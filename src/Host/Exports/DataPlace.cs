@@ -1,3 +1,4 @@
+using Masterplan.Host.Formats;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.DataProtection;
 
@@ -10,6 +11,8 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
 
     public string Name => database.Name;
 
+    public int Schema => database.Schema;
+
     public AuditLog Audit => services.GetRequiredService<AuditLog>();
 
     public static async Task<DataPlace> OpenAsync(DataFolder folder, StoreSettings settings, CancellationToken cancellationToken)
@@ -19,6 +22,7 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
         var services = new ServiceCollection().AddStores(folder, settings).BuildServiceProvider();
         try
         {
+            await StoredData.OpenAsync(services, folder, settings, cancellationToken);
             return new(services, await DatabaseCopy.OpenAsync(services, cancellationToken), services.GetRequiredService<IDataProtector>());
         }
         catch
@@ -43,10 +47,15 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
         return (underWay, database.ReadAsync(cancellationToken).Select(table => WithSecrets(table, Unprotect)));
     }
 
-    public async Task<long> FillAsync(IAsyncEnumerable<TableRows> tables, CancellationToken cancellationToken)
+    /// <summary>Tables of an earlier version are migrated on their way.</summary>
+    public async Task<long> FillAsync(int schema, IAsyncEnumerable<TableRows> tables, CancellationToken cancellationToken)
     {
-        var (rows, held) = await database.FillAsync(
-            tables.Select(table => WithSecrets(table, (content, _) => protector.Protect(content))), cancellationToken);
+        var content = tables.Select(table => WithSecrets(table, (secret, _) => protector.Protect(secret)));
+        if (schema == 0)
+            (schema, content) = (Format0Rows.Schema, new Format0Rows(protector).ConvertAsync(content, cancellationToken));
+        if (schema < Schema)
+            content = database.MigrateAsync(schema, content, cancellationToken);
+        var (rows, held) = await database.FillAsync(content, cancellationToken);
         return held.Count == 0 ? rows : throw Full(held);
     }
 
@@ -69,8 +78,7 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
 
     private static TableRows WithSecrets(TableRows table, Func<byte[], object?[], byte[]> convert)
     {
-        var isSecrets = string.Equals(table.Table, nameof(ClusterDatabase.Secrets), StringComparison.OrdinalIgnoreCase);
-        return isSecrets ? table with { Rows = table.Rows.Select(Converted) } : table;
+        return table.Is(nameof(ClusterDatabase.Secrets)) ? table with { Rows = table.Rows.Select(Converted) } : table;
 
         object?[] Converted(object?[] row) => [.. row.Select(value => value is byte[] content ? convert(content, row) : value)];
     }

@@ -19,7 +19,11 @@ internal sealed record ExportHeader
 
     public required DateTimeOffset MadeAt { get; init; }
 
-    public required int Schema { get; init; }
+    /// <summary>The version of the tables; 0 for format 0, which has <see cref="Schemas"/> instead.</summary>
+    public int Schema { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonObject? Schemas { get; init; }
 
     public required long RunsUnderWay { get; init; }
 
@@ -29,12 +33,12 @@ internal sealed record ExportHeader
 
     public static string ThisProgram { get; } = typeof(ExportHeader).Assembly.GetName().Version!.ToString(3);
 
-    public static ExportHeader New(long runsUnderWay, TimeProvider clock, int rounds = Iterations) => new()
+    public static ExportHeader New(int schema, long runsUnderWay, TimeProvider clock, int rounds = Iterations) => new()
     {
         Format = NewestFormat,
         Program = ThisProgram,
         MadeAt = clock.GetUtcNow(),
-        Schema = DatabaseCopy.Schema,
+        Schema = schema,
         RunsUnderWay = runsUnderWay,
         Salt = RandomNumberGenerator.GetBytes(32),
         Rounds = rounds,
@@ -65,11 +69,11 @@ internal sealed record ExportHeader
             : throw new ExportException($"The beginning of '{name}' is damaged or cut short. Nothing was changed. Use another copy of it.");
     }
 
-    public void RefuseOther(string name)
+    public void RefuseNewer(string name, int schema)
     {
-        if (Format != NewestFormat || Schema != DatabaseCopy.Schema)
-            throw new ExportException($"'{name}' was written by Masterplan {Program}, "
-                + $"whose tables differ from those of this program, {ThisProgram}. Nothing was changed. Import it with {Program}.");
+        if (Format > NewestFormat || Schema > schema)
+            throw new ExportException($"'{name}' was written by Masterplan {Program}, which is newer than this program, {ThisProgram}. "
+                + $"Nothing was changed. Import it with {Program} or a later release.");
     }
 
     private static ExportHeader? Parse(byte[] json)
@@ -77,8 +81,9 @@ internal sealed record ExportHeader
         try
         {
             // A damaged number of rounds shall not keep the machine busy for ever.
-            return JsonSerializer.Deserialize<ExportHeader>(json,
-                JsonSerializerOptions.Web) is { Rounds: > 0 and <= 100 * Iterations, Salt: not null } header ? header : null;
+            var header = JsonSerializer.Deserialize<ExportHeader>(json, JsonSerializerOptions.Web);
+            var isComplete = header is { Rounds: > 0 and <= 100 * Iterations, Salt: not null };
+            return isComplete && header is { Schema: > 0 } or { Schema: 0, Schemas: not null } ? header : null;
         }
         catch (JsonException)
         {

@@ -8,6 +8,8 @@ public sealed class DataFolder
     /// <summary>Linux takes 108 bytes with a zero at the end, macOS 104.</summary>
     private const int LongestSocket = 103;
 
+    private static readonly string ThisRelease = typeof(DataFolder).Assembly.GetName().Version!.ToString(3);
+
     public DataFolder(string path)
     {
         Root = Path.GetFullPath(path);
@@ -68,11 +70,24 @@ public sealed class DataFolder
         // A killed process leaves its socket behind.
         File.Delete(socket);
         File.WriteAllText(HolderFile,
-            JsonSerializer.Serialize(new FolderHolder(Environment.ProcessId, command, clock.GetUtcNow(), socket)));
+            JsonSerializer.Serialize(new FolderHolder(Environment.ProcessId, command, clock.GetUtcNow(), socket, ThisRelease)));
         return new FolderHold(file, HolderFile, socket);
     }
 
     internal FolderHold Take(string command, TimeProvider clock) => TryTake(command, clock) ?? throw InUse();
+
+    /// <summary>A host of another release would continue to work on data that this one has migrated or imported.</summary>
+    internal void RefuseOtherRelease()
+    {
+        if (Holder is not { } holder || holder.Release == ThisRelease)
+            return;
+        using var hold = TryTake("migrate", TimeProvider.System);
+        // A process that has just taken the folder replaces the note of its predecessor at once.
+        if (hold is null && !SpinWait.SpinUntil(() => Holder != holder, TimeSpan.FromSeconds(1)))
+            throw new DataFolderException(
+                $"The data folder '{Root}' is in use by another release of Masterplan: process {holder.Pid}, since {holder.Since:u}. "
+                    + "Nothing was changed. Stop that process, then run the command again.");
+    }
 
     internal DataFolderException InUse() => new(
         $"The data folder '{Root}' is in use "
@@ -80,7 +95,7 @@ public sealed class DataFolder
                 : "another process")}. Wait for it to end, or stop it, and run the command again.");
 }
 
-internal sealed record FolderHolder(int Pid, string Command, DateTimeOffset Since, string Socket);
+internal sealed record FolderHolder(int Pid, string Command, DateTimeOffset Since, string Socket, string? Release = null);
 
 internal sealed class FolderHold(FileStream file, string holder, string socket) : IDisposable
 {

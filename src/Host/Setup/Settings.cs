@@ -112,6 +112,6 @@ internal static class KeyRing
         if (path.StartsWith(data.Root + Path.DirectorySeparatorChar, StringComparison.Ordinal))
             throw new DataFolderException($"The key ring '{path}' lies inside the "
                 + $"data folder '{data.Root}', so a copy of the data would give its secrets away. Set MASTERPLAN_KEYS to another place.");
-        return Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        return new(path);
     }
 }

@@ -75,6 +75,9 @@ internal sealed record HostSetup(DataFolder Folder, HostRole Role, string Urls)
 
     public bool FiresSchedules { get; init; } = Role == HostRole.Serves;
 
+    /// <summary>If set, the host does not start with a key ring that is not the database's.</summary>
+    public bool NeedsKeyRing { get; init; } = Role == HostRole.Serves;
+
     /// <summary>Runs are executed once it completes.</summary>
     public Task Begin { get; init; } = Task.CompletedTask;
 

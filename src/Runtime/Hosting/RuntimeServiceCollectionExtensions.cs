@@ -2,6 +2,7 @@ using System.Reflection;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Masterplan.Runtime.Store.Migrations;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 
@@ -32,11 +33,13 @@ public static class RuntimeServiceCollectionExtensions
     public static IServiceCollection AddTables<TContext>(this IServiceCollection services)
         where TContext : DbContext => services
         .AddPooledDbContextFactory<TContext>((provider, builder) => provider.GetRequiredService<StoreEngine>().Configure(builder))
-        .AddSingleton(provider => new TableSet(provider.GetRequiredService<IDbContextFactory<TContext>>().CreateDbContext));
+        .AddSingleton(provider =>
+            new TableSet(typeof(TContext), provider.GetRequiredService<IDbContextFactory<TContext>>().CreateDbContext));
 
     private static void AddStore(IServiceCollection services, RuntimeOptions options) => services
         .AddSingleton<StoreAvailability>()
         .AddSingleton<IStoreStatus>(provider => provider.GetRequiredService<StoreAvailability>())
+        .AddSingleton(provider => new Schema(provider.GetServices<TableSet>().Select(set => set.Context.Assembly)))
         .AddSingleton<RuntimeStore>()
         .AddSingleton<ISharedStore>(provider => provider.GetRequiredService<RuntimeStore>())
         .AddSingleton<StoreEngine>(_ =>

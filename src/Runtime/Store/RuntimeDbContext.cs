@@ -102,11 +102,5 @@ internal sealed class RuntimeDbContext(DbContextOptions<RuntimeDbContext> option
     }
 }
 
-internal sealed record TableSet(Func<DbContext> Open)
-{
-    public string Script()
-    {
-        using var context = Open();
-        return context.Database.GenerateCreateScript();
-    }
-}
+/// <summary>The context's assembly has the migration scripts of its tables.</summary>
+internal sealed record TableSet(Type Context, Func<DbContext> Open);

@@ -1,7 +1,9 @@
+using Masterplan.Runtime.Store.Migrations;
+
 namespace Masterplan.Runtime.Store;
 
 internal sealed class RuntimeStore(
-    RuntimeOptions options, StoreEngine engine, IDbContextFactory<RuntimeDbContext> contexts, IEnumerable<TableSet> tables,
+    RuntimeOptions options, StoreEngine engine, IDbContextFactory<RuntimeDbContext> contexts, Schema schema,
     StoreAvailability availability, TimeProvider time) : ISharedStore, IAsyncDisposable
 {
     private readonly Lock _opening = new();
@@ -19,7 +21,7 @@ internal sealed class RuntimeStore(
         {
             if (_isClosed)
                 throw new StoreException(StoreFault.Other, $"The database '{engine.Name}' is closed.");
-            return _writer ??= new StoreWriter(engine, () => engine.Open(tables), availability, time);
+            return _writer ??= new StoreWriter(engine, () => engine.Open(schema), availability, time);
         }
     }
 

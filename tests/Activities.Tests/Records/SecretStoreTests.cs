@@ -55,7 +55,7 @@ public sealed class SecretStoreTests : IAsyncLifetime
         ring.GetFiles().Length.ShouldBe(isAnotherAdded ? 2 : 1);
         folder.Delete(recursive: true);
 
-        static IDataProtector Protector(DirectoryInfo keys) => new ServiceCollection().AddSecrets(keys).BuildServiceProvider().GetRequiredService<IDataProtector>();
+        static IDataProtector Protector(DirectoryInfo keys) => KeyRingSetup.Protector(keys);
     }
 
     [Fact]

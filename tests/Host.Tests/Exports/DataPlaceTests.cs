@@ -92,7 +92,7 @@ public sealed class DataPlaceTests(BuiltCluster cluster, Server server) : IClass
             {
                 var refusal = await Should.ThrowAsync<DataFolderException>(new DataImport(place).ReadAsync(Export, () => ExportFile.Passphrase, Token));
                 refusal.Message.ShouldMatch("is not empty: it holds .*1 rows in [Cc]lusters.*Nothing was changed");
-                (await Should.ThrowAsync<DataFolderException>(place.FillAsync(AsyncEnumerable.Empty<Runtime.Hosting.Copies.TableRows>(), Token))).Message.ShouldContain("is not empty");
+                (await Should.ThrowAsync<DataFolderException>(place.FillAsync(place.Schema, AsyncEnumerable.Empty<Runtime.Hosting.Copies.TableRows>(), Token))).Message.ShouldContain("is not empty");
             }
 
             await using var after = await open();
@@ -112,7 +112,7 @@ public sealed class DataPlaceTests(BuiltCluster cluster, Server server) : IClass
                 await using var original = await OriginalAsync();
                 var (cut, row) = (table, random.Next(2));
                 await using (var place = await open())
-                    await Should.ThrowAsync<IOException>(place.FillAsync((await original.SnapshotAsync(Token)).Tables.Select((rows, index) => index >= cut ? rows.Cut(row) : rows), Token));
+                    await Should.ThrowAsync<IOException>(place.FillAsync(place.Schema, (await original.SnapshotAsync(Token)).Tables.Select((rows, index) => index >= cut ? rows.Cut(row) : rows), Token));
                 await using var left = await open();
                 (await left.HeldAsync(Token)).ShouldBeEmpty();
             }

@@ -10,8 +10,8 @@ internal static class ExportFile
     public const string Passphrase = "correct horse battery";
 
     /// <summary>Few rounds, so that a test can open it a hundred times.</summary>
-    public static ExportHeader Header(int format = ExportHeader.NewestFormat, int? schema = null) =>
-        ExportHeader.New(2, new FakeTimeProvider(), rounds: 10) with { Format = format, Schema = schema ?? DatabaseCopy.Schema };
+    public static ExportHeader Header(int format = ExportHeader.NewestFormat, int schema = 1) =>
+        ExportHeader.New(schema, 2, new FakeTimeProvider(), rounds: 10) with { Format = format };
 
     public static async Task<byte[]> WriteAsync(ExportHeader header, params TableRows[] tables)
     {

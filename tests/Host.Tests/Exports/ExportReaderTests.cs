@@ -87,11 +87,11 @@ public sealed class ExportReaderTests(ITestOutputHelper output)
     [Theory]
     [InlineData(2, 1)]
     [InlineData(1, 2)]
-    public async Task File_of_a_program_with_other_tables_is_refused_with_the_version_that_reads_it(int format, int schema)
+    public async Task File_of_a_newer_program_is_refused_with_the_version_that_reads_it(int format, int schema)
     {
         var reader = Reader(await ExportFile.WriteAsync(ExportFile.Header(format, schema) with { Program = "9.9.9" }));
-        Should.Throw<ExportException>(() => reader.Header.RefuseOther("file")).Message.ShouldBe(
-            $"'file' was written by Masterplan 9.9.9, whose tables differ from those of this program, {ExportHeader.ThisProgram}. Nothing was changed. Import it with 9.9.9.");
+        Should.Throw<ExportException>(() => reader.Header.RefuseNewer("file", schema: 1)).Message.ShouldBe(
+            $"'file' was written by Masterplan 9.9.9, which is newer than this program, {ExportHeader.ThisProgram}. Nothing was changed. Import it with 9.9.9 or a later release.");
     }
 
     [Fact]

@@ -16,7 +16,7 @@ internal sealed class ClusterTables(IDbContextFactory<ClusterDatabase> databases
     public async Task ExecuteAsync(CancellationToken cancellationToken)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        await database.Database.EnsureCreatedAsync(cancellationToken);
+        ClusterFile.Migrate(database.Database.GetDbConnection().DataSource);
     }
 }
 

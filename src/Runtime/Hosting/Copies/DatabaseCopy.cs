@@ -1,6 +1,7 @@
 using System.Data;
 using System.Runtime.CompilerServices;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Masterplan.Runtime.Store.Migrations;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Npgsql;
@@ -14,12 +15,14 @@ public sealed class DatabaseCopy : IAsyncDisposable
     private const string CountRunsUnderWay = "SELECT count(*) FROM Instances WHERE Status = 0 AND Id = RootInstanceId";
     private readonly StoreEngine _engine;
     private readonly DbConnection _connection;
+    private readonly Schema _schema;
     private readonly IReadOnlyList<IEntityType> _tables;
 
-    private DatabaseCopy(StoreEngine engine, DbConnection connection, IReadOnlyList<IEntityType> tables) =>
-        (_engine, _connection, _tables) = (engine, connection, tables);
+    private DatabaseCopy(StoreEngine engine, DbConnection connection, Schema schema, IReadOnlyList<IEntityType> tables) =>
+        (_engine, _connection, _schema, _tables) = (engine, connection, schema, tables);
 
-    public static int Schema => StoreEngine.Schema;
+    /// <summary>The version of this program's tables.</summary>
+    public int Schema => _schema.Version;
 
     public string Name => _engine.Name;
 
@@ -29,7 +32,7 @@ public sealed class DatabaseCopy : IAsyncDisposable
     {
         services.GetRequiredService<ISharedStore>().Open();
         var engine = services.GetRequiredService<StoreEngine>();
-        return new(engine, await engine.ConnectAsync(cancellationToken), [.. services.GetServices<TableSet>().SelectMany(Tables)]);
+        return Of(services, await engine.ConnectAsync(cancellationToken));
     }
 
     /// <summary>Returns texts such as "3 rows in Instances". Empty if there are no rows.</summary>
@@ -54,14 +57,7 @@ public sealed class DatabaseCopy : IAsyncDisposable
     public async IAsyncEnumerable<TableRows> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         foreach (var table in _tables)
-        {
-            await using var command = Command($"SELECT * FROM {table.GetTableName()} ORDER BY {OrderOf(table)}");
-            await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-            // The new database assigns its own journal positions.
-            var columns = Enumerable.Range(0, reader.FieldCount)
-                .Where(column => PositionOf(table) is not { } position || reader.GetName(column) != position).ToList();
-            yield return new(table.GetTableName()!, [.. columns.Select(reader.GetName)], RowsAsync(reader, columns, cancellationToken));
-        }
+            yield return await TableRows.ReadAsync(_connection, table.GetTableName()!, OrderOf(table), cancellationToken);
     }
 
     /// <summary>Copies everything or nothing. If the tables are not empty, this returns their content and changes nothing.</summary>
@@ -75,34 +71,42 @@ public sealed class DatabaseCopy : IAsyncDisposable
                 await ExecuteAsync($"LOCK TABLE {table.GetTableName()} IN EXCLUSIVE MODE", cancellationToken);
         if (await HeldAsync(cancellationToken) is { Count: > 0 } held)
             return (0, held);
-        var count = 0L;
-        await foreach (var rows in content.WithCancellation(cancellationToken))
-            count += await WriteAsync(rows, cancellationToken);
-        await FinishAsync(cancellationToken);
+        var count = await WriteAsync(content, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
         return (count, []);
+    }
+
+    /// <summary>Passes rows of an earlier version through the migration scripts, in a temporary database.</summary>
+    public async IAsyncEnumerable<TableRows> MigrateAsync(
+        int version, IAsyncEnumerable<TableRows> content, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using var staged = await StagedRows.OfAsync(_schema, version, content, cancellationToken);
+        await foreach (var table in staged.ReadAsync(cancellationToken))
+            yield return table;
     }
 
     public StoreException Explain(DbException error) => _engine.Translate(error);
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 
+    internal static DatabaseCopy Of(IServiceProvider services, DbConnection connection) => new(
+        services.GetRequiredService<StoreEngine>(), connection, services.GetRequiredService<Schema>(),
+        [.. services.GetServices<TableSet>().SelectMany(Tables)]);
+
+    /// <summary>The caller has begun a transaction.</summary>
+    internal async Task<long> WriteAsync(IAsyncEnumerable<TableRows> content, CancellationToken cancellationToken)
+    {
+        var count = 0L;
+        await foreach (var rows in content.WithCancellation(cancellationToken))
+            count += await WriteAsync(rows, cancellationToken);
+        await FinishAsync(cancellationToken);
+        return count;
+    }
+
     private static List<IEntityType> Tables(TableSet set)
     {
         using var context = set.Open();
         return [.. context.Model.GetEntityTypes()];
-    }
-
-    private static async IAsyncEnumerable<object?[]> RowsAsync(
-        DbDataReader reader, List<int> columns, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        while (await reader.ReadAsync(cancellationToken))
-            yield return [.. columns.Select(column => reader.GetValue(column) switch
-            {
-                DBNull => null,
-                int number => (long)number,
-                var value => value,
-            })];
     }
 
     private static string? PositionOf(IEntityType table) => table.FindProperty(PostgresModel.Position)?.GetColumnName();
@@ -216,9 +220,3 @@ internal static class SqliteRows
         return count;
     }
 }
-
-/// <summary>
-/// Values are null, long, double, bool, string or byte[]. Read the rows once, before the next table. The case of names depends on the
-/// database.
-/// </summary>
-public sealed record TableRows(string Table, IReadOnlyList<string> Columns, IAsyncEnumerable<object?[]> Rows);

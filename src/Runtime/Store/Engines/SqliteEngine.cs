@@ -1,3 +1,7 @@
+using DbUp;
+using DbUp.Builder;
+using DbUp.Sqlite.Helpers;
+using Masterplan.Runtime.Store.Migrations;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using SQLitePCL;
@@ -40,6 +44,13 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
 
     public override string? DefinitionChanges => null;
 
+    protected override string Dialect => "Sqlite";
+
+    protected override string ReadVersion => "PRAGMA user_version";
+
+    /// <summary>Each checkpoint writes whole pages for a few index entries, so smaller pages mean less to flush.</summary>
+    protected override string BeginMigration => "PRAGMA page_size=2048; PRAGMA journal_mode=WAL; BEGIN IMMEDIATE";
+
     private string ConnectionString => new SqliteConnectionStringBuilder
     {
         DataSource = path,
@@ -52,7 +63,7 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
         options.UseSqlite(ConnectionString).AddInterceptors(new ConnectionSetup(_idle));
 
     /// <summary>Uses WAL mode and synchronous writes. Leaves a database that it cannot use unchanged.</summary>
-    public override DbConnection Open(IEnumerable<TableSet> tables)
+    public override DbConnection Open(Schema schema)
     {
         SqliteConnection? connection = null;
         try
@@ -67,15 +78,12 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
             connection = Connect();
             if (!isNew && new FileInfo(path).Length <= LargestChecked && Execute(connection, "PRAGMA quick_check(1)") is not "ok")
                 throw new SqliteException("database disk image is malformed", 11);
-            // Each checkpoint writes whole pages for a few index entries, so smaller pages mean less to flush.
-            CreateTables(
-                connection, "PRAGMA user_version", "PRAGMA page_size=2048; PRAGMA journal_mode=WAL; BEGIN IMMEDIATE",
-                $"PRAGMA user_version={Schema}", tables);
+            Migrate(connection, schema);
             Execute(connection, "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16000; "
                 + $"PRAGMA wal_autocheckpoint={WalPages};");
             return connection;
         }
-        catch (Exception e) when (e is not StoreException)
+        catch (Exception e)
         {
             connection?.Dispose();
             throw Translate(e);
@@ -112,6 +120,13 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
         Task.FromResult<IAsyncDisposable>(NoExclusion.Instance);
 
     public void Dispose() => _idle.Dispose();
+
+    protected override string WriteVersion(int version) => $"PRAGMA user_version={version}";
+
+    protected override UpgradeEngineBuilder UpgradeOn(DbConnection connection) =>
+        DeployChanges.To.SqliteDatabase(new SharedConnection(connection));
+
+    protected override void PrepareMigration(DbConnection connection, int version) => SqliteCopy.Write(path, $"{path}.schema-{version}");
 
     private SqliteConnection Connect()
     {

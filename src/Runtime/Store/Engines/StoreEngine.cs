@@ -1,9 +1,14 @@
+using System.Runtime.ExceptionServices;
+using DbUp.Builder;
+using DbUp.Helpers;
+using Masterplan.Runtime.Store.Migrations;
+
 namespace Masterplan.Runtime.Store.Engines;
 
 internal abstract class StoreEngine
 {
-    /// <summary>From the first release on, a change of the tables needs a migration script.</summary>
-    public const int Schema = 1;
+    /// <summary>The migration of a large database takes longer than any other statement, and other hosts wait for it.</summary>
+    private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Without the password.</summary>
     public abstract string Name { get; }
@@ -26,7 +31,17 @@ internal abstract class StoreEngine
 
     public abstract void Configure(DbContextOptionsBuilder options);
 
-    public abstract DbConnection Open(IEnumerable<TableSet> tables);
+    /// <summary>The folder of this database's migration scripts.</summary>
+    protected abstract string Dialect { get; }
+
+    /// <summary>Reads the version of the tables, 0 if there are none.</summary>
+    protected abstract string ReadVersion { get; }
+
+    /// <summary>Begins a transaction in which no other process migrates.</summary>
+    protected abstract string BeginMigration { get; }
+
+    /// <summary>Creates or migrates the tables first.</summary>
+    public abstract DbConnection Open(Schema schema);
 
     public abstract Task<DbConnection> ConnectAsync(CancellationToken cancellationToken);
 
@@ -61,36 +76,59 @@ internal abstract class StoreEngine
     /// <summary>Locks the key for other hosts until the result is disposed of.</summary>
     public abstract Task<IAsyncDisposable> ExcludeAsync(string key, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// <c>version</c> reads the version of the tables, 0 if there are none. <c>begin</c> starts a transaction that excludes other
-    /// processes. <c>note</c> stores the version.
-    /// </summary>
-    protected void CreateTables(DbConnection connection, string version, string begin, string note, IEnumerable<TableSet> tables)
+    /// <summary>Runs the scripts between two versions. The caller has begun a transaction.</summary>
+    public void Apply(DbConnection connection, Schema schema, int from, int to)
     {
-        var found = Convert.ToInt32(Execute(connection, version));
-        if (found == Schema)
+        var result = UpgradeOn(connection).WithScripts(schema.Between(from, to, Dialect)).WithVariablesDisabled()
+            .WithExecutionTimeout(MigrationTimeout).JournalTo(new NullJournal()).LogToNowhere().Build().PerformUpgrade();
+        if (!result.Successful)
+            ExceptionDispatchInfo.Throw(result.Error);
+        // Earlier releases read this number, so it replaces DbUp's journal.
+        Execute(connection, WriteVersion(to));
+    }
+
+    protected abstract string WriteVersion(int version);
+
+    protected abstract UpgradeEngineBuilder UpgradeOn(DbConnection connection);
+
+    /// <summary>Called in the migration's transaction, before existing tables change.</summary>
+    protected abstract void PrepareMigration(DbConnection connection, int version);
+
+    /// <summary>One transaction runs all missing scripts, so a kill leaves the old tables or the new ones.</summary>
+    protected void Migrate(DbConnection connection, Schema schema)
+    {
+        if (VersionOf(connection, schema) == schema.Version)
             return;
-        if (found > Schema)
-            throw new StoreException(StoreFault.Newer,
-                $"The database '{Name}' was written by a newer program: its tables have version {found}, and this program supports "
-                    + $"version {Schema}. Nothing was changed. Use the newer program, or another database.");
-        Execute(connection, begin);
-        if (Convert.ToInt32(Execute(connection, version)) == 0)
+        Execute(connection, BeginMigration, MigrationTimeout);
+        var found = VersionOf(connection, schema);
+        if (found < schema.Version)
         {
-            foreach (var set in tables)
-                Execute(connection, set.Script());
-            Execute(connection, note);
+            if (found > 0)
+                PrepareMigration(connection, found);
+            Apply(connection, schema, found, schema.Version);
         }
 
         Execute(connection, "COMMIT");
     }
 
-    protected static object? Execute(DbConnection connection, string sql)
+    private int VersionOf(DbConnection connection, Schema schema)
+    {
+        var found = Convert.ToInt32(Execute(connection, ReadVersion));
+        if (found > schema.Version)
+            throw new StoreException(StoreFault.Newer,
+                $"The database '{Name}' was written by a newer program: its tables have version {found}, and this program supports "
+                    + $"version {schema.Version}. Nothing was changed. Use the newer program, or another database.");
+        return found;
+    }
+
+    protected static object? Execute(DbConnection connection, string sql, TimeSpan? timeout = null)
     {
         using var command = connection.CreateCommand();
-#pragma warning disable CA2100 // Texts of this program and of EF Core.
+#pragma warning disable CA2100 // Texts of this program.
         command.CommandText = sql;
 #pragma warning restore CA2100
+        if (timeout is { } longest)
+            command.CommandTimeout = (int)longest.TotalSeconds;
         return command.ExecuteScalar();
     }
 }

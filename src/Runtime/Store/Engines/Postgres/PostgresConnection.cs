@@ -28,7 +28,7 @@ internal static class PostgresConnection
             throw new StoreException(
                 StoreFault.Other,
                 "The PostgreSQL connection string has no host. Example: 'Host=db;Database=masterplan;Username=masterplan;Password=…'.");
-        settings.ApplicationName ??= "masterplan";
+        settings.ApplicationName ??= $"masterplan {typeof(PostgresConnection).Assembly.GetName().Version!.ToString(3)}";
         // The server prepares repeated statements. The hot path has about fifty.
         if (settings.MaxAutoPrepare == 0)
             settings.MaxAutoPrepare = 200;

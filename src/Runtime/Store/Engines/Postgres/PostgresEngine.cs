@@ -1,4 +1,7 @@
 using System.Data;
+using DbUp;
+using DbUp.Builder;
+using Masterplan.Runtime.Store.Migrations;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Npgsql;
 
@@ -6,6 +9,14 @@ namespace Masterplan.Runtime.Store.Engines.Postgres;
 
 internal sealed class PostgresEngine : StoreEngine
 {
+    public const string SchemaLock = "schema";
+
+    private const string FindOtherReleases = """
+        SELECT string_agg(DISTINCT coalesce(host(client_addr), 'the database server'), ', ') FROM pg_stat_activity
+        WHERE datname=current_database() AND application_name ~ '^masterplan( [0-9.]+)?$'
+        AND application_name<>current_setting('application_name')
+        """;
+
     // Used by the writer's thread only.
     private readonly Dictionary<string, NumberedStatement> _statements = [];
     private readonly string _connectionString;
@@ -52,27 +63,30 @@ internal sealed class PostgresEngine : StoreEngine
 
     public override string DefinitionChanges => "SELECT last_value AS \"Value\" FROM definition_changes";
 
+    protected override string Dialect => "Postgres";
+
+    /// <summary>Not to_regclass: its cache misses a table that another host created while this one waited for the lock.</summary>
+    protected override string ReadVersion => """
+        SELECT coalesce(max(substring(obj_description(oid, 'pg_class') FROM '[0-9]+$')::int), 0) FROM pg_class
+        WHERE relname='instances' AND pg_table_is_visible(oid)
+        """;
+
+    protected override string BeginMigration => $"BEGIN; SELECT pg_advisory_xact_lock({PostgresAccess.LockOf(SchemaLock)})";
+
     public override void Configure(DbContextOptionsBuilder options) =>
         options.UseNpgsql(_connectionString).ReplaceService<IModelCustomizer, PostgresModel>();
 
-    public override DbConnection Open(IEnumerable<TableSet> tables)
+    public override DbConnection Open(Schema schema)
     {
         NpgsqlConnection? connection = null;
         try
         {
             connection = new NpgsqlConnection(_connectionString);
             connection.Open();
-            CreateTables(
-                connection,
-                // Not to_regclass: its cache misses a table that another host created while this one waited for the lock.
-                "SELECT coalesce(max(substring(obj_description(oid, 'pg_class') FROM '[0-9]+$')::int), 0) FROM pg_class "
-                    + "WHERE relname='instances' AND pg_table_is_visible(oid)",
-                $"BEGIN; SELECT pg_advisory_xact_lock({PostgresAccess.LockOf("schema")})",
-                $"{PostgresModel.Functions} COMMENT ON TABLE instances IS 'Masterplan schema {Schema}'",
-                tables);
+            Migrate(connection, schema);
             return connection;
         }
-        catch (Exception e) when (e is not StoreException)
+        catch (Exception e)
         {
             connection?.Dispose();
             throw Translate(e);
@@ -120,4 +134,20 @@ internal sealed class PostgresEngine : StoreEngine
 
     public override Task<IAsyncDisposable> ExcludeAsync(string key, CancellationToken cancellationToken) =>
         PostgresAccess.ExcludeAsync(_connectionString, key, cancellationToken);
+
+    /// <summary>A host of another release would continue to work on tables that it does not know.</summary>
+    public void RefuseOtherReleases(DbConnection connection)
+    {
+        if (Execute(connection, FindOtherReleases) is string addresses)
+            throw new StoreException(StoreFault.Busy,
+                $"The database '{Name}' needs a migration, but another release of Masterplan uses it from {addresses}. "
+                    + "Nothing was changed. Stop all hosts, then start the new release.");
+    }
+
+    protected override string WriteVersion(int version) => $"COMMENT ON TABLE instances IS 'Masterplan schema {version}'";
+
+    protected override UpgradeEngineBuilder UpgradeOn(DbConnection connection) =>
+        DeployChanges.To.PostgresqlDatabase(new LentConnection(connection));
+
+    protected override void PrepareMigration(DbConnection connection, int version) => RefuseOtherReleases(connection);
 }

@@ -10,12 +10,6 @@ internal sealed class PostgresModel(ModelCustomizerDependencies dependencies) : 
 
     public const string Position = "Position";
 
-    public const string Functions = """
-        CREATE FUNCTION json_number(document text, path text) RETURNS integer IMMUTABLE STRICT LANGUAGE sql AS $$
-          SELECT CASE jsonb_path_query_first(document::jsonb, path::jsonpath) #>> '{}' WHEN 'true' THEN 1 WHEN 'false' THEN 0 END
-        $$;
-        """;
-
     public override void Customize(ModelBuilder modelBuilder, DbContext context)
     {
         base.Customize(modelBuilder, context);

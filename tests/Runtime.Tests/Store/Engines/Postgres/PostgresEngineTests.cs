@@ -1,5 +1,5 @@
-using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Masterplan.Runtime.Store.Migrations;
 using Masterplan.Runtime.Tests.Hosts;
 using Npgsql;
 
@@ -15,11 +15,12 @@ public sealed class PostgresEngineTests(SharedDatabase database) : IClassFixture
         await using var first = new NpgsqlConnection(connection);
         await first.OpenAsync(token);
         await ExecuteAsync($"BEGIN; SELECT pg_advisory_xact_lock({PostgresAccess.LockOf("schema")})");
-        var opening = Task.Run(() => new PostgresEngine(connection).Open([new(() => throw new InvalidOperationException("Created twice."))]), token);
+        var schema = new Schema([typeof(Schema).Assembly]);
+        var opening = Task.Run(() => new PostgresEngine(connection).Open(schema), token);
         while (!opening.IsCompleted && await ExecuteAsync("SELECT 1 FROM pg_locks WHERE pg_backend_pid() = ANY(pg_blocking_pids(pid))") is null)
             await Task.Yield();
 
-        await ExecuteAsync($"CREATE TABLE instances (); COMMENT ON TABLE instances IS 'Masterplan schema {StoreEngine.Schema}'; COMMIT");
+        await ExecuteAsync($"CREATE TABLE instances (); COMMENT ON TABLE instances IS 'Masterplan schema {schema.Version}'; COMMIT");
 
         await using var second = await opening;
         second.State.ShouldBe(System.Data.ConnectionState.Open);

@@ -1,0 +1,1 @@
+ALTER TABLE "Clusters" ADD COLUMN "Resolved" TEXT NULL;

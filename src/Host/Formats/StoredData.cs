@@ -1,0 +1,42 @@
+using Microsoft.AspNetCore.DataProtection;
+
+namespace Masterplan.Host.Formats;
+
+internal static class StoredData
+{
+    /// <summary>Opens the database in the current format. It is created, migrated, or filled with the data of format 0.</summary>
+    public static async Task OpenAsync(
+        IServiceProvider services, DataFolder folder, StoreSettings settings, CancellationToken cancellationToken)
+    {
+        var store = services.GetRequiredService<ISharedStore>();
+        if (settings.IsShared)
+        {
+            await ImportAsync(services, database => new Format0Postgres(database).ImportAsync, cancellationToken);
+            store.Open();
+            return;
+        }
+
+        folder.RefuseOtherRelease();
+        store.Open();
+        if (new Format0Files(folder).Found.Count > 0)
+            await ImportAsync(services, database => new Format0Folder(folder, database).ImportAsync, cancellationToken);
+    }
+
+    private static async Task ImportAsync(IServiceProvider services, Func<DatabaseReplacement, Import> import, CancellationToken token)
+    {
+        var rows = new Format0Rows(services.GetRequiredService<IDataProtector>());
+        object?[][] line = [[RuntimeJson.Serialize(services.GetRequiredService<AuditLog>().Command("import the data of format 0"))]];
+        try
+        {
+            await using var database = await DatabaseReplacement.ConnectAsync(services, token);
+            if (await import(database)(rows, new(Format0Rows.Audit, ["Json"], line.ToAsyncEnumerable()), token) is { } message)
+                await Console.Error.WriteLineAsync($"masterplan: {message}");
+        }
+        catch (DbException exception)
+        {
+            throw DatabaseReplacement.Explain(services, exception);
+        }
+    }
+
+    private delegate Task<string?> Import(Format0Rows rows, TableRows auditLine, CancellationToken cancellationToken);
+}
