@@ -1,5 +1,6 @@
 using Masterplan.Rehearsal.Cloud.Resources;
 using Masterplan.Rehearsal.ElasticIps;
+using Masterplan.Rehearsal.Formats;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -24,6 +25,7 @@ public sealed class RunningRehearsal : IAsyncDisposable
         var claim = Claim(folder);
         try
         {
+            StateFormat.Migrate(folder);
             var registration = await RehearsalRegistration.OfAsync(folder, options, TimeProvider.System, cancellationToken);
             var app = Build(options, module, folder, registration);
             await ResumeAsync(app, cancellationToken);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Http.Json;
+using Masterplan.Rehearsal.Formats;
 
 namespace Masterplan.Rehearsal.Processes;
 
@@ -14,6 +15,7 @@ public sealed class RehearsalProcess(string dataFolder, TimeProvider clock)
     public async Task<RehearsalDescription> StartAsync(RehearsalStart start, CancellationToken cancellationToken = default)
     {
         _ = new FaultPlan(start.Faults ?? [], 0);
+        StateFormat.RefuseNewer(_folder);
         await using var turn = await FileLock.TakeAsync(_folder.StartLock, clock, cancellationToken);
         var before = DescriptionFile.Read(_folder.Description);
         if (before is not null && ServingProcess.IsAlive(before))

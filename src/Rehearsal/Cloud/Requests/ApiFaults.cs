@@ -79,15 +79,22 @@ internal sealed record Call(string Method, string Pattern, string Kind, IReadOnl
         return new(method, $"{method} {string.Join('/', parts)}", parts[0], ids, query, Body.Parse(body), zone);
     }
 
+    public bool Sees(string? zone) => Zones.Shows(Zone, zone);
+
     public Guid IdAt(int index) => Guid.TryParse(Ids[index], out var id) ? id : throw Refusal.NotFound(Kind);
 }
 
 internal static class Zones
 {
+    /// <summary>Format 0 had no zones, so its resources are visible in all.</summary>
+    public const string Any = "";
+
     public static string First => All[0];
 
     public static IReadOnlyList<string> All { get; } = ["ch-gva-2", "ch-dk-2", "de-fra-1", "de-muc-1", "at-vie-1", "at-vie-2", "bg-sof-1",
         "hr-zag-1"];
+
+    public static bool Shows(string zone, string? zoneOfResource) => zoneOfResource == zone || zoneOfResource == Any;
 
     public static string Find(string? name) => name is null ? First : All.Contains(name) ? name : throw Refusal.NotFound("Zone");
 }

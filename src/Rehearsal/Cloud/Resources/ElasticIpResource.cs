@@ -8,7 +8,7 @@ internal sealed class ElasticIpResource(CloudState state, OperationQueue queue, 
     public IEnumerable<Route> Routes =>
     [
         new("GET elastic-ip", call =>
-            Json.Of(("elastic-ips", Json.Array(state.ElasticIps.All.Where(e => e.Zone == call.Zone).Select(ElasticIpShape.Of))))),
+            Json.Of(("elastic-ips", Json.Array(state.ElasticIps.All.Where(e => call.Sees(e.Zone)).Select(ElasticIpShape.Of))))),
         new("GET elastic-ip/*", call => ElasticIpShape.Of(Find(call))),
         new("POST elastic-ip", Create),
         new("PUT elastic-ip/*", Update),
@@ -27,7 +27,7 @@ internal sealed class ElasticIpResource(CloudState state, OperationQueue queue, 
     ];
 
     private ElasticIpRecord Find(Call call) =>
-        state.ElasticIps.Find(call.Id) is { } found && found.Zone == call.Zone ? found : throw Refusal.NotFound("Elastic IP");
+        state.ElasticIps.Find(call.Id) is { } found && call.Sees(found.Zone) ? found : throw Refusal.NotFound("Elastic IP");
 
     private JsonObject Create(Call call)
     {

@@ -29,14 +29,14 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
     ];
 
     private InstanceRecord Find(Call call) =>
-        state.Instances.Find(call.Id) is { } instance && instance.Zone == call.Zone ? instance : throw Refusal.NotFound("Instance");
+        state.Instances.Find(call.Id) is { } instance && call.Sees(instance.Zone) ? instance : throw Refusal.NotFound("Instance");
 
     private JsonObject List(Call call)
     {
         var address = call.Query["ip-address"].ToString();
         var holders = state.ElasticIps.All.FirstOrDefault(e => e.Address == address)?.Id;
         var instances = state.Instances.All.Where(i =>
-            i.Zone == call.Zone && (address.Length == 0 || (i.HasAddress && i.Address == address)
+            call.Sees(i.Zone) && (address.Length == 0 || (i.HasAddress && i.Address == address)
                 || (holders is { } id && i.ElasticIps.Contains(id))));
         return Json.Of(("instances", Json.Array(instances.Select(InstanceShape.Listed))));
     }

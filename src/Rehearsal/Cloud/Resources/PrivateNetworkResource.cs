@@ -29,7 +29,9 @@ internal sealed class PrivateNetworkResource(CloudState state, OperationQueue qu
 
     /// <summary>The end of the public address, so that nothing else has to be stored.</summary>
     private static string? AddressOf(InstanceRecord instance, Guid network) =>
-        network == IdOf(instance.Zone, Managed) ? string.Join('.', instance.Address.Split('.')[2..].Prepend(Prefix)) : null;
+        Zones.All.Any(zone => network == IdOf(zone, Managed))
+            ? string.Join('.', instance.Address.Split('.')[2..].Prepend(Prefix))
+            : null;
 
     private static Guid IdOf(string zone, string name) => StableId.Of($"{Kind} {zone} {name}");
 

@@ -24,13 +24,13 @@ internal sealed partial class TemplateResource(CloudState state, OperationQueue 
     ];
 
     internal TemplateRecord? Find(Guid id, string zone) =>
-        state.Templates.Find(id) is { } own && own.Zone == zone ? own : PublicTemplates.All.FirstOrDefault(t => t.Id == id);
+        state.Templates.Find(id) is { } own && Zones.Shows(zone, own.Zone) ? own : PublicTemplates.All.FirstOrDefault(t => t.Id == id);
 
     private static JsonObject Shape(TemplateRecord template) => Reply.Of(template with { Zone = null, ReadyAt = null });
 
     private JsonObject List(Call call)
     {
-        var all = call.Query["visibility"] == Private ? state.Templates.All.Where(t => t.Zone == call.Zone) : PublicTemplates.All;
+        var all = call.Query["visibility"] == Private ? state.Templates.All.Where(t => call.Sees(t.Zone)) : PublicTemplates.All;
         var family = call.Query["family"].ToString();
         return Json.Of(("templates", Json.Array(all.Where(t => family.Length == 0 || t.Family == family).Select(Shape))));
     }
@@ -67,7 +67,7 @@ internal sealed partial class TemplateResource(CloudState state, OperationQueue 
 
     private JsonObject Delete(Call call)
     {
-        var template = state.Templates.All.FirstOrDefault(t => t.Id == call.Id && t.Zone == call.Zone)
+        var template = state.Templates.All.FirstOrDefault(t => t.Id == call.Id && call.Sees(t.Zone))
             ?? throw Refusal.NotFound("Template");
         return queue.Start("delete-template", template.Id, template.Name, Durations.Group, Kind);
     }

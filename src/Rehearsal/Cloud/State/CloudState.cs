@@ -71,7 +71,7 @@ internal sealed class CloudState : IDisposable
 
     /// <summary>The instance that the body names, in the call's zone.</summary>
     public InstanceRecord InstanceOf(Call call) =>
-        Instances.Find(call.Body.RequiredId("instance")) is { } found && found.Zone == call.Zone ? found
+        Instances.Find(call.Body.RequiredId("instance")) is { } found && call.Sees(found.Zone) ? found
             : throw Refusal.NotFound("Instance");
 
     /// <summary>Changes the instance of an attach or detach.</summary>

@@ -23,6 +23,13 @@ internal sealed class LineFile : IDisposable
 
     public int Count { get; private set; }
 
+    /// <summary>Creates or replaces a whole file.</summary>
+    public static void Write(string path, IEnumerable<byte[]> lines)
+    {
+        using var file = new LineFile(path);
+        file.Replace(lines);
+    }
+
     public void Append(ReadOnlySpan<byte> line)
     {
         var before = _stream.Position;
