@@ -42,6 +42,7 @@ public sealed class RunRetentionTests
         (await instances.ListAsync(new(), Token)).TotalCount.ShouldBe(0);
         var archived = Directory.GetFiles(archive.Path, "*.json", SearchOption.AllDirectories).Select(file => JsonNode.Parse(File.ReadAllText(file))!["run"]!["id"]!.ToString());
         archived.ShouldBe(runs, ignoreOrder: true);
+        Directory.GetFiles(archive.Path, "*.json", SearchOption.AllDirectories).ShouldAllBe(file => File.ReadAllText(file).StartsWith("{\"format\":1,"));
     }
 
     [Fact]

@@ -16,9 +16,12 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
         var copied = here.Keys.Intersect(kept).Except(Whole(there)).ToList();
         // The manifest of the latest backup is written again, with the records of now.
         foreach (var id in copied.Union(kept.Where(id => here.GetValueOrDefault(id) is { IsBeforeRestore: false }).Take(1)))
-            await CopyAsync(bucket, cluster, id, [.. there[id]], cancellationToken);
-        foreach (var name in there.Where(backup => !kept.Contains(backup.Key)).SelectMany(backup => backup.OrderByDescending(IsManifest)))
-            await bucket.DeleteAsync(name, cancellationToken);
+            if (!await IsNewerAsync(bucket, there[id], cancellationToken))
+                await CopyAsync(bucket, cluster, id, [.. there[id]], cancellationToken);
+        foreach (var names in there.Where(backup => !kept.Contains(backup.Key)))
+            if (!await IsNewerAsync(bucket, names, cancellationToken))
+                foreach (var name in names.OrderByDescending(IsManifest))
+                    await bucket.DeleteAsync(name, cancellationToken);
         return copied;
     }
 
@@ -80,14 +83,29 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
         var whole = NewestFirst(Whole(await ListAsync(bucket, cluster, cancellationToken)), clock.GetUtcNow()).ToList();
         foreach (var one in whole.Where(one => id is EtcdBackups.Latest || id == one))
         {
-            var manifest = JsonSerializer.Deserialize<BackupManifest>(
-                await ReadAsync(bucket, $"{EtcdBackups.FolderOf(cluster, one)}/{Manifest}", cancellationToken))!;
+            var content = await ReadAsync(bucket, $"{EtcdBackups.FolderOf(cluster, one)}/{Manifest}", cancellationToken);
+            var manifest = BackupManifest.Read(content, $"Backup '{one}' in bucket '{bucket}'");
             if (id == one || !manifest.Backup.IsBeforeRestore)
                 return manifest;
         }
 
         throw new ConfigurationException($"The backup of cluster '{cluster}'", "backup",
             $"Bucket '{bucket}' does not have it. It has {(whole.Count == 0 ? "none of this cluster" : string.Join(", ", whole))}.");
+    }
+
+    /// <summary>A copy that a newer release wrote is neither replaced nor deleted.</summary>
+    private async Task<bool> IsNewerAsync(Bucket bucket, IEnumerable<string> names, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return names.FirstOrDefault(IsManifest) is { } manifest
+                && BackupManifest.FormatOf(await ReadAsync(bucket, manifest, cancellationToken)) > BackupManifest.NewestFormat;
+        }
+        catch (SecretException)
+        {
+            // It is damaged, or of an earlier cluster with this name and another key ring.
+            return false;
+        }
     }
 
     private Task WriteAsync(Bucket bucket, string name, byte[] content, CancellationToken cancellationToken) =>
@@ -107,5 +125,3 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
         }
     }
 }
-
-internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Parts, ClusterRecords Records);

@@ -4,6 +4,9 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
     RetentionSettings settings, ILogger<RunRetention> log) : BackgroundService
 {
     private const int Batch = 100;
+
+    /// <summary>Files without a format have format 1 too.</summary>
+    private const int ArchiveFormat = 1;
     private static readonly TimeSpan Period = TimeSpan.FromHours(1);
 
     /// <summary>Schedules store hundreds of idle runs a day, which must not displace the others.</summary>
@@ -66,7 +69,9 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
     {
         var detail = await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken);
         var path = Path.Combine(Directory.CreateDirectory(folder).FullName, $"{run.Id}.json");
-        await File.WriteAllBytesAsync(path, JsonSerializer.SerializeToUtf8Bytes(detail, JsonSerializerOptions.Web), cancellationToken);
+        var document = JsonSerializer.SerializeToNode(detail, JsonSerializerOptions.Web)!.AsObject();
+        document.Insert(0, "format", ArchiveFormat);
+        await File.WriteAllBytesAsync(path, JsonSerializer.SerializeToUtf8Bytes(document), cancellationToken);
     }
 }
 

@@ -1,0 +1,23 @@
+namespace Masterplan.Activities.Etcd.Backups;
+
+/// <summary>Describes a backup's copy in a bucket. Every later format keeps the member <see cref="Format"/>.</summary>
+internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Parts, ClusterRecords Records)
+{
+    /// <summary>Format 2 added the resolved spec to the cluster's record. Without it, the defaults of format 1 apply.</summary>
+    public const int NewestFormat = 2;
+
+    public int Format { get; } = NewestFormat;
+
+    /// <summary>Format 1 did not name itself.</summary>
+    public static int FormatOf(byte[] content) => (int?)JsonNode.Parse(content)![nameof(Format)] ?? 1;
+
+    public static BackupManifest Read(byte[] content, string name)
+    {
+        if (FormatOf(content) is > NewestFormat and var format)
+            throw new NewerCopyException($"{name} was written by a newer Masterplan: it has format {format}, and this program supports "
+                + $"format {NewestFormat}. Nothing was changed. Use the newer program, or name an older backup.");
+        return JsonSerializer.Deserialize<BackupManifest>(content)!;
+    }
+}
+
+internal sealed class NewerCopyException(string message) : MasterplanException(message, isTransient: false, exitCode: 11);
