@@ -1,7 +1,9 @@
+using Masterplan.Activities.Composition;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
+using Masterplan.Releases;
 using Masterplan.Services;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.EntityFrameworkCore;
@@ -71,6 +73,48 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
     }
 
     [Fact]
+    public async Task Copy_of_format_1_brings_its_cluster_to_a_new_host()
+    {
+        var folder = Directory.CreateTempSubdirectory("masterplan-bucket-");
+        var set = DataSet.Unpack(DataSet.Format1, folder.FullName);
+        using var bucket = await OpenAsync();
+        var copies = set.PathOf("bucket/rehearsal");
+        foreach (var file in Directory.GetFiles(copies, "*", SearchOption.AllDirectories))
+            await bucket.WriteAsync(Path.GetRelativePath(copies, file), await File.ReadAllBytesAsync(file, Token), Token);
+        await using var host = await TestHost.StartAsync();
+        host.Clock.AdjustTime(set.RecordedAt);
+
+        var (id, isNew) = await CopiesOf(host, KeyRingSetup.Protector(new(set.Keys))).FetchAsync(bucket, "demo", EtcdBackups.Latest, Token);
+
+        isNew.ShouldBeTrue();
+        var backups = host.Services.GetRequiredService<EtcdBackups>();
+        var backup = await backups.FindAsync("demo", id, Token);
+        backups.Read(backup, EtcdCluster.Infra, 0).LongLength.ShouldBe(backup.Snapshots.Single(snapshot => snapshot.Etcd == "infra").Size);
+        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe("v3.6.17");
+        host.Secrets.Missing("demo").ShouldBeEmpty();
+        folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task Copy_of_a_newer_format_is_refused_by_name_and_neither_replaced_nor_deleted()
+    {
+        using var bucket = await OpenAsync();
+        await using var host = await StartAsync();
+        var taken = await TakeAsync(host);
+        var name = $"clusters/demo/backups/{taken.Id}/manifest";
+        var newer = _keys.CreateProtector("secrets", name).Protect("""{"Format": 99}"""u8.ToArray());
+        await bucket.WriteAsync(name, newer, Token);
+
+        var refusal = await Should.ThrowAsync<NewerCopyException>(() => CopiesOf(host).FetchAsync(bucket, "demo", EtcdBackups.Latest, Token));
+        await CopiesOf(host).UpdateAsync(bucket, "demo", 1, Token);
+        await TakeAsync(host);
+        await CopiesOf(host).UpdateAsync(bucket, "demo", 1, Token);
+
+        refusal.Message.ShouldContain($"Backup '{taken.Id}' in bucket '{bucket}' was written by a newer Masterplan: it has format 99");
+        (await bucket.ReadAsync(name, Token)).ShouldBe(newer);
+    }
+
+    [Fact]
     public async Task Wrong_keys_and_buckets_are_named()
     {
         using var bucket = await OpenAsync();
@@ -131,8 +175,8 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
         return await backups.FindAsync("demo", id, Token);
     }
 
-    private BackupCopies CopiesOf(TestHost host) => new(
-        host.Services.GetRequiredService<IDbContextFactory<ClusterDatabase>>(), host.Services.GetRequiredService<ISecretStore>(), host.Services.GetRequiredService<EtcdBackups>(), _keys.CreateProtector("secrets"), host.Clock);
+    private BackupCopies CopiesOf(TestHost host, IDataProtector? protector = null) => new(
+        host.Services.GetRequiredService<IDbContextFactory<ClusterDatabase>>(), host.Services.GetRequiredService<ISecretStore>(), host.Services.GetRequiredService<EtcdBackups>(), protector ?? _keys.CreateProtector("secrets"), host.Clock);
 
     private async Task<Bucket> OpenAsync() => new(new(new(server.One.Address), await server.One.CreateBucketAsync(Token)), Key);
 
