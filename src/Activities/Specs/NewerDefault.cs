@@ -24,6 +24,9 @@ public sealed record NewerDefault(string Field, string Current, string Default, 
         {
             // The version names the template, so it has to match the user's own image.
             "operatingSystem.version" => spec.OperatingSystem is { ImageUrl: "", ImageMd5: "" },
+            // An upgrade skips no minor version.
+            SpecField.Kubernetes => KubernetesVersion.TryParse(field.Text, out var running)
+                && KubernetesVersion.Parse(offered).Minor <= running.Minor + 1,
             "etcd.version" => KubernetesVersion.TryParse(spec.Kubernetes.Version, out var kubernetes)
                 && SupportedVersions.EtcdFor(kubernetes).Contains(KubernetesVersion.Parse(offered).Minor),
             _ => field.Member.Name is not (nameof(NodePoolSpec.Count) or nameof(NodePoolSpec.AntiAffinity)),

@@ -155,9 +155,14 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
         await services.GetRequiredService<EtcdBackups>().FindAsync(_cluster, input.Text(ClusterWorkflows.Backup), cancellationToken);
     }
 
-    public async Task<ClusterRow> KnownAsync() => await Registry.FindAsync(_cluster, cancellationToken)
-        ?? throw new ConfigurationException($"Cluster '{_cluster}'", "",
+    /// <summary>A run for a cluster without a usable spec would suspend, and block the bootstrap that repairs it.</summary>
+    public async Task<ClusterRow> KnownAsync()
+    {
+        var row = await Registry.FindAsync(_cluster, cancellationToken) ?? throw new ConfigurationException($"Cluster '{_cluster}'", "",
             "No such cluster is known in this data folder. `masterplan status` lists those that are.");
+        _ = row.ReadSpec().Spec;
+        return row;
+    }
 
     private async Task<ClusterPlan> PlanAsync()
     {

@@ -34,9 +34,16 @@ internal static class ActionPages
     {
         if (await context.RequestServices.GetRequiredService<ClusterRegistry>().FindAsync(name, context.RequestAborted) is null)
             return Results.NotFound();
-        var fields = await action.FieldsAsync(new(name, context.RequestServices, null, context.RequestAborted));
-        return Show(context, Form(action.Label, name, Html.Each(fields, Field), faults),
-            faults.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest);
+        try
+        {
+            var fields = await action.FieldsAsync(new(name, context.RequestServices, null, context.RequestAborted));
+            return Show(context, Form(action.Label, name, Html.Each(fields, Field), faults),
+                faults.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest);
+        }
+        catch (ConfigurationException broken)
+        {
+            return Show(context, ($"{action.Label}: {name}", Alert(Faults(broken))), StatusCodes.Status409Conflict);
+        }
     }
 
     private static async Task<IResult> DoAsync(ClusterAction action, string name, HttpContext context, string path,

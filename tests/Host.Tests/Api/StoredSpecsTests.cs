@@ -39,6 +39,16 @@ public sealed class StoredSpecsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_a_bootstrap_with_a_spec_starts_for_a_cluster_without_a_usable_one()
+    {
+        await StoreAsync("demo", "masters: [", resolved: null);
+        foreach (var workflow in new[] { "cluster-teardown", "cluster-backup", "cluster-bootstrap" })
+            (await PostAsync($"/workflows/{workflow}", new() { ["cluster"] = "demo" }, HttpStatusCode.BadRequest))
+                ["detail"]!.ToString().ShouldContain("is broken");
+        await PostAsync("/workflows/cluster-bootstrap", new() { ["cluster"] = "demo", ["spec"] = Small }, HttpStatusCode.Accepted);
+    }
+
+    [Fact]
     public async Task A_cluster_with_an_unreadable_secret_is_shown_as_broken()
     {
         await StoreAsync("demo", Small, resolved: null);
