@@ -61,7 +61,9 @@ public sealed class SteeringTests
         var suspended = await stage.BootstrapIntoQuotaAsync();
         var skipped = (await stage.RunAsync("runs", "skip", suspended.Run)).ShouldExitWith(3);
         skipped.Incidents.ShouldContain(incident => incident.Contains("its launch was skipped", StringComparison.Ordinal), skipped.Output);
+        (await stage.RunAsync("runs", "resume", suspended.Run)).ShouldExitWith(3);
         (await stage.RunAsync("runs", "cancel", suspended.Run)).ShouldSucceed();
+        (await stage.RunAsync("runs", "cancel", suspended.Run)).ShouldSucceed().Errors.ShouldContain("nothing to cancel");
         (await stage.RunAsync("bootstrap", "demo", "--faults", "none")).ShouldSucceed().Run.ShouldNotBe(suspended.Run);
         await stage.ShouldBeAsPlannedAsync();
     }

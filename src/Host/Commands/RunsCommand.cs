@@ -35,10 +35,22 @@ internal static class RunsCommand
         {
             await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
             var run = await ResolveAsync(host, parsed, cancellationToken);
-            await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new { }, cancellationToken);
+            if (await IsNeedlessAsync(host, action, run, cancellationToken))
+                await Console.Error.WriteLineAsync($"masterplan: there is nothing to {action.Name} in run {run}.");
+            else
+                await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new { }, cancellationToken);
             var code = await new RunSession(host, parsed).FollowAsync(run, resumed: true, cancellationToken);
             return action.Name == "cancel" && code == ExitCodes.Cancelled ? ExitCodes.Success : code;
         });
+
+    /// <summary>Scripts repeat these commands on a data folder, and resume an interrupted run. A server has always refused that.</summary>
+    private static async Task<bool> IsNeedlessAsync(HostClient host, RunAction action, string id, CancellationToken cancellationToken)
+    {
+        if (host.Server is not null || action.Name is not ("pause" or "resume" or "cancel"))
+            return false;
+        var run = (await host.GetAsync<RunDetail>($"api/runs/{id}", cancellationToken)).Run;
+        return run.IsOver || (action.Name == "pause" && run.IsPaused) || (action.Name == "resume" && !run.IsPaused);
+    }
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
