@@ -60,9 +60,16 @@ internal static class AuditTrail
     {
         At = now,
         Who = context.User.Identity?.Name ?? "",
-        What = context.GetEndpoint()?.Metadata.GetMetadata<AuditedAttribute>()?.What ?? $"{context.Request.Method} {context.Request.Path}",
+        What = What(context),
         From = AuditLog.AddressOf(context),
         Outcome = "",
+    };
+
+    private static string What(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<AuditedAttribute>() switch
+    {
+        { What: { } what, Names: { } name } => $"{what}: {context.GetRouteValue(name)}",
+        { What: { } what } => what,
+        _ => $"{context.Request.Method} {context.Request.Path}",
     };
 
     private static AuditEntry WithOutcome(AuditEntry entry, HttpContext context, int status)
@@ -84,6 +91,9 @@ internal static class AuditTrail
 internal sealed class AuditedAttribute(string? what = null) : Attribute
 {
     public string? What { get; } = what;
+
+    /// <summary>The part of the route that names what was changed, if that is neither a cluster nor a run.</summary>
+    public string? Names { get; set; }
 }
 
 /// <summary>Refuses changes that another site makes a browser send. The cookie is SameSite=Strict, which does not cover sites that share

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Api;
 
@@ -82,9 +83,9 @@ internal static class ClusterEndpoints
 
     private static async Task<IResult> FindAsync(
         string name, [Description("true looks at the cluster now.")] string? fresh, ClusterWatch watch, HostSetup host,
-        CancellationToken cancellationToken) =>
+        ShippedWorkflows shipped, CancellationToken cancellationToken) =>
         await watch.FindAsync(name, cancellationToken, isFresh: fresh == "true") is { } status
-            ? Results.Ok(status with { Run = status.Run?.At(host) }) : Unknown(name);
+            ? Results.Ok(status with { Run = status.Run?.At(host), WorkflowUpdates = await shipped.OfferedAsync() }) : Unknown(name);
 
     private static async Task<IResult> PlanAsync(string name, PlanRequest request, HttpContext context, BootstrapPreviews previews,
         CancellationToken cancellationToken)

@@ -1,36 +1,59 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
+
 namespace Masterplan.Host.Api;
 
 internal static class WorkflowEndpoints
 {
+    public const string Take = "Restore a workflow";
+    public const string Keep = "Keep an edited workflow";
+
     public static void MapShippedWorkflows(this IEndpointRouteBuilder api)
     {
+        api.MapGet("/workflows", ListAsync)
+            .Answers<IReadOnlyList<WorkflowLine>>("The workflows that come with the program, and whether they were edited.");
+        api.MapGet("/workflows/updates", (ShippedWorkflows shipped) => shipped.OfferedAsync())
+            .Answers<IReadOnlyList<string>>("The edited workflows of which this release has a new version that waits for a choice.");
+        api.MapGet("/workflows/{id}/difference", DifferenceAsync)
+            .Answers<WorkflowDifference>("How the latest version of a workflow differs from the one that comes with the program.", 404);
         api.MapGet("/workflows/{id}/shipped", CanRestoreAsync)
             .Answers<bool>("Whether a workflow differs from the one that comes with the program, and you may restore it.");
-        api.MapPost("/workflows/{id}/shipped", RestoreAsync).Audited("Restore a workflow")
-            .Does("Publishes a workflow as it comes with the program. Runs under way keep their version.", 404);
+        api.MapPost("/workflows/{id}/shipped", (string id, HttpContext context, ShippedWorkflows shipped) =>
+                ChooseAsync(id, context, shipped, shipped.TakeAsync))
+            .AuditedWithId(Take).Does("Publishes a workflow as it comes with the program. Runs under way keep their version.", 404, 409);
+        api.MapPost("/workflows/{id}/keep", (string id, HttpContext context, ShippedWorkflows shipped) =>
+                ChooseAsync(id, context, shipped, shipped.KeepAsync))
+            .AuditedWithId(Keep).Does("Keeps an edited workflow, and ends the notice until a release changes the workflow again.", 404);
     }
 
-    private static async Task<bool> CanRestoreAsync(string id, ClaimsPrincipal user, IWorkflowDefinitions definitions,
-        CancellationToken cancellationToken) =>
-        user.IsAtLeast(AccessRole.Admin) && ShippedWorkflows.Find(id) is { } json
-            && !await definitions.IsPublishedAsync(json, cancellationToken);
+    /// <summary>For admins. The audit log names the workflow.</summary>
+    public static RouteHandlerBuilder AuditedWithId(this RouteHandlerBuilder endpoint, string what) =>
+        endpoint.Demand(AccessRole.Admin).WithMetadata(new AuditedAttribute(what) { Names = "id" });
 
-    private static async Task<IResult> RestoreAsync(string id, IWorkflowDefinitions definitions, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<WorkflowLine>> ListAsync(Release release, ShippedWorkflows shipped)
     {
-        if (ShippedWorkflows.Find(id) is not { } json)
-            return Results.Problem($"No workflow '{id}' comes with the program.", statusCode: StatusCodes.Status404NotFound);
-        await definitions.ImportAsync(json, cancellationToken);
+        var lines = new List<WorkflowLine>();
+        foreach (var workflow in release.Workflows)
+            lines.Add(WorkflowLine.Of(await shipped.CompareAsync(workflow.Id)));
+        return lines;
+    }
+
+    private static async Task<IResult> DifferenceAsync(string id, ShippedWorkflows shipped, IActivityRegistry registry) =>
+        shipped.Has(id) ? Results.Ok(WorkflowDifference.Of(await shipped.CompareAsync(id), registry)) : Unknown(id);
+
+    private static async Task<bool> CanRestoreAsync(string id, ClaimsPrincipal user, Release release, IWorkflowDefinitions definitions,
+        CancellationToken cancellationToken) =>
+        user.IsAtLeast(AccessRole.Admin) && release.Find(id) is { } shipped
+            && !await definitions.IsPublishedAsync(shipped.Document.ToJsonString(), cancellationToken);
+
+    private static async Task<IResult> ChooseAsync(
+        string id, HttpContext context, ShippedWorkflows shipped, Func<string, CancellationToken, Task> choose)
+    {
+        if (!shipped.Has(id))
+            return Unknown(id);
+        await choose(id, context.RequestAborted);
         return Results.NoContent();
     }
-}
 
-internal static class ShippedWorkflows
-{
-    private static IEnumerable<string> Files =>
-        Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "workflows"), "*.json").Order(StringComparer.Ordinal);
-
-    public static IEnumerable<(string Source, string Json)> All() => Files.Select(path => (path, File.ReadAllText(path)));
-
-    public static string? Find(string definitionId) =>
-        Files.FirstOrDefault(path => Path.GetFileNameWithoutExtension(path) == definitionId) is { } path ? File.ReadAllText(path) : null;
+    private static IResult Unknown(string id) => Problems.Of(StatusCodes.Status404NotFound,
+        $"No workflow '{id}' comes with the program. `masterplan workflows` lists those that do.", exitCode: ExitCodes.BadInput);
 }

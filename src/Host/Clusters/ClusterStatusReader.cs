@@ -129,6 +129,9 @@ internal sealed record ClusterStatus
     /// <summary>Fields for which the cluster keeps its value, although a new cluster would get another.</summary>
     public IReadOnlyList<NewerDefault> NewerDefaults { get; init; } = [];
 
+    /// <summary>The edited workflows of which this release has a new version that waits for a choice.</summary>
+    public IReadOnlyList<string> WorkflowUpdates { get; init; } = [];
+
     /// <summary>Null if none answers.</summary>
     public string? ApiServer { get; init; }
 

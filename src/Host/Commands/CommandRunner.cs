@@ -76,6 +76,7 @@ internal static class RootCommandFactory
             KubeconfigCommand.Create(),
             KubeconfigCommand.SshKey(),
             RunsCommand.Create(),
+            WorkflowsCommand.Create(),
             RehearsalCommand.Create(),
             ServeCommand.Create(),
             AccessCommands.Users(),

@@ -26,14 +26,18 @@ internal static class StatusCommand
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
         var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken);
+        var updates = await WorkflowsCommand.UpdatesAsync(host, cancellationToken);
         var listed = clusters.Select(cluster =>
-            new ListedCluster(cluster.Name, cluster.Version, cluster.CreatedAt, cluster.Problem, cluster.Notices));
-        if (parsed.GetValue(CommonOptions.Json))
+            new ListedCluster(cluster.Name, cluster.Version, cluster.CreatedAt, cluster.Problem, cluster.Notices, updates));
+        var isJson = parsed.GetValue(CommonOptions.Json);
+        if (isJson)
             Console.WriteLine(JsonSerializer.Serialize(listed, JsonSerializerOptions.Web));
         else if (clusters.Count == 0)
             Console.WriteLine("No clusters yet. `masterplan bootstrap NAME` builds one.");
         else
             Write(clusters);
+        if (!isJson || clusters.Count == 0)
+            WorkflowsCommand.WriteUpdates(isJson ? Console.Error : Console.Out, updates);
         return ExitCodes.Success;
     }
 
@@ -51,7 +55,9 @@ internal static class StatusCommand
     }
 }
 
-internal sealed record ListedCluster(string Name, string Version, DateTimeOffset CreatedAt, string? Problem, IReadOnlyList<string> Notices);
+internal sealed record ListedCluster(
+    string Name, string Version, DateTimeOffset CreatedAt, string? Problem, IReadOnlyList<string> Notices,
+    IReadOnlyList<string> WorkflowUpdates);
 
 internal static class ClusterStatusText
 {
@@ -67,6 +73,7 @@ internal static class ClusterStatusText
             Console.WriteLine($"Warning: {warning}");
         foreach (var line in NewerDefaultsText.Lines(status.Cluster, status.NewerDefaults))
             Console.WriteLine(line);
+        WorkflowsCommand.WriteUpdates(Console.Out, status.WorkflowUpdates);
     }
 
     private static void WriteState(ClusterStatus status)

@@ -1,4 +1,5 @@
 using Masterplan.Host.Clusters.Messaging;
+using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Hosting;
@@ -26,6 +27,8 @@ internal static class HostServices
         .AddSingleton<IWebhookSender, WebhookSender>()
         .AddSingleton<WebhookAddress>()
         .AddSingleton<WebhookRuns>()
+        .AddSingleton(_ => Release.OfProgram())
+        .AddSingleton<ShippedWorkflows>()
         .AddSingleton<IActivitySkipHandler, SkipCleanup>();
 
     public static IServiceCollection AddStores(this IServiceCollection services, DataFolder folder, StoreSettings settings,

@@ -1,3 +1,4 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Formats;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -46,8 +47,8 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
                 KeyRingSetup.CreateFolder(KeyRing.Folder(setup.Folder));
             // Without a cloud, they could not run.
             if (setup is { Role: not HostRole.Answers, Cloud: not null })
-                definitions = Task.Run(() => app.Services.GetRequiredService<IWorkflowDefinitions>()
-                    .ProvideAsync(ShippedWorkflows.All(), cancellationToken), cancellationToken);
+                definitions = Task.Run(
+                    () => app.Services.GetRequiredService<ShippedWorkflows>().ProvideAsync(cancellationToken), cancellationToken);
             if (setup.Cloud is { } cloud)
                 await cloud.Endpoint;
             return new(app, definitions);

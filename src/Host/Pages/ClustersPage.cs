@@ -1,6 +1,8 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
+
 namespace Masterplan.Host.Pages;
 
-internal sealed class ClustersPage(ClusterWatch watch, IRunHistory history, ChangeLog changes)
+internal sealed class ClustersPage(ClusterWatch watch, IRunHistory history, ChangeLog changes, ShippedWorkflows shipped)
 {
     public LivePage Page(ClaimsPrincipal user) => new("Clusters", token => RenderAsync(user, token), _ => true);
 
@@ -14,6 +16,7 @@ internal sealed class ClustersPage(ClusterWatch watch, IRunHistory history, Chan
         return
         [
             PageSection.Announcement(string.Join(". ", clusters.Select(Say))),
+            await ShippedWorkflowPage.NoticesAsync(shipped),
             new("clusters", Html.Of(
                 $"<h1>Clusters</h1>{(clusters.Count == 0 ? First : Html.Empty)}{(user.IsAtLeast(AccessRole.Operator)
                     ? Html.Of($"<p><a class=\"button\" href=\"/clusters/new\">New cluster</a></p>") : Html.Empty)}{Html.Each(clusters,

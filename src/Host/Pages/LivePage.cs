@@ -61,7 +61,7 @@ internal sealed record LivePage(string Title, Func<CancellationToken, Task<IRead
         }
     }
 
-    private static IResult Missing(HttpContext context) => HtmlPage.Of(
+    public static IResult Missing(HttpContext context) => HtmlPage.Of(
         context, "Not found", "<main id=\"main\" tabindex=\"-1\" class=\"message\"><h1>Not found</h1><p>There is nothing at this address. "
             + "<a href=\"/\">Clusters</a> and <a href=\"/runs\">runs</a> are here.</p></main>", status: StatusCodes.Status404NotFound);
 }

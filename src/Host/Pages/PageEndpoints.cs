@@ -7,6 +7,7 @@ internal static class PageEndpoints
         LivePage.Map(app, "/", context =>
             Task.FromResult<LivePage?>(context.RequestServices.GetRequiredService<ClustersPage>().Page(context.User)));
         app.MapActions();
+        app.MapShippedWorkflowPage();
         LivePage.Map(app, "/runs", context => Task.FromResult(Runs(context)));
         LivePage.Map(app, "/runs/{id}", context => context.RequestServices.GetRequiredService<RunPage>()
             .FindAsync((string)context.Request.RouteValues["id"]!, RunPage.MayAct(context), context.RequestAborted));

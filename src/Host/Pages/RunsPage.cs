@@ -1,6 +1,8 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
+
 namespace Masterplan.Host.Pages;
 
-internal sealed class RunsPage(IWorkflowInstances instances, TimeProvider clock)
+internal sealed class RunsPage(IWorkflowInstances instances, ShippedWorkflows shipped, TimeProvider clock)
 {
     private static readonly string[] Statuses = ["", "under-way", "suspended", "paused", "succeeded", "failed", "cancelled"];
 
@@ -13,6 +15,7 @@ internal sealed class RunsPage(IWorkflowInstances instances, TimeProvider clock)
         return
         [
             PageSection.Announcement(Words.Count((int)runs.TotalCount, "run", "runs")),
+            await ShippedWorkflowPage.NoticesAsync(shipped),
             new("filter", Filter(query)),
             new("runs",
                 Html.Of(

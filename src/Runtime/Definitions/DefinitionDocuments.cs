@@ -3,7 +3,7 @@ namespace Masterplan.Runtime.Definitions;
 /// <summary>A document keeps all its members. Only those that identify the version are set.</summary>
 internal static class DefinitionDocuments
 {
-    private static readonly string[] VersionMembers = ["id", "version", "isLatest", "isPublished", "createdAt", "links", "$schema",
+    public static readonly string[] VersionMembers = ["id", "version", "isLatest", "isPublished", "createdAt", "links", "$schema",
         "toolVersion"];
 
     public static DefinitionRow Row(JsonObject document, string id, int version, DateTimeOffset createdAt)

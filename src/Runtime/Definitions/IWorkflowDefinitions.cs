@@ -11,11 +11,8 @@ public interface IWorkflowDefinitions
     /// <summary>Publishes a definition file, unless the published version has the same content.</summary>
     Task<WorkflowDefinition> ImportAsync(string json, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Publishes the definitions that come with a program. Skips those whose content is already stored, so that later changes by users
-    /// stay. <c>Source</c> is for messages.
-    /// </summary>
-    Task ProvideAsync(IEnumerable<(string Source, string Json)> documents, CancellationToken cancellationToken = default);
+    /// <summary>Calls the function while no other change of definitions is possible, on any host.</summary>
+    Task ReviseAsync(Func<IDefinitionRevision, Task> revise, CancellationToken cancellationToken = default);
 
     /// <summary>Overwrites the draft, or creates one. Drafts may have faults, but must be valid JSON.</summary>
     Task<WorkflowDefinition> SaveAsync(JsonObject document, CancellationToken cancellationToken = default);
@@ -57,6 +54,16 @@ public interface IWorkflowDefinitions
 
     /// <summary>What is probably a mistake, but does not prevent publishing: unreachable steps and unknown inputs.</summary>
     IReadOnlyList<string> Warnings(JsonObject document);
+}
+
+/// <summary>Neither method overwrites a draft. Both throw <see cref="DefinitionException"/> if the definition cannot run.</summary>
+public interface IDefinitionRevision
+{
+    /// <summary>Makes the document the latest and the published version.</summary>
+    Task PublishAsync(JsonObject document);
+
+    /// <summary>Adds the document to the history, unless a version has its content. The latest version stays the latest.</summary>
+    Task StoreBesideAsync(JsonObject document);
 }
 
 public sealed record WorkflowDefinition : DefinitionSummary

@@ -28,28 +28,6 @@ internal sealed partial class WorkflowDefinitions(
         return await PublishAsync(versions, await DraftAsync(versions, document), cancellationToken);
     });
 
-    public Task ProvideAsync(
-        IEnumerable<(string Source, string Json)> documents, CancellationToken cancellationToken = default) => ChangeAsync(async () =>
-    {
-        var provided = 0;
-        var parsed = documents.Select(item => DefinitionReader.Parse(item.Json, item.Source)).ToList();
-        // One query, because this runs at every start and rarely finds anything new.
-        var rows = (await RowsAsync([.. parsed.Select(IdOf)], cancellationToken)).ToLookup(row => row.DefinitionId);
-        foreach (var document in parsed)
-        {
-            var versions = rows[IdOf(document)].ToList();
-            var known = versions.Find(
-                row => DefinitionDocuments.HasSameContent(DefinitionReader.Parse(row.Json, row.DefinitionId), document));
-            // If nothing is published, this draft belongs to a process that died before it could publish it.
-            if (known is not null && (known.IsPublished || known.IsIndexed || versions.Exists(row => row.IsPublished)))
-                continue;
-            await PublishAsync(versions, known ?? await DraftAsync(versions, document), cancellationToken);
-            provided++;
-        }
-
-        return provided;
-    });
-
     public Task<WorkflowDefinition> SaveAsync(JsonObject document, CancellationToken cancellationToken = default) => ChangeAsync(async () =>
     {
         var versions = await RowsAsync(IdOf(document), cancellationToken);
@@ -176,13 +154,10 @@ internal sealed partial class WorkflowDefinitions(
         }
     }
 
-    private Task<List<DefinitionRow>> RowsAsync(string definitionId, CancellationToken cancellationToken) =>
-        RowsAsync([definitionId], cancellationToken);
-
-    private async Task<List<DefinitionRow>> RowsAsync(string[] definitionIds, CancellationToken cancellationToken)
+    private async Task<List<DefinitionRow>> RowsAsync(string definitionId, CancellationToken cancellationToken)
     {
         await using var context = store.Read();
-        return await context.Definitions.AsNoTracking().Where(row => definitionIds.Contains(row.DefinitionId))
+        return await context.Definitions.AsNoTracking().Where(row => row.DefinitionId == definitionId)
             .OrderByDescending(row => row.Version).ToListAsync(cancellationToken);
     }
 

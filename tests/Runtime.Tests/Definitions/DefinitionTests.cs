@@ -25,21 +25,6 @@ public sealed class DefinitionTests
     }
 
     [Fact]
-    public async Task What_comes_with_the_program_is_published_though_only_its_draft_was_stored_and_not_again_once_a_person_retracted_it()
-    {
-        await using var runtime = await TestRuntime.StartAsync(works: false);
-        var token = TestContext.Current.CancellationToken;
-        var document = Definition("shipped", Chart([Write("W", "hello")]));
-        await runtime.Definitions.SaveAsync((JsonObject)document.DeepClone(), token);
-        await runtime.Definitions.ProvideAsync([("shipped.json", document.ToJsonString())], token);
-        (await runtime.Definitions.VersionsAsync("shipped", token)).ShouldHaveSingleItem().IsPublished.ShouldBeTrue();
-
-        await runtime.Definitions.RetractAsync("shipped", token);
-        await runtime.Definitions.ProvideAsync([("shipped.json", document.ToJsonString())], token);
-        (await runtime.Definitions.VersionsAsync("shipped", token)).ShouldHaveSingleItem().IsPublished.ShouldBeFalse();
-    }
-
-    [Fact]
     public async Task Every_fault_is_reported_with_its_path()
     {
         await using var runtime = await TestRuntime.StartAsync(works: false);
@@ -81,24 +66,6 @@ public sealed class DefinitionTests
     }
 
     [Fact]
-    public async Task What_a_program_provides_again_leaves_what_a_person_published_since()
-    {
-        await using var runtime = await TestRuntime.StartAsync(works: false);
-        var definitions = runtime.Definitions;
-        var token = TestContext.Current.CancellationToken;
-        var shipped = Definition("flow", Sequence(Write("W", "shipped"))).ToJsonString();
-        await definitions.ProvideAsync([("flow.json", shipped)], token);
-        await definitions.ImportAsync(Definition("flow", Sequence(Write("W", "mine"))).ToJsonString(), token);
-
-        await definitions.ProvideAsync([("flow.json", shipped)], token);
-        (await definitions.FindAsync("flow", VersionOptions.Published, token))!.ShouldSatisfyAllConditions(
-            mine => mine.Version.ShouldBe(2), mine => mine.Document.ToJsonString().ShouldContain("mine"));
-
-        await definitions.ProvideAsync([("flow.json", Definition("flow", Sequence(Write("W", "next release"))).ToJsonString())], token);
-        (await definitions.FindAsync("flow", VersionOptions.Published, token))!.Version.ShouldBe(3);
-    }
-
-    [Fact]
     public async Task Versions_follow_saving_publishing_retracting_and_reverting()
     {
         await using var runtime = await TestRuntime.StartAsync(works: false);
@@ -126,22 +93,5 @@ public sealed class DefinitionTests
         var first = await runtime.Definitions.ImportAsync(json, TestContext.Current.CancellationToken);
         (await runtime.Definitions.ImportAsync(json, TestContext.Current.CancellationToken)).Id.ShouldBe(first.Id);
         (await runtime.Definitions.VersionsAsync("flow", TestContext.Current.CancellationToken)).ShouldHaveSingleItem();
-    }
-
-    [Fact]
-    public async Task A_file_that_came_with_the_program_leaves_what_a_person_published_since()
-    {
-        await using var runtime = await TestRuntime.StartAsync(works: false);
-        var token = TestContext.Current.CancellationToken;
-        var shipped = Definition("flow", Sequence(Write("W", "shipped"))).ToJsonString();
-        await runtime.Definitions.ProvideAsync([("flow.json", shipped)], token);
-        await runtime.Definitions.SaveAsync(Definition("flow", Sequence(Write("W", "changed"))), token);
-        await runtime.Definitions.PublishAsync("flow", token);
-
-        await runtime.Definitions.ProvideAsync([("flow.json", shipped)], token);
-        (await runtime.Definitions.FindAsync("flow", VersionOptions.Published, token))!.Version.ShouldBe(2);
-
-        await runtime.Definitions.ProvideAsync([("flow.json", Definition("flow", Sequence(Write("W", "shipped anew"))).ToJsonString())], token);
-        (await runtime.Definitions.FindAsync("flow", VersionOptions.Published, token))!.Version.ShouldBe(3);
     }
 }

@@ -105,8 +105,11 @@ public sealed class SchedulesTests
     {
         var time = new CountingTime(Noon);
         await using var runtime = await TestRuntime.StartAsync(time);
-        await runtime.Definitions.ProvideAsync(
-            Enumerable.Range(0, 1_000).Select(number => ($"scheduled-{number}.json", Scheduled($"scheduled-{number}", Cron($"{number % 60} {number / 60} * * *")).ToJsonString())), TestContext.Current.CancellationToken);
+        await runtime.Definitions.ReviseAsync(async revision =>
+        {
+            for (var number = 0; number < 1_000; number++)
+                await revision.PublishAsync(Scheduled($"scheduled-{number}", Cron($"{number % 60} {number / 60} * * *")));
+        }, TestContext.Current.CancellationToken);
         // That of all waits and schedules, and the watch's for requests of other processes.
         time.Timers.ShouldBeLessThanOrEqualTo(2);
 

@@ -1,3 +1,5 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
+
 namespace Masterplan.Host.Elsa.Runs;
 
 internal static class ExecutionEndpoints
@@ -65,7 +67,7 @@ internal sealed record ExecuteRequest(
         Input is null ? [] : RuntimeJson.Deserialize<Dictionary<string, object?>>(Input.ToJsonString())!;
 }
 
-internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clusters)
+internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clusters, Release release)
 {
     public async Task<StartRequest?> PrepareAsync(string definitionId, ExecuteRequest request, HttpContext context)
     {
@@ -73,7 +75,7 @@ internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clus
         if (await definitions.FindAsync(definitionId, Versions.Of(request.VersionOptions, VersionOptions.Published),
             cancellationToken) is not { } definition)
             return null;
-        if (definition.IsInternal)
+        if (IsInternal(definition))
             throw new ConfigurationException(
                 $"The workflow '{definitionId}'", "", $"It is a part of others, which check what is asked "
                     + $"for and take the cluster's locks first. Start one of those: {string.Join(", ", ClusterWorkflows.DefinitionIds)}.");
@@ -99,6 +101,15 @@ internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clus
 
         await clusters.CheckAsync(definitionId, input, context.User.IsAtLeast(AccessRole.Admin), cancellationToken);
         return await clusters.OfClusterAsync(start, cancellationToken);
+    }
+
+    /// <summary>An edited workflow of the first release has no such property, and takes that of the shipped version.</summary>
+    private bool IsInternal(WorkflowDefinition definition)
+    {
+        static JsonNode? Property(JsonObject? document) => (document?["customProperties"] as JsonObject)?["internal"];
+        return Property(definition.Document) is null
+            ? References.IsTrue(Property(release.Find(definition.DefinitionId)?.Document))
+            : definition.IsInternal;
     }
 }
 

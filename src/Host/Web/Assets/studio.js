@@ -139,7 +139,8 @@
       else
         tell('The workflow was not restored', await faults(restored));
     };
-    document.querySelector('main.studio').append(make('p', { className: 'changed' }, 'This workflow was changed. ', make('button', { onclick: restore }, 'Back to the shipped version')));
+    const compare = make('a', { href: `/shipped-workflows/${encodeURIComponent(page.id)}`, target: '_top' }, 'Show the difference');
+    document.querySelector('main.studio').append(make('p', { className: 'changed' }, 'This workflow was changed. ', compare, ' ', make('button', { onclick: restore }, 'Back to the shipped version')));
   };
   offerShipped();
 

@@ -1,0 +1,120 @@
+using System.CommandLine.Completions;
+using Masterplan.Host.Elsa.Definitions.Shipped;
+using Spectre.Console;
+
+namespace Masterplan.Host.Commands;
+
+internal static class WorkflowsCommand
+{
+    private static readonly Argument<string> Id = new("workflow")
+    {
+        HelpName = "workflow", Description = "The workflow's id, such as cluster-upgrade.",
+        CompletionSources = { _ => Release.OfProgram().Workflows.Select(workflow => new CompletionItem(workflow.Id)) },
+    };
+
+    public static Command Create() => new Command("workflows", "List the shipped workflows, and choose between yours and a new version.")
+    {
+        new Command("diff", "Show how your version of a workflow differs from the shipped one.") { Id, CommonOptions.Server }
+            .Asking(DiffAsync),
+        new Command("take", "Publish the shipped version. Yours stays in the history.") { Id, CommonOptions.Server }
+            .Asking((host, parsed, token) => ChooseAsync(host, parsed, "shipped", token)),
+        new Command("keep", "Keep your version. The notice returns when a release changes the workflow again.") { Id, CommonOptions.Server }
+            .Asking((host, parsed, token) => ChooseAsync(host, parsed, "keep", token)),
+        CommonOptions.Server,
+    }.Asking(ListAsync);
+
+    /// <summary>A server of an earlier release does not have the route.</summary>
+    public static async Task<IReadOnlyList<string>> UpdatesAsync(HostClient host, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await host.GetAsync<IReadOnlyList<string>>("api/workflows/updates", cancellationToken);
+        }
+        catch (CommandException exception) when (exception.ExitCode == ExitCodes.BadInput)
+        {
+            return [];
+        }
+    }
+
+    public static void WriteUpdates(TextWriter writer, IReadOnlyList<string> workflows)
+    {
+        foreach (var workflow in workflows)
+            writer.WriteLine($"{WorkflowLine.Notice(workflow)} Compare and choose: masterplan workflows diff {workflow}");
+    }
+
+    private static string PathOf(ParseResult parsed, string below) => $"api/workflows/{Uri.EscapeDataString(parsed.GetValue(Id)!)}/{below}";
+
+    private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var lines = await host.GetAsync<IReadOnlyList<WorkflowLine>>("api/workflows", cancellationToken);
+        parsed.Print(lines, () =>
+        {
+            Output.PrintTable(["WORKFLOW", "YOUR EDIT", "NEW VERSION"],
+                lines.Select(line => new[] { line.Workflow, line.Edit.ToString().ToLowerInvariant(), line.IsOffered ? "offered" : "" }));
+            WriteUpdates(Console.Out, [.. lines.Where(line => line.IsOffered).Select(line => line.Workflow)]);
+        });
+    }
+
+    private static async Task DiffAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var difference = await host.GetAsync<WorkflowDifference>(PathOf(parsed, "difference"), cancellationToken);
+        parsed.Print([difference], () => Write(difference));
+    }
+
+    private static async Task ChooseAsync(HostClient host, ParseResult parsed, string choice, CancellationToken cancellationToken)
+    {
+        await host.PostAsync(PathOf(parsed, choice), new { }, cancellationToken);
+        var line = (await host.GetAsync<WorkflowDifference>(PathOf(parsed, "difference"), cancellationToken)).Workflow;
+        parsed.Print(line, $"Workflow '{line.Workflow}': {line.Situation}");
+    }
+
+    private static void Write(WorkflowDifference difference)
+    {
+        var line = difference.Workflow;
+        Console.WriteLine($"Workflow '{line.Workflow}': {line.Situation}");
+        if (line.Edit == WorkflowEdit.None)
+            return;
+        if (difference.Parts.Count == 0)
+            Console.WriteLine(WorkflowDifference.NoParts);
+        else
+        {
+            WriteSide('-', $"your version {difference.YourVersion}");
+            WriteSide('+', "the shipped version");
+        }
+
+        foreach (var part in difference.Parts)
+            Write(part);
+        Console.WriteLine();
+        Console.WriteLine($"To use the shipped version: masterplan workflows take {line.Workflow}");
+        if (line.IsOffered)
+            Console.WriteLine($"To keep yours: masterplan workflows keep {line.Workflow}");
+    }
+
+    private static void Write(PartDifference part)
+    {
+        Console.WriteLine();
+        Console.WriteLine($"{Printable(part.Part)}, {part.Remark}");
+        foreach (var (setting, yours, shipped) in part.Settings)
+        {
+            if (yours is not null)
+                WriteSide('-', $"{setting}: {yours}");
+            if (shipped is not null)
+                WriteSide('+', $"{setting}: {shipped}");
+        }
+    }
+
+    private static void WriteSide(char sign, string text)
+    {
+        foreach (var line in text.ReplaceLineEndings("\n").Split('\n'))
+        {
+            var shown = $"{sign} {Printable(line)}";
+            if (Console.IsOutputRedirected)
+                Console.WriteLine(shown);
+            else
+                AnsiConsole.Write(new Text($"{shown}\n", new Style(sign == '-' ? Color.Red : Color.Green)));
+        }
+    }
+
+    /// <summary>Control characters in a definition must not reach the terminal.</summary>
+    private static string Printable(string text) => string.Concat(text.Select(character => char.IsControl(character) ? ' ' : character));
+}

@@ -1,0 +1,48 @@
+namespace Masterplan.Host.Elsa.Definitions.Shipped;
+
+/// <summary>
+/// Keeps a document for each shipped workflow. In plain SQL and without a serializer, because `masterplan status` reads them all, and
+/// either would take longer to start than the rest of that command.
+/// </summary>
+internal sealed class ShippedStates(ISharedStore store)
+{
+    private const string Prefix = "shipped/";
+
+    public Task<bool> HasDefinitionsAsync() => store.WriteAsync(session => session.Scalar("SELECT 1 FROM Definitions LIMIT 1") is not null);
+
+    /// <summary>Also returns the ids of all stored workflows.</summary>
+    public Task<(Dictionary<string, ShippedState> States, List<string> Stored)> ReadAsync() => store.WriteAsync(session =>
+    {
+        var rows = session.Rows($"SELECT Name, Json FROM Documents WHERE Name LIKE '{Prefix}%'",
+            row => new[] { row.GetString(0)[Prefix.Length..], row.GetString(1) });
+        var stored = session.Rows("SELECT DISTINCT DefinitionId FROM Definitions", row => row.GetString(0));
+        return (rows.ToDictionary(row => row[0], row => Parse(row[1])), stored);
+    });
+
+    /// <summary>The newest first.</summary>
+    public Task<List<StoredVersion>> VersionsAsync(string id) => store.WriteAsync(session => session.Rows(
+        "SELECT Version, IsLatest, IsPublished, IsIndexed, Json FROM Definitions WHERE DefinitionId=@p0 ORDER BY Version DESC",
+        row => new StoredVersion(row.GetInt32(0), row.GetBoolean(1), row.GetBoolean(2), row.GetBoolean(3), row.GetString(4)), id));
+
+    public Task WriteAsync(IReadOnlyList<(string Id, ShippedState State)> states) => store.WriteAsync(session => states.Sum(one =>
+        session.Execute("INSERT INTO Documents (Name, Json) VALUES (@p0, @p1) ON CONFLICT (Name) DO UPDATE SET Json=excluded.Json",
+            Prefix + one.Id, Format(one.State))));
+
+    private static string Format(ShippedState state) => new JsonObject
+    {
+        ["release"] = state.Release.ToString(),
+        ["sources"] = string.Join(' ', state.Sources),
+        ["fingerprint"] = state.Fingerprint,
+        ["basis"] = state.Basis,
+        ["isOffered"] = state.IsOffered,
+    }.ToJsonString();
+
+    private static ShippedState Parse(string json)
+    {
+        using var document = JsonDocument.Parse(json);
+        var state = document.RootElement;
+        string? Text(string name) => state.GetProperty(name).GetString();
+        return new(new(Text("release")!), Text("sources")!.Split(' '), Text("fingerprint")!, Text("basis"),
+            state.GetProperty("isOffered").GetBoolean());
+    }
+}

@@ -1,0 +1,147 @@
+namespace Masterplan.Host.Elsa.Definitions.Shipped;
+
+/// <summary>
+/// Publishes a release's workflows, but never over a user's edit. There, the release's version is stored beside the edit and offered.
+/// </summary>
+internal sealed class ShippedWorkflows(Release release, ISharedStore store, IServiceProvider services)
+{
+    private readonly ShippedStates _states = new(store);
+
+    /// <summary>Resolved on use, because `masterplan status` needs none of its parts.</summary>
+    private IWorkflowDefinitions Definitions => services.GetRequiredService<IWorkflowDefinitions>();
+
+    public bool Has(string id) => release.Find(id) is not null;
+
+    public async Task ProvideAsync(CancellationToken cancellationToken)
+    {
+        if ((await DecideAsync(release.Workflows)).Count > 0)
+            await Definitions.ReviseAsync(revision => ProvideAsync(revision, release.Workflows), cancellationToken);
+    }
+
+    /// <summary>The workflows whose new version waits for a choice. Changes nothing, and works before the release is provided.</summary>
+    public async Task<IReadOnlyList<string>> OfferedAsync()
+    {
+        if (!await _states.HasDefinitionsAsync())
+            return [];
+        var decisions = await DecideAsync(release.Workflows);
+        return [.. decisions.Where(decision => decision.Action == ShippedAction.Offer).Select(decision => decision.Workflow.Id)];
+    }
+
+    /// <summary>Publishes the release's version. The user's versions and drafts stay in the history.</summary>
+    public Task TakeAsync(string id, CancellationToken cancellationToken) => Definitions.ReviseAsync(async revision =>
+    {
+        var shipped = release.Find(id)!;
+        await revision.PublishAsync(shipped.Document);
+        var known = (await _states.ReadAsync()).States.GetValueOrDefault(id);
+        var (_, state) = ShippedDecision.Of(release.Version, shipped, known, await _states.VersionsAsync(id));
+        await _states.WriteAsync([(id, state with { Basis = shipped.Fingerprint })]);
+    }, cancellationToken);
+
+    /// <summary>Ends the offer until a release changes the workflow again. Does nothing if there is no offer.</summary>
+    public Task KeepAsync(string id, CancellationToken cancellationToken) => Definitions.ReviseAsync(async revision =>
+    {
+        if (await DecideAsync([release.Find(id)!]) is not [{ Action: ShippedAction.Offer } offer])
+            return;
+        await OfferAsync(revision, offer);
+        await _states.WriteAsync([(id, offer.State with { IsOffered = false })]);
+    }, cancellationToken);
+
+    /// <summary>The user's version is the latest one. The basis is null if it was deleted.</summary>
+    public async Task<ShippedComparison> CompareAsync(string id)
+    {
+        var (shipped, versions) = (release.Find(id)!, await _states.VersionsAsync(id));
+        var known = (await _states.ReadAsync()).States.GetValueOrDefault(id);
+        var (action, state) = ShippedDecision.Of(release.Version, shipped, known, versions);
+        var published = versions.FirstOrDefault(version => version.IsPublished);
+        var yours = versions.FirstOrDefault(version => version.IsLatest && version.Fingerprint != shipped.Fingerprint) ?? published;
+        var edit = (yours, published) switch
+        {
+            _ when action == ShippedAction.Publish => WorkflowEdit.None,
+            (_, null) => WorkflowEdit.Retracted,
+            ({ IsPublished: false }, _) => WorkflowEdit.Draft,
+            _ => published.Fingerprint == shipped.Fingerprint ? WorkflowEdit.None : WorkflowEdit.Published,
+        };
+        var basis = versions.FirstOrDefault(version => version.Fingerprint == state.Basis);
+        return new(shipped, edit, action == ShippedAction.Offer, edit == WorkflowEdit.None ? null : yours, basis);
+    }
+
+    private async Task ProvideAsync(IDefinitionRevision revision, IReadOnlyList<ShippedWorkflow> workflows)
+    {
+        var decisions = await DecideAsync(workflows);
+        var settled = new List<(string, ShippedState)>();
+        foreach (var decision in decisions)
+        {
+            if (decision.Action == ShippedAction.Offer)
+                await OfferAsync(revision, decision);
+            else if (decision.Action == ShippedAction.None || await TryPublishAsync(revision, decision))
+                settled.Add((decision.Workflow.Id, decision.State));
+        }
+
+        await _states.WriteAsync(settled);
+    }
+
+    /// <summary>A user's own workflow may have taken the HTTP path of a shipped one. That must not keep the host from starting.</summary>
+    private async Task<bool> TryPublishAsync(IDefinitionRevision revision, Decision decision)
+    {
+        try
+        {
+            await revision.PublishAsync(decision.Workflow.Document);
+            return true;
+        }
+        catch (DefinitionException exception) when (Definitions.Validate(decision.Workflow.Document.ToJsonString()).Count == 0)
+        {
+            services.GetRequiredService<ILogger<ShippedWorkflows>>().LogError("{Message}", exception.Message);
+            return false;
+        }
+    }
+
+    /// <summary>The state is written first. Without it, the stored version would look like the one that the user has edited.</summary>
+    private async Task OfferAsync(IDefinitionRevision revision, Decision offer)
+    {
+        if (Definitions.Validate(offer.Workflow.Document.ToJsonString()) is [_, ..] faults)
+            throw new DefinitionException(offer.Workflow.Id, faults);
+        await _states.WriteAsync([(offer.Workflow.Id, offer.State)]);
+        await revision.StoreBesideAsync(offer.Workflow.Document);
+    }
+
+    /// <summary>Leaves out the workflows that need nothing, without reading their versions.</summary>
+    private async Task<List<Decision>> DecideAsync(IReadOnlyList<ShippedWorkflow> workflows)
+    {
+        var (states, stored) = await _states.ReadAsync();
+        var decisions = new List<Decision>();
+        foreach (var workflow in workflows)
+        {
+            var (known, isStored) = (states.GetValueOrDefault(workflow.Id), stored.Contains(workflow.Id));
+            var isSettled = known?.Release == release.Version && known.IsSettledFor(workflow.Source);
+            if (isStored && (isSettled || known?.Supersedes(release.Version, workflow.Source) == true))
+                continue;
+            var (action, state) = ShippedDecision.Of(
+                release.Version, workflow, known, isStored ? await _states.VersionsAsync(workflow.Id) : []);
+            decisions.Add(new(workflow, action, state));
+        }
+
+        return decisions;
+    }
+
+    private sealed record Decision(ShippedWorkflow Workflow, ShippedAction Action, ShippedState State);
+}
+
+/// <summary>How the database differs from the shipped workflow.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<WorkflowEdit>))]
+internal enum WorkflowEdit
+{
+    [JsonStringEnumMemberName("none")]
+    None,
+
+    [JsonStringEnumMemberName("published")]
+    Published,
+
+    [JsonStringEnumMemberName("draft")]
+    Draft,
+
+    [JsonStringEnumMemberName("retracted")]
+    Retracted,
+}
+
+internal sealed record ShippedComparison(
+    ShippedWorkflow Shipped, WorkflowEdit Edit, bool IsOffered, StoredVersion? Yours, StoredVersion? Basis);

@@ -1,0 +1,126 @@
+namespace Masterplan.Host.Elsa.Definitions.Shipped;
+
+/// <summary>A step, an input, a variable or the workflow itself, with its settings as text.</summary>
+internal sealed record OutlinePart(string Title, OrderedDictionary<string, string> Settings);
+
+/// <summary>
+/// What a definition means, for comparing. It leaves out the layout, and the defaults that Studio writes into every step when it saves.
+/// </summary>
+internal sealed class WorkflowOutline
+{
+    private static readonly string[] Described = ["name", "description", "outcomes"];
+    private static readonly string[] Declared = ["type", "typeName", "isArray", "value", "defaultValue", "description"];
+    private static readonly string[] NoSettings = ["id", "nodeId", "name", "version", "metadata", "connections", "variables"];
+    private static readonly string[] NoProperties = ["source", "notFoundConnections"];
+    private readonly IActivityRegistry _registry;
+
+    public WorkflowOutline(JsonObject document, IActivityRegistry registry)
+    {
+        _registry = registry;
+        var workflow = Add("workflow", "Workflow");
+        foreach (var member in Described)
+            Set(workflow, member, Text(document[member]));
+        SetAll(workflow, document["options"]);
+        SetAll(workflow, document["customProperties"]);
+        AddDeclared("Input", document["inputs"]);
+        AddDeclared("Output", document["outputs"]);
+        AddDeclared("Variable", document["variables"]);
+        if (document["root"] is JsonObject root)
+            AddStep(root, connections: null);
+    }
+
+    /// <summary>By a key that stays the same when a step is renamed.</summary>
+    public OrderedDictionary<string, OutlinePart> Parts { get; } = [];
+
+    private OutlinePart Add(string key, string title) => Parts[key] = new(title, []);
+
+    private void AddDeclared(string kind, JsonNode? list)
+    {
+        foreach (var item in (list as JsonArray ?? []).OfType<JsonObject>())
+        {
+            var part = Add($"{kind} {item["name"]}", $"{kind} '{item["name"]}'");
+            foreach (var member in Declared)
+                Set(part, member, Text(item[member]));
+        }
+    }
+
+    private void AddStep(JsonObject step, JsonArray? connections)
+    {
+        var label = References.Text((step["metadata"] as JsonObject)?["displayText"]);
+        var part = Add($"step {step["id"]}", $"Step '{step["id"]}'");
+        var defaults = new JsonObject { ["type"] = step["type"]?.DeepClone() };
+        InputDefaults.Fill(defaults, _registry);
+        defaults.Remove("type");
+        Set(part, "type", Text(step["type"]));
+        Set(part, "label", label ?? "");
+        var isChart = step["connections"] is JsonArray;
+        foreach (var (name, value) in step.Where(member => !NoSettings.Contains(member.Key)))
+        {
+            if (name == "customProperties")
+                SetAll(part, value);
+            else if (!(isChart && name == "activities") && Setting(value) != Setting(defaults[name]) && !IsOwnCluster(name, value))
+                part.Settings[name] = Setting(value);
+        }
+
+        Set(part, "next", Next($"{step["id"]}", connections));
+        AddDeclared("Variable", step["variables"]);
+        foreach (var (_, child, _) in DefinitionNodes.Children(step))
+            AddStep(child, step["connections"] as JsonArray);
+    }
+
+    /// <summary>The first release wrote into every step what is now the default.</summary>
+    private static bool IsOwnCluster(string name, JsonNode? value) => name == "cluster" && Setting(value) == "input Cluster";
+
+    private static string Next(string step, JsonArray? connections)
+    {
+        var targets =
+            from connection in (connections ?? []).OfType<JsonObject>()
+            where End(connection["source"]) == step
+            let port = References.Text((connection["source"] as JsonObject)?["port"] ?? connection["sourcePort"]) ?? "Done"
+            select port == "Done" ? End(connection["target"]) : $"{End(connection["target"])} (on {port})";
+        return string.Join(", ", targets.Order(StringComparer.Ordinal));
+    }
+
+    private static string End(JsonNode? end) => $"{(end as JsonObject)?["activity"] ?? end}";
+
+    private static string Setting(JsonNode? value) => value switch
+    {
+        JsonObject child when DefinitionNodes.IsActivity(child) => $"step {child["id"]}",
+        JsonObject input when input.ContainsKey("expression") => Expression(input["expression"] as JsonObject),
+        JsonObject output when output.ContainsKey("memoryReference") => Output(output["memoryReference"] as JsonObject),
+        JsonObject members => string.Join(", ", members.Select(member => $"{member.Key}: {Setting(member.Value)}")),
+        JsonArray items => string.Join("; ", items.Select(Setting)),
+        _ => value?.ToString() ?? "",
+    };
+
+    private static string Output(JsonObject? reference) => reference?["id"] is { } id ? $"to {id}" : "";
+
+    private static string Expression(JsonObject? expression)
+    {
+        var (type, value) = ($"{expression?["type"]}", expression?["value"]);
+        if (value is null || References.Text(value) is "")
+            return "";
+        var named = References.Parse(value.ToString())?["name"] ?? value;
+        return type switch
+        {
+            "Literal" => Setting(value),
+            "Object" => value.ToString().Replace("\", \"", "\",\"", StringComparison.Ordinal),
+            "Input" or "Variable" => $"{type.ToLowerInvariant()} {named}",
+            _ => $"{type}: {value}",
+        };
+    }
+
+    private static string Text(JsonNode? value) => value?.GetValueKind() == JsonValueKind.False ? "" : Setting(value);
+
+    private static void SetAll(OutlinePart part, JsonNode? members)
+    {
+        foreach (var (name, value) in (members as JsonObject ?? []).Where(member => !NoProperties.Contains(member.Key)))
+            Set(part, name, Text(value));
+    }
+
+    private static void Set(OutlinePart part, string name, string value)
+    {
+        if (value.Length > 0)
+            part.Settings[name] = value;
+    }
+}

@@ -1,0 +1,38 @@
+namespace Masterplan.Runtime.Runs;
+
+internal sealed partial class WorkflowDefinitions
+{
+    public Task ReviseAsync(Func<IDefinitionRevision, Task> revise, CancellationToken cancellationToken = default) =>
+        ChangeAsync(async () =>
+        {
+            await revise(new Revision(this, cancellationToken));
+            return true;
+        });
+
+    private async Task PublishAsNewestAsync(JsonObject document, CancellationToken cancellationToken)
+    {
+        var versions = await RowsAsync(IdOf(document), cancellationToken);
+        if (versions.Exists(row => row is { IsLatest: true, IsPublished: true } && Has(row, document)))
+            return;
+        var isStored = versions is [var newest, ..] && Has(newest, document);
+        await PublishAsync(versions, isStored ? versions[0] : await NewAsync(versions, document), cancellationToken);
+    }
+
+    private async Task StoreBesideAsync(JsonObject document, CancellationToken cancellationToken)
+    {
+        reader.Read(document);
+        var versions = await RowsAsync(IdOf(document), cancellationToken);
+        if (!versions.Exists(row => Has(row, document)))
+            await PutAsync([], DefinitionDocuments.With(await NewAsync(versions, document), versions.Count == 0, isPublished: false));
+    }
+
+    private static bool Has(DefinitionRow row, JsonObject document) =>
+        References.Parse(row.Json) is { } stored && DefinitionDocuments.HasSameContent(stored, document);
+
+    private sealed class Revision(WorkflowDefinitions definitions, CancellationToken cancellationToken) : IDefinitionRevision
+    {
+        public Task PublishAsync(JsonObject document) => definitions.PublishAsNewestAsync(document, cancellationToken);
+
+        public Task StoreBesideAsync(JsonObject document) => definitions.StoreBesideAsync(document, cancellationToken);
+    }
+}
