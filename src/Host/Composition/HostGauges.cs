@@ -25,7 +25,8 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
             "1 while the spec or a secret of a cluster cannot be read.");
         _meter.CreateObservableGauge("masterplan.certificates.days_left", () => Of(cluster => cluster.CertificateDays), null,
             "Days until the first certificate of a cluster ends.");
-        _meter.CreateObservableGauge("masterplan.backup.overdue_hours", () => Of(cluster => cluster.Backup.OverdueHours), null,
+        _meter.CreateObservableGauge("masterplan.backup.overdue_hours",
+            () => Of(cluster => cluster.Nodes.Count == 0 ? null : cluster.Backup.OverdueHours), null,
             "By how many hours the scheduled backup of a cluster is late.");
         _meter.CreateObservableGauge("masterplan.etcd.quorum", () => OfEtcd(etcd => etcd.HasQuorum ? 1 : 0), null,
             "1 while the etcd cluster has a quorum.");

@@ -41,8 +41,8 @@ internal static class ClusterPicture
 
     private static Html Notices(ClusterStatus cluster)
     {
-        var problem = cluster.Problem is null ? Html.Empty : Html.Of($"<p class=\"error\">{cluster.Problem}</p>");
-        var warnings = Html.Each(cluster.Warnings, warning => Html.Of($"<p class=\"notice\">{warning}</p>"));
+        var problem = cluster.Problem is null ? Html.Empty : Html.Of($"<p class=\"error\">{Hints.Apply(cluster.Problem)}</p>");
+        var warnings = Html.Each(cluster.Warnings, warning => Html.Of($"<p class=\"notice\">{Hints.Apply(warning)}</p>"));
         return Html.Of($"{problem}{warnings}");
     }
 

@@ -32,6 +32,28 @@ public sealed class BrokenClusterTests
         await Should.NotThrowAsync(() => host.Services.GetRequiredService<RunCleanup>().CleanAsync("run", Token));
     }
 
+    [Fact]
+    public async Task A_run_whose_input_has_a_spec_that_is_no_longer_accepted_continues()
+    {
+        const string Spec = "kubernetes: {version: v1.30.1}";
+        await using var host = await StartAsync();
+        await host.Registry.AcceptAsync("demo", Spec, Token);
+        await host.Registry.SetVersionAsync("demo", KubernetesVersion.Parse("v1.30.1"), Token);
+        var run = await host.RunAsync("Masterplan.PlanCluster", ("cluster", "demo"), ("spec", Spec));
+        (await host.EndAsync(run)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
+    }
+
+    [Fact]
+    public async Task A_cluster_with_the_name_of_a_deleted_one_gets_the_defaults_of_today()
+    {
+        await using var host = await StartAsync();
+        await host.Registry.AcceptAsync("demo", "etcd: {version: v3.6.1}", Token);
+        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe("v3.6.1");
+        await host.Registry.ForgetAsync("demo", Token);
+        await host.Registry.AcceptAsync("demo", "", Token);
+        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe(SupportedVersions.Etcd);
+    }
+
     [Theory]
     [InlineData("v1.32.1", "v1.33.1", true)]
     [InlineData("v1.32.1", "v1.34.1", false)]

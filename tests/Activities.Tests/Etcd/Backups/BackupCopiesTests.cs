@@ -37,6 +37,8 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
         fetched.Snapshots.ShouldBe(taken.Snapshots);
         backups.Read(fetched, EtcdCluster.Infra, 0).ShouldBe("part"u8.ToArray());
         (await host.Registry.PlanAsync("demo", Token)).Workers.Count.ShouldBe(5);
+        var resolved = (await old.Registry.FindAsync("demo", Token))!.Resolved.ShouldNotBeNull();
+        (await host.Registry.FindAsync("demo", Token))!.Resolved.ShouldBe(resolved);
         (await host.Registry.NodeAsync("demo", "demo-master-1", Token)).HostKey.ShouldBe("host key");
         (await host.Ledger.FindAsync("demo", ResourceKinds.Instance, "demo-master-1", Token)).ShouldNotBeNull().Address.ShouldBe("192.0.2.1");
         host.Secrets.SshKey("demo").ShouldBe(old.Secrets.SshKey("demo"));
