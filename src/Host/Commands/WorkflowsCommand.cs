@@ -109,7 +109,7 @@ internal static class WorkflowsCommand
         {
             var shown = $"{sign} {Printable(line)}";
             if (Console.IsOutputRedirected)
-                Console.WriteLine(shown);
+                Console.Write($"{shown}\n");
             else
                 AnsiConsole.Write(new Text($"{shown}\n", new Style(sign == '-' ? Color.Red : Color.Green)));
         }
