@@ -1,3 +1,5 @@
+using Masterplan.Activities.Pki;
+
 namespace Masterplan.Host.Clusters;
 
 /// <summary>The cloud resources that a bootstrap would create, and its longest chain of waits.</summary>
@@ -49,9 +51,26 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
             missing, missing.Count == 0 ? [] : Chain(plan))
         {
             CostPerMonth = ClusterCost.PerMonth(plan), NewerDefaults = after.NewerDefaults(),
-            Warnings = [.. problems, .. after.Warnings(), .. Warnings(plan, replaced, policies)],
+            Warnings = [.. problems, .. after.Warnings(), .. UpdateWarnings(current, plan.Spec), .. Warnings(plan, replaced, policies)],
             Changes = current is null ? [] : SpecChanges.Between(current, plan.Spec),
         };
+    }
+
+    private IEnumerable<string> UpdateWarnings(ClusterSpec? current, ClusterSpec wanted)
+    {
+        if (current is null)
+            yield break;
+        // Only the release that stored format 0 issued no certificate for metrics-server.
+        var certificates = services.GetRequiredService<ClusterSecrets>().Certificates(wanted.Name, CertificateHolders.People);
+        if (certificates.Count > 0 && !certificates.ContainsKey(CertificateProfiles.MetricsServer))
+            yield return "The first release of Masterplan configured this cluster. A bootstrap keeps its versions, but rewrites files and "
+                + "add-ons with stricter settings. It restarts etcd and the control plane, one master at a time, and every kubelet.";
+        if (OfLaunch(current) != OfLaunch(wanted))
+            yield return "Only new nodes get the new versions of infra-etcd, flannel, the CNI plugins and the operating system's image. "
+                + "Existing nodes keep theirs until they are replaced.";
+
+        static (string, string, string, string, string) OfLaunch(ClusterSpec spec) => (spec.Etcd.Version, spec.Network.FlannelVersion,
+            spec.Network.CniPluginsVersion, spec.Network.FlannelCniPluginVersion, spec.OperatingSystem.Version);
     }
 
     private static IEnumerable<string> Warnings(ClusterPlan plan, IReadOnlyList<string> replaced, IReadOnlyList<string> policies)

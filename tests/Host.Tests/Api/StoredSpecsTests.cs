@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Access;
@@ -70,8 +71,18 @@ public sealed class StoredSpecsTests : IAsyncLifetime
         kept["newerDefaults"]!.AsArray().Select(newer => $"{newer!["field"]}").ShouldContain("etcd.version");
         var adopted = await PostAsync("/api/clusters/demo/plan", new() { ["adoptDefaults"] = true }, HttpStatusCode.OK);
         adopted["changes"]!.ToJsonString().ShouldContain("etcd.version");
+        adopted["warnings"]!.AsArray().ShouldHaveSingleItem()!.ToString().ShouldStartWith("Only new nodes");
         adopted["newerDefaults"]!.AsArray().Select(newer => $"{newer!["field"]}")
             .ShouldBe(["addOns.volumes", "addOns.networkPolicies", "addOns.loadBalancers"]);
+    }
+
+    [Fact]
+    public async Task A_plan_warns_that_a_cluster_of_the_first_release_is_reconfigured()
+    {
+        await StoreAsync("demo", Small, ReleasedDefaults.OfFormat0(Small, "demo"));
+        _server.Services.GetRequiredService<ClusterSecrets>().SaveCertificates("demo", CertificateHolders.People,
+            new Dictionary<string, IssuedCertificate> { [CertificateProfiles.SuperAdmin] = new("certificate", "key") });
+        (await PostAsync("/api/clusters/demo/plan", [], HttpStatusCode.OK))["warnings"]!.ToString().ShouldContain("restarts etcd");
     }
 
     [Fact]
