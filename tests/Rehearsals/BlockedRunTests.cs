@@ -46,6 +46,7 @@ public sealed class BlockedRunTests
         (await remote.Host.Http.PostAsync(route.Replace("RUN", run), null, Token)).StatusCode.ShouldBe(HttpStatusCode.OK);
 
         (await remote.Host.Http.GetStringAsync($"api/runs/{run}/events", Token)).ShouldContain("\"status\":\"cancelled\"");
+        (await remote.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldExitWith(2).Errors.ShouldContain("shipped version");
         await remote.StopAsync();
         await stage.ShouldBeAsPlannedAsync();
     }

@@ -59,7 +59,8 @@ internal static class ClusterEndpoints
     }
 
     /// <summary>In plain SQL, because the first query of EF Core takes as long as the rest of `masterplan status`.</summary>
-    private static async Task<IResult> ListAsync(ISharedStore store, IWorkflowInstances instances, CancellationToken cancellationToken)
+    private static async Task<IResult> ListAsync(
+        ISharedStore store, IWorkflowInstances instances, ShippedWorkflows shipped, CancellationToken cancellationToken)
     {
         var (rows, isIdle) = await store.WriteAsync(session => (
             session.Rows("SELECT Name, Version, CreatedAt, SpecYaml, Resolved FROM Clusters ORDER BY Name", row => new ClusterRow
@@ -71,7 +72,12 @@ internal static class ClusterEndpoints
                 Resolved = row.IsDBNull(4) ? null : row.GetString(4),
             }),
             session.Scalar("SELECT 1 FROM Instances WHERE Status=@p0 LIMIT 1", WorkflowStatus.Running) is null));
+        if (rows.Count == 0)
+            return Results.Ok(Array.Empty<ClusterLine>());
+        var offered = Task.Run(shipped.OfferedAsync, cancellationToken);
         var clusters = rows.Select(ClusterLine.Of).ToList();
+        var updates = await offered;
+        clusters = clusters.ConvertAll(cluster => cluster with { WorkflowUpdates = updates });
         if (isIdle)
             return Results.Ok(clusters);
         var underWay = await RunLine.ListAsync(instances,

@@ -9,6 +9,9 @@ internal sealed record ClusterLine(string Name, string Version, DateTimeOffset C
     /// <summary>A version that is past its support, and newer defaults.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
 
+    /// <summary>The edited workflows of which this release has a new version that waits for a choice.</summary>
+    public IReadOnlyList<string> WorkflowUpdates { get; init; } = [];
+
     public static ClusterLine Of(ClusterRow row)
     {
         var stored = row.ReadSpec();

@@ -26,7 +26,7 @@ internal static class StatusCommand
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
         var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken);
-        var updates = await WorkflowsCommand.UpdatesAsync(host, cancellationToken);
+        var updates = clusters is [var first, ..] ? first.WorkflowUpdates : await WorkflowsCommand.UpdatesAsync(host, cancellationToken);
         var listed = clusters.Select(cluster =>
             new ListedCluster(cluster.Name, cluster.Version, cluster.CreatedAt, cluster.Problem, cluster.Notices, updates));
         var isJson = parsed.GetValue(CommonOptions.Json);

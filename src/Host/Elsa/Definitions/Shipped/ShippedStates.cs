@@ -8,15 +8,12 @@ internal sealed class ShippedStates(ISharedStore store)
 {
     private const string Prefix = "shipped/";
 
-    public Task<bool> HasDefinitionsAsync() => store.WriteAsync(session => session.Scalar("SELECT 1 FROM Definitions LIMIT 1") is not null);
-
-    /// <summary>Also returns the ids of all stored workflows.</summary>
-    public Task<(Dictionary<string, ShippedState> States, List<string> Stored)> ReadAsync() => store.WriteAsync(session =>
+    public Task<ShippedRecords> ReadAsync() => store.WriteAsync(session =>
     {
         var rows = session.Rows($"SELECT Name, Json FROM Documents WHERE Name LIKE '{Prefix}%'",
             row => new[] { row.GetString(0)[Prefix.Length..], row.GetString(1) });
         var stored = session.Rows("SELECT DISTINCT DefinitionId FROM Definitions", row => row.GetString(0));
-        return (rows.ToDictionary(row => row[0], row => Parse(row[1])), stored);
+        return new ShippedRecords(rows.ToDictionary(row => row[0], row => Parse(row[1])), stored);
     });
 
     /// <summary>The newest first.</summary>
@@ -46,3 +43,7 @@ internal sealed class ShippedStates(ISharedStore store)
             state.GetProperty("isOffered").GetBoolean());
     }
 }
+
+/// <param name="States">By the id of the workflow.</param>
+/// <param name="Stored">The ids of all workflows in the database.</param>
+internal sealed record ShippedRecords(Dictionary<string, ShippedState> States, List<string> Stored);

@@ -15,15 +15,16 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
     public async Task ProvideAsync(CancellationToken cancellationToken)
     {
         if ((await DecideAsync(release.Workflows)).Count > 0)
-            await Definitions.ReviseAsync(revision => ProvideAsync(revision, release.Workflows), cancellationToken);
+            await Definitions.ReviseAsync(ProvideAsync, cancellationToken);
     }
 
     /// <summary>The workflows whose new version waits for a choice. Changes nothing, and works before the release is provided.</summary>
     public async Task<IReadOnlyList<string>> OfferedAsync()
     {
-        if (!await _states.HasDefinitionsAsync())
+        var records = await _states.ReadAsync();
+        if (records.Stored.Count == 0)
             return [];
-        var decisions = await DecideAsync(release.Workflows);
+        var decisions = await DecideAsync(release.Workflows, records);
         return [.. decisions.Where(decision => decision.Action == ShippedAction.Offer).Select(decision => decision.Workflow.Id)];
     }
 
@@ -65,9 +66,9 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
         return new(shipped, edit, action == ShippedAction.Offer, edit == WorkflowEdit.None ? null : yours, basis);
     }
 
-    private async Task ProvideAsync(IDefinitionRevision revision, IReadOnlyList<ShippedWorkflow> workflows)
+    private async Task ProvideAsync(IDefinitionRevision revision)
     {
-        var decisions = await DecideAsync(workflows);
+        var decisions = await DecideAsync(release.Workflows);
         var settled = new List<(string, ShippedState)>();
         foreach (var decision in decisions)
         {
@@ -104,10 +105,13 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
         await revision.StoreBesideAsync(offer.Workflow.Document);
     }
 
+    private async Task<List<Decision>> DecideAsync(IReadOnlyList<ShippedWorkflow> workflows) =>
+        await DecideAsync(workflows, await _states.ReadAsync());
+
     /// <summary>Leaves out the workflows that need nothing, without reading their versions.</summary>
-    private async Task<List<Decision>> DecideAsync(IReadOnlyList<ShippedWorkflow> workflows)
+    private async Task<List<Decision>> DecideAsync(IReadOnlyList<ShippedWorkflow> workflows, ShippedRecords records)
     {
-        var (states, stored) = await _states.ReadAsync();
+        var (states, stored) = records;
         var decisions = new List<Decision>();
         foreach (var workflow in workflows)
         {

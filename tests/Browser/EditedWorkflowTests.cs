@@ -1,0 +1,41 @@
+using Masterplan.Activities.Tests;
+using Masterplan.Host.Access;
+using Masterplan.Runtime.Store;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Browser;
+
+public sealed class EditedWorkflowTests(Chromium chromium) : BrowserTests
+{
+    [Theory]
+    [InlineData("worker-remove", "LowerWorkers")]
+    [InlineData("cluster-upgrade", "NoteVersion", Traits = ["Length", "long"])]
+    public async Task Studio_keeps_retired_steps_and_inputs_and_the_page_shows_only_the_edit_as_yours(string workflow, string step)
+    {
+        await Definitions.DeleteAsync(workflow, cancellationToken: Token);
+        await Server.Services.GetRequiredService<ISharedStore>()
+            .WriteAsync(session => session.Execute("DELETE FROM Documents WHERE Name LIKE 'shipped/%'"));
+        var file = Repository.PathOf("tests", "ReleasedWorkflows", "a1644880", $"{workflow}.json");
+        var released = await Definitions.ImportAsync(await File.ReadAllTextAsync(file, Token), Token);
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 2000, 1400);
+        var (page, designer) = (window.Page, new Designer(window));
+
+        await designer.OpenAsync(workflow);
+        await designer.ShouldShowAsync(released);
+        await designer.WriteAsync(step, "Deadline", "00:42:00");
+        await designer.PublishAsync();
+        await window.ShootAsync($"edited-{workflow}-studio");
+
+        await page.GotoAsync("/");
+        await window.ShootAsync("edited-workflow-notice");
+        await page.ClickAsync(".notice a");
+        await page.WaitForSelectorAsync(".difference");
+        await window.OnEachScreenAsync(width => window.ShootAsync($"edited-{workflow}-difference-{width}"));
+        var parts = await page.Locator(".difference th[colspan]").AllInnerTextsAsync();
+        parts.Where(part => !part.EndsWith("by the release", StringComparison.Ordinal)).ShouldHaveSingleItem().ShouldContain(step);
+
+        await page.ClickAsync("button:has-text('Take the shipped version')");
+        await page.WaitForSelectorAsync("text=The shipped version is in use.");
+        window.Errors.ShouldBeEmpty();
+    }
+}
