@@ -1,0 +1,75 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Webhooks;
+using Masterplan.Host.Commands;
+using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Rehearsal.Processes;
+
+namespace Masterplan.Host.Tests.Surface;
+
+/// <summary>The fields that commands print with --json, and those of webhooks. A new kind of output needs a line here.</summary>
+internal static class JsonSurface
+{
+    private static readonly (string Output, Type Type)[] Outputs =
+    [
+        ("artifacts list", Anonymous("artifact")),
+        ("audit", typeof(AuditEntry)),
+        ("audit --verify", typeof(AuditCheck)),
+        ("backup --fetch", Anonymous("backup", "isNew")),
+        ("backup --list", typeof(EtcdBackup)),
+        ("certificates", typeof(CertificateLine)),
+        ("export", Anonymous("file", "bytes")),
+        ("import", Anonymous("file", "madeAt")),
+        ("plan", typeof(BootstrapPreview)),
+        ("rehearsal os-update", Anonymous("nodes")),
+        ("rehearsal start", typeof(RehearsalDescription)),
+        ("rehearsal status", Anonymous("running", "endpoint")),
+        ("rehearsal stop", Anonymous("stopped")),
+        ("runs", typeof(RunLine)),
+        ("runs show", typeof(RunDetail)),
+        ("spec", typeof(PrintedSpec)),
+        ("status", typeof(ListedCluster)),
+        ("status NAME", typeof(ClusterStatus)),
+        ("upgrade --check", Anonymous("finding")),
+        ("workflows", typeof(WorkflowLine)),
+        ("workflows diff", typeof(WorkflowDifference)),
+        ("a run's first line", Anonymous("event", "run")),
+        ("a run's step", Anonymous("event", "execution")),
+        ("a run's last line", Anonymous("waitChainSeconds", "next")),
+        ("a run's incident", Anonymous("Id", "step")),
+        ("an error", Anonymous("error", "exitCode")),
+        ("a webhook", typeof(WebhookNotice)),
+    ];
+
+    public static IEnumerable<string> Lines() =>
+        Outputs.SelectMany(output => Fields(output.Type, "", []).Select(field => $"json {output.Output}: {field}"));
+
+    /// <summary>The smallest anonymous type of the host that has these fields.</summary>
+    private static Type Anonymous(params string[] fields)
+    {
+        var found = typeof(RootCommandFactory).Assembly.GetTypes()
+            .Where(type => type.Name.Contains("AnonymousType", StringComparison.Ordinal))
+            .Where(type => fields.All(field => type.GetProperty(field) is not null))
+            .MinBy(type => type.GetProperties().Length)
+            .ShouldNotBeNull($"No output has the fields {string.Join(", ", fields)} any more.");
+        return found.MakeGenericType([.. found.GetGenericArguments().Select(_ => typeof(string))]);
+    }
+
+    private static IEnumerable<string> Fields(Type type, string path, Type[] parents)
+    {
+        var shape = JsonSerializerOptions.Web.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
+        if (shape.Kind == JsonTypeInfoKind.Enumerable)
+            return Fields(shape.ElementType!, $"{path}[]", parents);
+        if (parents.Contains(type))
+            return [];
+        return shape.Properties.Where(property => property.Get is not null).SelectMany(property =>
+        {
+            var field = $"{path}.{property.Name}".TrimStart('.');
+            return Fields(property.PropertyType, field, [.. parents, type]).Prepend(field);
+        });
+    }
+}

@@ -1,0 +1,63 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Tests;
+using Masterplan.Exoscale;
+using Masterplan.Host.Tests.Web;
+
+namespace Masterplan.Host.Tests.Surface;
+
+/// <summary>Users may rely on each line of public-surface.txt. UPDATE_GOLDEN=1 adds lines, and never removes one.</summary>
+public sealed class PublicSurfaceTests
+{
+    private const string Update = "UPDATE_GOLDEN=1 dotnet run --project tests/Host.Tests -- -class '*PublicSurfaceTests'";
+
+    [Fact]
+    public async Task Everything_that_was_offered_is_still_offered()
+    {
+        await using var server = await TestServer.StartWithCloudAsync();
+        List<string> offered =
+        [
+            .. CommandSurface.Lines(),
+            .. JsonSurface.Lines(),
+            .. await HttpSurface.LinesAsync(server),
+            .. DefinitionSurface.Lines(server.Services),
+            .. PackageSurface.Lines(typeof(ExoscaleApi).Assembly),
+            .. PackageSurface.Lines(typeof(ClusterSpec).Assembly),
+        ];
+        var path = Repository.PathOf("tests", "Host.Tests", "Surface", "public-surface.txt");
+        Compare(path, offered, isUpdating: Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1");
+    }
+
+    [Theory]
+    [InlineData("a b", false, null, "a b")]
+    [InlineData("a b c", false, "These are new", "a b")]
+    [InlineData("c b a", true, null, "a b c")]
+    [InlineData("a", false, "These were removed", "a b")]
+    [InlineData("a c", true, "These were removed", "a b")]
+    public void An_update_adds_lines_and_never_removes_one(string offered, bool isUpdating, string? fault, string after)
+    {
+        var path = Path.GetTempFileName();
+        File.WriteAllLines(path, ["a", "b"]);
+        var failure = Record.Exception(() => Compare(path, offered.Split(' '), isUpdating));
+        var lines = File.ReadAllLines(path);
+        File.Delete(path);
+        failure?.Message.Split('.')[0].ShouldBe(fault);
+        (failure is null).ShouldBe(fault is null);
+        lines.ShouldBe(after.Split(' '));
+    }
+
+    private static void Compare(string path, IReadOnlyList<string> offered, bool isUpdating)
+    {
+        var promised = File.ReadAllLines(path);
+        Refuse([.. promised.Except(offered)], "These were removed. Programs may use them, so keep them working");
+        if (isUpdating)
+            File.WriteAllLines(path, offered.Distinct().Order(StringComparer.Ordinal));
+        else
+            Refuse([.. offered.Except(promised)], $"These are new. To promise them, run {Update}");
+    }
+
+    private static void Refuse(IReadOnlyList<string> lines, string why)
+    {
+        if (lines.Count > 0)
+            Assert.Fail($"{why}:\n{string.Join('\n', lines)}");
+    }
+}
