@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Releases;
 using Masterplan.Services;
@@ -68,6 +69,33 @@ public sealed class ReleasedClusterTests
 
         killed.ShouldBeGreaterThan(4);
     }
+
+    /// <summary>As in a bootstrap that format 0 began, no step issues the certificates again.</summary>
+    [Fact]
+    [Trait("Length", "long")]
+    public Task Later_steps_work_with_the_certificates_of_format_0() => WithAsync(DataSet.Format0, null, async (stage, set) =>
+    {
+        (await stage.RunAsync("runs", "cancel", set.SuspendedRun)).ShouldSucceed();
+        await using (var records = stage.Records)
+        {
+            var document = (await records.Definitions.FindAsync("cluster-bootstrap", cancellationToken: Token))!.Document;
+            var steps = document["root"]!["activities"]!.AsArray()
+                .Where(step => (string?)step!["id"] is "PodNetwork" or "PushMetricsServer");
+            document["root"] = new JsonObject
+            {
+                ["id"] = "Rest", ["type"] = "Elsa.Sequence", ["activities"] = new JsonArray([.. steps.Select(step => step!.DeepClone())]),
+            };
+            await records.Definitions.ImportAsync(document.ToJsonString(), Token);
+        }
+
+        var run = (await stage.RunAsync("bootstrap", "demo")).Run;
+
+        (await stage.ChangesAsync(run)).ShouldContain(change => change.Contains("users and roles"));
+        (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
+        (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed();
+        await using var afterwards = stage.Records;
+        afterwards.Secrets()["clusters/demo/certificates/people"].ShouldContain("metrics-server");
+    });
 
     [Fact]
     public async Task Rehearsal_of_a_newer_program_is_refused_unchanged()

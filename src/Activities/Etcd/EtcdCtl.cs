@@ -75,8 +75,12 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
         Parse(await MustRunAsync(["auth", "status", "-w", "json"], cancellationToken))?["enabled"]?.GetValue<bool>() == true;
 
     /// <summary>The user may read one key and write below a prefix. Safe to repeat.</summary>
-    public async Task EnableAuthenticationAsync(
-        string user, string readable, string writable, CancellationToken cancellationToken = default)
+    public Task EnableAuthenticationAsync(string user, string readable, string writable, CancellationToken cancellationToken = default) =>
+        EnableAuthenticationAsync(user, readable, writable, [], cancellationToken);
+
+    /// <summary>Further users get the role of <paramref name="user"/>, or that of root.</summary>
+    internal async Task EnableAuthenticationAsync(
+        string user, string readable, string writable, IEnumerable<(string Name, string Role)> further, CancellationToken cancellationToken)
     {
         var users = (await MustRunAsync(["user", "list"], cancellationToken)).Split('\n');
         var roles = (await MustRunAsync(["role", "list"], cancellationToken)).Split('\n');
@@ -84,11 +88,11 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
             await MustRunAsync(["role", "add", user], cancellationToken);
         await MustRunAsync(["role", "grant-permission", user, "read", readable], cancellationToken);
         await MustRunAsync(["role", "grant-permission", user, "readwrite", writable, "--prefix"], cancellationToken);
-        foreach (var name in new[] { user, EtcdUsers.Root })
+        foreach (var (name, role) in further.Union([(user, user), (EtcdUsers.Root, EtcdUsers.Root)]))
         {
             if (!users.Contains(name))
                 await MustRunAsync(["user", "add", name, "--no-password"], cancellationToken);
-            await MustRunAsync(["user", "grant-role", name, name], cancellationToken);
+            await MustRunAsync(["user", "grant-role", name, role], cancellationToken);
         }
 
         await MustRunAsync(["auth", "enable"], cancellationToken);

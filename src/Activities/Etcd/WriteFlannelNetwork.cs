@@ -24,7 +24,20 @@ public sealed class WriteFlannelNetwork : ClusterActivity
                 () => etcdctl.PutAsync(Key, desired, scope.CancellationToken));
         if (!await etcdctl.HasAuthenticationAsync(scope.CancellationToken))
             await scope.ChangeAsync([new(ChangeKind.Api, "infra-etcd: users and roles")],
-                () => etcdctl.EnableAuthenticationAsync(EtcdUsers.Flanneld, Key, Subnets, scope.CancellationToken));
+                () => etcdctl.EnableAuthenticationAsync(EtcdUsers.Flanneld, Key, Subnets, IssuedUsers(scope), scope.CancellationToken));
         return Progress.Done;
+    }
+
+    /// <summary>Format 0 issued certificates with other names. They must work until they are replaced.</summary>
+    private static IEnumerable<(string Name, string Role)> IssuedUsers(ClusterScope scope)
+    {
+        foreach (var node in scope.Plan.AllNodes)
+        {
+            var held = scope.Secrets.Certificates(scope.Cluster, node.Name);
+            if (held.TryGetValue(CertificateProfiles.Flanneld, out var flanneld))
+                yield return (CertificateFacts.Read(flanneld.Certificate).CommonName, EtcdUsers.Flanneld);
+            if (held.TryGetValue(CertificateProfiles.InfraEtcdClient, out var client))
+                yield return (CertificateFacts.Read(client.Certificate).CommonName, EtcdUsers.Root);
+        }
     }
 }

@@ -63,7 +63,7 @@ public sealed class PushManifest : ClusterActivity
 
     private static Dictionary<string, string> Secrets(ClusterScope scope, string manifest)
     {
-        var serving = scope.Secrets.Certificates(scope.Cluster, CertificateHolders.People).GetValueOrDefault(manifest);
+        var serving = CertificateOf(scope, manifest);
         var volumes = scope.Secrets.FindVolumeKey(scope.Cluster);
         var authority = manifest == AddOnManifests.ClusterAutoscaler ? scope.Secrets.ServerAuthority()
             : scope.Secrets.Authority(scope.Cluster, CertificateAuthorityName.Kubernetes);
@@ -75,6 +75,20 @@ public sealed class PushManifest : ClusterActivity
             [AddOnManifests.ApiKey] = volumes?.Key ?? "",
             [AddOnManifests.ApiSecret] = volumes?.Secret ?? "",
         };
+    }
+
+    /// <summary>A run that an earlier release began may have issued its certificates before the add-on needed one.</summary>
+    private static IssuedCertificate? CertificateOf(ClusterScope scope, string manifest)
+    {
+        var held = scope.Secrets.Certificates(scope.Cluster, CertificateHolders.People);
+        if (held.TryGetValue(manifest, out var certificate))
+            return certificate;
+        if (CertificateProfiles.ForCluster(scope.Plan).FirstOrDefault(profile => profile.Id == manifest) is not { } missing)
+            return null;
+        var authority = scope.Secrets.Authority(scope.Cluster, missing.Authority);
+        certificate = scope.Context.GetRequiredService<CertificateFactory>().CreateLeaf(missing, authority);
+        scope.Secrets.SaveCertificates(scope.Cluster, CertificateHolders.People, held.Append(new(manifest, certificate)).ToDictionary());
+        return certificate;
     }
 
     /// <summary>An add-on that Masterplan did not install stays.</summary>

@@ -14,7 +14,8 @@ internal static class AddressBlock
         await using var turn = await FileLock.TakeAsync(ClaimPath($"{Environment.UserName}.lock"), clock, cancellationToken);
         if (before is { } block)
         {
-            if (!TryClaim(folder, block))
+            // A copy of a data folder shares the block with its original, and may use it while that one is stopped.
+            if (!TryClaim(folder, block) && !IsFree(block))
                 throw new InvalidOperationException(
                     $"The addresses 127.88.{block}.0/24 of the rehearsal "
                         + $"in '{folder}' are in use by {Owner(block)}. Stop that rehearsal, then start this one again.");
