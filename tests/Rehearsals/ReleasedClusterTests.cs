@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Releases;
 using Masterplan.Services;
@@ -79,16 +79,16 @@ public sealed class ReleasedClusterTests
         await using (var records = stage.Records)
         {
             var document = (await records.Definitions.FindAsync("cluster-bootstrap", cancellationToken: Token))!.Document;
-            var steps = document["root"]!["activities"]!.AsArray()
-                .Where(step => (string?)step!["id"] is "PodNetwork" or "PushMetricsServer");
-            document["root"] = new JsonObject
+            string[] steps = ["Request", "PodNetwork", "PushMetricsServer", "End"];
+            var connections = steps.Zip(steps[1..], (source, target) => new
             {
-                ["id"] = "Rest", ["type"] = "Elsa.Sequence", ["activities"] = new JsonArray([.. steps.Select(step => step!.DeepClone())]),
-            };
+                source = new { activity = source, port = "Done" }, target = new { activity = target, port = "In" },
+            });
+            document["root"]!["connections"] = JsonSerializer.SerializeToNode(connections);
             await records.Definitions.ImportAsync(document.ToJsonString(), Token);
         }
 
-        var run = (await stage.RunAsync("bootstrap", "demo")).Run;
+        var run = (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Run;
 
         (await stage.ChangesAsync(run)).ShouldContain(change => change.Contains("users and roles"));
         (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();

@@ -17,8 +17,9 @@ public static class ServerSideApply
         {
             var kept = others.SelectMany(o => FieldSet.FromJson(o["fieldsV1"]).Paths).Concat(wanted.Paths)
                 .ToHashSet(StringComparer.Ordinal);
+            // An item of a list goes before its fields, because its key finds it.
             foreach (var gone in FieldSet.FromJson(own["fieldsV1"]).Paths.Where(
-                p => !kept.Contains(p) && !kept.Any(k => k.StartsWith(p + "\n", StringComparison.Ordinal))).Reverse())
+                p => !kept.Contains(p) && !kept.Any(k => k.StartsWith(p + "\n", StringComparison.Ordinal))))
                 FieldSet.Remove(result, gone);
         }
 
