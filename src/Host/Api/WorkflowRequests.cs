@@ -16,6 +16,13 @@ internal sealed class WorkflowRequests(
         ? null
         : user.Identity is { IsAuthenticated: true } ? Results.StatusCode(StatusCodes.Status403Forbidden) : Results.Challenge();
 
+    private static IResult Missing(PathString path, HttpContext context) =>
+        HttpMethods.IsPost(context.Request.Method) && context.User.IsAtLeast(AccessRole.Viewer)
+            && ClusterWorkflows.Find(path.ToString().Trim('/')) is { DefinitionId: var id }
+            ? Problems.Of(StatusCodes.Status404NotFound, $"The workflow '{id}' is retracted, or no longer answers at this path. "
+                + $"Publish it in Studio, or take the shipped version: masterplan workflows take {id}", exitCode: ExitCodes.BadInput)
+            : Results.NotFound();
+
     private async Task<IResult> AnswerAsync(HttpContext context)
     {
         context.Request.Path.StartsWithSegments(Base, out var path);
@@ -24,7 +31,7 @@ internal sealed class WorkflowRequests(
         if ((instanceId ?? correlationId) is not null && await waiting.AnswerAsync(context, path, instanceId, correlationId) is { } resumed)
             return resumed;
         if (await routes.FindAsync(path, context.Request.Method, context.RequestAborted) is not { } found)
-            return await waiting.AnswerAsync(context, path, instanceId, correlationId) ?? Results.NotFound();
+            return await waiting.AnswerAsync(context, path, instanceId, correlationId) ?? Missing(path, context);
         if (Refusal(context.User, found.Route.Role) is { } refusal)
             return refusal;
         var request = await RequestReader.ReadAsync(context.Request, found.Values, IdentityGenerator.GenerateId());

@@ -56,6 +56,21 @@ public sealed class EarlierReleasesTests : IAsyncLifetime
             (await GetAsync(page)).ShouldContain("href=\"/shipped-workflows/cluster-bootstrap\"");
     }
 
+    [Theory]
+    [InlineData("a1644880")]
+    [InlineData("430744d9")]
+    public async Task A_retracted_workflow_stays_retracted(string release)
+    {
+        const string Id = "cluster-bootstrap";
+        await Definitions.ImportAsync(Released(release).Single(workflow => workflow.Id == Id).Document.ToJsonString(), Token);
+        await Definitions.RetractAsync(Id, Token);
+
+        await Shipped.ProvideAsync(Token);
+
+        (await Definitions.FindAsync(Id, VersionOptions.Published, Token)).ShouldBeNull();
+        (await Shipped.OfferedAsync()).ShouldBe([Id]);
+    }
+
     [Fact]
     public async Task The_difference_says_who_changed_a_step()
     {
@@ -96,6 +111,19 @@ public sealed class EarlierReleasesTests : IAsyncLifetime
             await _server.TokenAsync(AccessRole.Admin));
 
         (await answer.Content.ReadAsStringAsync(Token)).ShouldContain("It is a part of others");
+    }
+
+    [Fact]
+    public async Task A_request_for_a_retracted_workflow_says_how_to_get_it_back()
+    {
+        await EditAsync("a1644880", "cluster-backup");
+        await Definitions.RetractAsync("cluster-backup", Token);
+
+        using var answer = await _server.SendAsync(HttpMethod.Post, "/workflows/cluster-backup", "{}",
+            await _server.TokenAsync(AccessRole.Operator));
+
+        answer.StatusCode.ShouldBe(HttpStatusCode.NotFound);
+        (await answer.Content.ReadAsStringAsync(Token)).ShouldContain("workflows take cluster-backup");
     }
 
     private static IReadOnlyList<ShippedWorkflow> Released(string release) =>

@@ -167,15 +167,6 @@ public sealed class ShippedWorkflowsTests(SharedServer shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_shipped_version_that_a_crash_left_unpublished_is_published()
-    {
-        await Definitions.SaveAsync(Document("first"), Token);
-        await StartAsync("1.0", "first");
-
-        (await HistoryAsync()).ShouldBe(["first (published) (latest)"]);
-    }
-
-    [Fact]
     public async Task A_workflow_whose_path_is_taken_does_not_stop_the_host_and_is_published_once_the_path_is_free()
     {
         var document = Document("first");

@@ -36,7 +36,7 @@ internal static class ShippedDecision
         var published = versions.FirstOrDefault(version => version.IsPublished);
         if (published?.Fingerprint == shipped.Fingerprint)
             return (ShippedAction.None, inUse);
-        if (versions.Count == 0 || (known is null && IsLeftByCrash(shipped, versions)))
+        if (versions.Count == 0)
             return (ShippedAction.Publish, inUse);
         if (known is { IsOffered: false } && known.Fingerprint == shipped.Fingerprint)
             return (ShippedAction.None, inUse with { Basis = known.Basis });
@@ -52,8 +52,4 @@ internal static class ShippedDecision
             ? (ShippedAction.Publish, inUse)
             : (ShippedAction.Offer, inUse with { Basis = basis, IsOffered = true });
     }
-
-    /// <summary>The first release stored a workflow and published it in two transactions.</summary>
-    private static bool IsLeftByCrash(ShippedWorkflow shipped, IReadOnlyList<StoredVersion> versions) =>
-        versions is [{ IsPublished: false, IsIndexed: false } only] && UnmarkedReleases.BasisOf(shipped, [only]) is not null;
 }

@@ -18,8 +18,8 @@ internal sealed class ShippedStates(ISharedStore store)
 
     /// <summary>The newest first.</summary>
     public Task<List<StoredVersion>> VersionsAsync(string id) => store.WriteAsync(session => session.Rows(
-        "SELECT Version, IsLatest, IsPublished, IsIndexed, Json FROM Definitions WHERE DefinitionId=@p0 ORDER BY Version DESC",
-        row => new StoredVersion(row.GetInt32(0), row.GetBoolean(1), row.GetBoolean(2), row.GetBoolean(3), row.GetString(4)), id));
+        "SELECT Version, IsLatest, IsPublished, Json FROM Definitions WHERE DefinitionId=@p0 ORDER BY Version DESC",
+        row => new StoredVersion(row.GetInt32(0), row.GetBoolean(1), row.GetBoolean(2), row.GetString(3)), id));
 
     public Task WriteAsync(IReadOnlyList<(string Id, ShippedState State)> states) => store.WriteAsync(session => states.Sum(one =>
         session.Execute("INSERT INTO Documents (Name, Json) VALUES (@p0, @p1) ON CONFLICT (Name) DO UPDATE SET Json=excluded.Json",

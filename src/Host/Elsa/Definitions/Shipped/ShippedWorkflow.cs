@@ -32,8 +32,7 @@ internal sealed class Release(Version version, Func<IReadOnlyList<ShippedWorkflo
     public ShippedWorkflow? Find(string id) => Workflows.FirstOrDefault(workflow => workflow.Id == id);
 }
 
-/// <summary>A version in the database. One that is not indexed was never published.</summary>
-internal sealed record StoredVersion(int Version, bool IsLatest, bool IsPublished, bool IsIndexed, string Json)
+internal sealed record StoredVersion(int Version, bool IsLatest, bool IsPublished, string Json)
 {
     public string Fingerprint => field ??= FingerprintOf(Json);
 
