@@ -30,6 +30,21 @@ public sealed class BlockedRunTests
         (await stage.RunAsync("backup", "demo")).ShouldSucceed();
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task The_command_line_cancels_a_child_and_follows_its_parent()
+    {
+        await using var stage = new Stage();
+        var run = await BlockAsync(stage, "UncordonNode");
+        await using var records = stage.Records;
+        var child = (await records.TreeAsync(run)).Single(one => one.DefinitionId == "node-upgrade").Id;
+
+        var parent = (await stage.RunAsync("runs", "cancel", child)).ShouldSucceed().Summary;
+        (parent["run"], parent["status"], parent["blocked"]).ShouldBe((run, "suspended", ""));
+        (await stage.RunAsync("runs", "cancel", run)).ShouldSucceed();
+        await stage.ShouldBeAsPlannedAsync();
+    }
+
     [Theory]
     [InlineData("runs/RUN/cancel")]
     [InlineData("elsa/api/cancel/workflow-instances/RUN")]

@@ -35,22 +35,24 @@ internal static class RunsCommand
         {
             await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
             var run = await ResolveAsync(host, parsed, cancellationToken);
-            if (await IsNeedlessAsync(host, action, run, cancellationToken))
+            var detail = await host.GetAsync<RunDetail>($"api/runs/{run}", cancellationToken);
+            if (host.Server is null && IsNeedless(action, detail.Run))
                 await Console.Error.WriteLineAsync($"masterplan: there is nothing to {action.Name} in run {run}.");
             else
                 await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new { }, cancellationToken);
-            var code = await new RunSession(host, parsed).FollowAsync(run, resumed: true, cancellationToken);
-            return action.Name == "cancel" && code == ExitCodes.Cancelled ? ExitCodes.Success : code;
+            var code = await new RunSession(host, parsed).FollowAsync(detail.Root ?? run, resumed: true, cancellationToken);
+            // A cancelled child suspends its parent.
+            var isCancelled = code == ExitCodes.Cancelled || (detail.Root is not null && code == ExitCodes.Suspended);
+            return action.Name == "cancel" && isCancelled ? ExitCodes.Success : code;
         });
 
     /// <summary>Scripts repeat these commands on a data folder, and resume an interrupted run. A server has always refused that.</summary>
-    private static async Task<bool> IsNeedlessAsync(HostClient host, RunAction action, string id, CancellationToken cancellationToken)
+    private static bool IsNeedless(RunAction action, RunLine run) => action.Name switch
     {
-        if (host.Server is not null || action.Name is not ("pause" or "resume" or "cancel"))
-            return false;
-        var run = (await host.GetAsync<RunDetail>($"api/runs/{id}", cancellationToken)).Run;
-        return run.IsOver || (action.Name == "pause" && run.IsPaused) || (action.Name == "resume" && !run.IsPaused);
-    }
+        "pause" => run.IsOver || run.IsPaused,
+        "resume" => run.IsOver || !run.IsPaused,
+        _ => action.Name == "cancel" && run.IsOver,
+    };
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
@@ -108,7 +110,7 @@ internal static class RunDetailText
         {
             if (detail.Open.All(incident => incident.Message != blocked))
                 Console.WriteLine(blocked);
-            Console.WriteLine(RunDetail.CancelAdvice(run.Id));
+            Console.WriteLine(RunDetail.CancelAdvice(detail.Root ?? run.Id));
         }
         else if (detail.Open.Any())
             Console.WriteLine($"Fix the cause, then: ./masterplan runs retry {run.Id}");

@@ -9,6 +9,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     private const string Warning = "Warning";
     private const int MostOutput = 500;
 
+    /// <summary>The outermost run that this one is part of. Null for a run of its own.</summary>
+    public string? Root { get; init; }
+
     /// <summary>What the workflow should have changed, and has not.</summary>
     public string? Missed { get; init; }
 
@@ -36,6 +39,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             tree.Incidents,
             await changes.ListAsync(run, cancellationToken))
         {
+            Root = tree.Instances[0].ParentInstanceId is null ? null : tree.Instances[0].RootInstanceId,
             Blocked = tree.Blocked,
             Missed = tree.Journal.FirstOrDefault(entry => entry.EventName == MissedResult)?.Message,
             Warnings = [.. tree.Journal.Where(entry => entry.EventName == Warning).Select(entry => entry.Message ?? "")],
