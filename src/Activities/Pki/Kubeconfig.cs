@@ -16,9 +16,12 @@ public static class Kubeconfig
             exec:
               apiVersion: client.authentication.k8s.io/v1
               command: kubectl
-              args: [oidc-login, get-token, '--oidc-issuer-url={oidc.Issuer}', '--oidc-client-id={oidc.ClientId}', {Scopes}{Trust(oidc)}]
+              args: [oidc-login, get-token, {Provider(oidc)}, {Scopes}{Trust(oidc)}]
               interactiveMode: IfAvailable
         """);
+
+    private static string Provider(OidcSpec oidc) =>
+        YamlText.SingleQuoted($"--oidc-issuer-url={oidc.Issuer}") + ", " + YamlText.SingleQuoted($"--oidc-client-id={oidc.ClientId}");
 
     private static string Trust(OidcSpec oidc) =>
         oidc.CertificateAuthority.Length == 0 ? "" : $", --certificate-authority-data={Base64(oidc.CertificateAuthority)}";
@@ -28,20 +31,20 @@ public static class Kubeconfig
         apiVersion: v1
         kind: Config
         clusters:
-        - name: {cluster}
+        - name: {YamlText.Scalar(cluster)}
           cluster:
             certificate-authority-data: {Base64(authority)}
-            server: {server}
+            server: {YamlText.Scalar(server)}
         users:
-        - name: {user}
+        - name: {YamlText.Scalar(user)}
           user:
         {credentials}
         contexts:
-        - name: {user}@{cluster}
+        - name: {YamlText.Scalar($"{user}@{cluster}")}
           context:
-            cluster: {cluster}
-            user: {user}
-        current-context: {user}@{cluster}
+            cluster: {YamlText.Scalar(cluster)}
+            user: {YamlText.Scalar(user)}
+        current-context: {YamlText.Scalar($"{user}@{cluster}")}
 
         """;
 

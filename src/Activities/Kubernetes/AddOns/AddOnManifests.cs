@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Masterplan.Activities.Kubernetes.AddOns;
 
 public static class AddOnManifests
@@ -21,7 +23,7 @@ public static class AddOnManifests
     public const string ApiKey = "apiKey";
     public const string ApiSecret = "apiSecret";
 
-    private static readonly string[] SecretNames = [Certificate, Key, Authority, ApiKey, ApiSecret];
+    private static readonly Regex Placeholder = new(@"\{\{([A-Za-z.]+)\}\}");
 
     public static IReadOnlyList<string> All { get; } = [Access, Cilium, CoreDns, MetricsServer, Ingress, Volumes, NetworkPolicies,
         ClusterAutoscaler];
@@ -29,8 +31,12 @@ public static class AddOnManifests
     public static IReadOnlyList<JsonObject> Render(string name, ClusterPlan plan, IReadOnlyDictionary<string, string>? secrets = null) =>
         IsWanted(name, plan) ? RenderAll(name, plan, secrets) : [];
 
-    public static IReadOnlyList<JsonObject> RenderAll(string name, ClusterPlan plan, IReadOnlyDictionary<string, string>? secrets = null) =>
-        YamlObjects.Parse(Fill(WithImages(Template(name), plan.Spec), plan, secrets ?? new Dictionary<string, string>()));
+    public static IReadOnlyList<JsonObject> RenderAll(string name, ClusterPlan plan, IReadOnlyDictionary<string, string>? secrets = null)
+    {
+        var known = secrets ?? new Dictionary<string, string>();
+        var templates = YamlObjects.Parse(Template(name));
+        return [.. templates.Select(template => Fill(template, placeholder => ValueOf(placeholder, plan, known))!.AsObject())];
+    }
 
     public static bool IsWanted(string name, ClusterPlan plan) => name switch
     {
@@ -52,25 +58,47 @@ public static class AddOnManifests
         return reader.ReadToEnd();
     }
 
-    private static string WithImages(string template, ClusterSpec spec) => SpecField.AllOf(spec).Where(field => field.IsImage)
-        .Aggregate(template, (text, image) => text.Replace($"{{{{{image.Path}}}}}", image.Text, StringComparison.Ordinal));
+    /// <summary>The template is parsed first, so no value can add a field or an object. A value's own braces are never expanded.</summary>
+    private static JsonNode? Fill(JsonNode? node, Func<string, JsonValue> valueOf) => node switch
+    {
+        JsonObject fields => new JsonObject(fields.Select(field => KeyValuePair.Create(field.Key, Fill(field.Value, valueOf)))),
+        JsonArray items => new JsonArray([.. items.Select(item => Fill(item, valueOf))]),
+        JsonValue value when value.TryGetValue(out string? text) => Fill(text, valueOf),
+        _ => node?.DeepClone(),
+    };
 
-    private static string Fill(string template, ClusterPlan plan, IReadOnlyDictionary<string, string> secrets) => SecretNames
-        .Aggregate(template, (text, name) => text.Replace($"{{{{{name}}}}}",
-            Convert.ToBase64String(Encoding.UTF8.GetBytes(secrets.GetValueOrDefault(name, ""))), StringComparison.Ordinal))
-        .Replace("{{apiKeyHash}}", Hash(secrets.GetValueOrDefault(ApiKey, "")), StringComparison.Ordinal)
-        .Replace("{{autoscalerHash}}",
-            Hash($"{plan.Spec.AddOns.Autoscaler}\n{secrets.GetValueOrDefault(Certificate)}\n{secrets.GetValueOrDefault(Authority)}"),
-            StringComparison.Ordinal)
-        .Replace("{{autoscaler}}", plan.Spec.AddOns.Autoscaler, StringComparison.Ordinal)
-        .Replace("{{cluster}}", plan.Name, StringComparison.Ordinal)
-        .Replace("{{zone}}", plan.Spec.Zone, StringComparison.Ordinal)
-        .Replace("{{podCidr}}", plan.Spec.Network.PodCidr, StringComparison.Ordinal)
-        .Replace("{{vxlanPort}}", $"{plan.Spec.Network.VxlanPort}", StringComparison.Ordinal)
-        .Replace("{{apiPort}}", $"{plan.Spec.Kubernetes.ApiPort}", StringComparison.Ordinal)
-        .Replace("{{dnsAddress}}", ServiceNetwork.DnsAddress(plan.Spec.Kubernetes.ServiceCidr), StringComparison.Ordinal)
-        .Replace("{{clusterDomain}}", plan.Spec.Kubernetes.ClusterDomain, StringComparison.Ordinal)
-        .Replace("{{replicas}}", Math.Clamp(plan.Workers.Count(TakesPods), 1, 2).ToString(), StringComparison.Ordinal);
+    /// <summary>A string that is only a placeholder takes the type of its value.</summary>
+    private static JsonValue Fill(string text, Func<string, JsonValue> valueOf) =>
+        Placeholder.Match(text) is { Success: true } whole && whole.Length == text.Length
+            ? valueOf(whole.Groups[1].Value)
+            : JsonValue.Create(Placeholder.Replace(text, match => valueOf(match.Groups[1].Value).ToString()));
+
+    private static JsonValue ValueOf(string placeholder, ClusterPlan plan, IReadOnlyDictionary<string, string> secrets) =>
+        placeholder == "replicas"
+            ? JsonValue.Create<long>(Math.Clamp(plan.Workers.Count(TakesPods), 1, 2))!
+            : JsonValue.Create(TextOf(placeholder, plan.Spec, secrets));
+
+    /// <summary>A value inside an embedded file or a container's argument is encoded for that place.</summary>
+    private static string TextOf(string placeholder, ClusterSpec spec, IReadOnlyDictionary<string, string> secrets) => placeholder switch
+    {
+        Certificate or Key or Authority or ApiKey or ApiSecret =>
+            Convert.ToBase64String(Encoding.UTF8.GetBytes(secrets.GetValueOrDefault(placeholder, ""))),
+        "apiKeyHash" => Hash(secrets.GetValueOrDefault(ApiKey, "")),
+        "autoscalerHash" =>
+            Hash($"{spec.AddOns.Autoscaler}\n{secrets.GetValueOrDefault(Certificate)}\n{secrets.GetValueOrDefault(Authority)}"),
+        "quotedAutoscaler" => YamlText.DoubleQuoted(spec.AddOns.Autoscaler),
+        "cluster" => Argument(spec.Name),
+        "zone" => Argument(spec.Zone),
+        "podCidr" => spec.Network.PodCidr,
+        "vxlanPort" => $"{spec.Network.VxlanPort}",
+        "apiPort" => $"{spec.Kubernetes.ApiPort}",
+        "dnsAddress" => ServiceNetwork.DnsAddress(spec.Kubernetes.ServiceCidr),
+        "clusterDomain" => ConfigText.Word(spec.Kubernetes.ClusterDomain, "Corefile"),
+        _ => SpecField.AllOf(spec).Single(field => field.IsImage && field.Path == placeholder).Text,
+    };
+
+    /// <summary>The kubelet would replace $(NAME) with the container's variable, which may hold a secret.</summary>
+    private static string Argument(string value) => value.Replace("$", "$$", StringComparison.Ordinal);
 
     private static bool TakesPods(PlannedNode node) => node.Pool.Taints.All(taint => NodeTaint.Parse(taint)?.Effect == "PreferNoSchedule");
 

@@ -188,7 +188,7 @@ metadata:
   name: cilium-operator
   namespace: kube-system
 spec:
-  replicas: {{replicas}}
+  replicas: "{{replicas}}"
   selector:
     matchLabels:
       name: cilium-operator
@@ -208,7 +208,7 @@ spec:
         effect: NoSchedule
       containers:
       - name: cilium-operator
-        image: {{images.ciliumOperator}}
+        image: "{{images.ciliumOperator}}"
         command: [cilium-operator-generic, --config-dir=/tmp/cilium/config-map]
         env:
         - name: K8S_NODE_NAME
@@ -264,7 +264,7 @@ spec:
       initContainers:
       # systemd's defaults drop packets of new interfaces, so cilium-sysctlfix adds a file to /etc/sysctl.d of the node.
       - name: prepare-node
-        image: {{images.cilium}}
+        image: "{{images.cilium}}"
         command:
         - bash
         - -ec
@@ -280,7 +280,7 @@ spec:
         - {name: proc, mountPath: /host/proc}
       containers:
       - name: cilium-agent
-        image: {{images.cilium}}
+        image: "{{images.cilium}}"
         command: [cilium-agent, --config-dir=/tmp/cilium/config-map]
         env:
         - name: K8S_NODE_NAME

@@ -114,7 +114,7 @@ metadata:
   namespace: kube-system
 data:
   cloud-config: |
-    address: "{{autoscaler}}"
+    address: {{quotedAutoscaler}}
     cert: /etc/masterplan/tls.crt
     key: /etc/masterplan/tls.key
     cacert: /etc/masterplan/ca.crt
@@ -147,7 +147,7 @@ spec:
         effect: NoSchedule
       containers:
       - name: cluster-autoscaler
-        image: {{images.autoscaler}}
+        image: "{{images.autoscaler}}"
         command:
         - ./cluster-autoscaler
         - --cloud-provider=externalgrpc

@@ -73,7 +73,7 @@ metadata:
     k8s-app: kube-dns
     kubernetes.io/name: CoreDNS
 spec:
-  clusterIP: {{dnsAddress}}
+  clusterIP: "{{dnsAddress}}"
   selector:
     k8s-app: kube-dns
   ports:
@@ -128,7 +128,7 @@ spec:
         operator: Exists
       containers:
       - name: coredns
-        image: {{images.coreDns}}
+        image: "{{images.coreDns}}"
         args: ["-conf", "/etc/coredns/Corefile"]
         ports:
         - containerPort: 53

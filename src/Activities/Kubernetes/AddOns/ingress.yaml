@@ -128,7 +128,7 @@ metadata:
   name: nginx-ingress
   namespace: nginx-ingress
 spec:
-  replicas: {{replicas}}
+  replicas: "{{replicas}}"
   selector:
     matchLabels:
       app: nginx-ingress
@@ -147,7 +147,7 @@ spec:
             app: nginx-ingress
       containers:
       - name: nginx-ingress
-        image: {{images.ingress}}
+        image: "{{images.ingress}}"
         imagePullPolicy: IfNotPresent
         args:
         - -nginx-configmaps=$(POD_NAMESPACE)/nginx-config

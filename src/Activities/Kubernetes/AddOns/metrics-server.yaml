@@ -118,7 +118,7 @@ spec:
         effect: NoSchedule
       containers:
       - name: metrics-server
-        image: {{images.metricsServer}}
+        image: "{{images.metricsServer}}"
         args:
         - --tls-cert-file=/etc/metrics-server/tls.crt
         - --tls-private-key-file=/etc/metrics-server/tls.key

@@ -56,7 +56,7 @@ spec:
       - operator: Exists
       containers:
       - name: kube-network-policies
-        image: {{images.networkPolicies}}
+        image: "{{images.networkPolicies}}"
         args: [/bin/netpol, "--hostname-override=$(MY_NODE_NAME)", --nfqueue-id=98]
         env:
         - name: MY_NODE_NAME

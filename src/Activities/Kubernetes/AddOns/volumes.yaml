@@ -256,7 +256,7 @@ metadata:
   name: exoscale-csi-controller
   namespace: kube-system
 spec:
-  replicas: {{replicas}}
+  replicas: "{{replicas}}"
   selector:
     matchLabels:
       app: exoscale-csi-controller
@@ -280,7 +280,7 @@ spec:
             app: exoscale-csi-controller
       containers:
       - name: exoscale-csi-plugin
-        image: {{images.volumeDriver}}
+        image: "{{images.volumeDriver}}"
         args: [--endpoint=unix:///csi/csi.sock, --mode=controller, "--zones={{zone}}", --v=4]
         env:
         - name: CSI_NODE_NAME
@@ -308,7 +308,7 @@ spec:
         - {name: socket-dir, mountPath: /csi}
         - {name: device-dir, mountPath: /dev}
       - name: csi-provisioner
-        image: {{images.volumeProvisioner}}
+        image: "{{images.volumeProvisioner}}"
         args:
         - --csi-address=/csi/csi.sock
         - --volume-name-prefix={{cluster}}
@@ -320,29 +320,29 @@ spec:
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}
       - name: csi-attacher
-        image: {{images.volumeAttacher}}
+        image: "{{images.volumeAttacher}}"
         args: [--csi-address=/csi/csi.sock, --leader-election]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 500Mi}}
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}
       - name: csi-snapshotter
-        image: {{images.volumeSnapshotter}}
+        image: "{{images.volumeSnapshotter}}"
         args: [--csi-address=/csi/csi.sock, "--snapshot-name-prefix={{cluster}}", --leader-election]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 200Mi}}
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}
       - name: snapshot-controller
-        image: {{images.volumeSnapshotController}}
+        image: "{{images.volumeSnapshotController}}"
         args: [--leader-election]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 200Mi}}
       - name: csi-resizer
-        image: {{images.volumeResizer}}
+        image: "{{images.volumeResizer}}"
         args: [--csi-address=/csi/csi.sock, --leader-election]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 500Mi}}
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}
       - name: liveness-probe
-        image: {{images.volumeControllerProbe}}
+        image: "{{images.volumeControllerProbe}}"
         args: [--csi-address=/csi/csi.sock]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 100Mi}}
         volumeMounts:
@@ -376,7 +376,7 @@ spec:
       - operator: Exists
       containers:
       - name: exoscale-csi-plugin
-        image: {{images.volumeDriver}}
+        image: "{{images.volumeDriver}}"
         args: [--endpoint=unix:///csi/csi.sock, --mode=node, --v=4]
         env:
         - name: CSI_NODE_NAME
@@ -409,14 +409,14 @@ spec:
         - {name: kubelet-dir, mountPath: /var/lib/kubelet, mountPropagation: Bidirectional}
         - {name: device-dir, mountPath: /dev}
       - name: csi-node-driver-registrar
-        image: {{images.volumeRegistrar}}
+        image: "{{images.volumeRegistrar}}"
         args: [--csi-address=/csi/csi.sock, --kubelet-registration-path=/var/lib/kubelet/plugins/csi.exoscale.com/csi.sock]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 100Mi}}
         volumeMounts:
         - {name: plugin-dir, mountPath: /csi}
         - {name: registration-dir, mountPath: /registration}
       - name: liveness-probe
-        image: {{images.volumeNodeProbe}}
+        image: "{{images.volumeNodeProbe}}"
         args: [--csi-address=/csi/csi.sock]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 100Mi}}
         volumeMounts:

@@ -39,20 +39,30 @@ internal static class ControlPlaneFiles
         $"""
         jwt:
         - issuer:
-            url: '{oidc.Issuer}'{Authority(oidc.CertificateAuthority)}
+            url: {YamlText.SingleQuoted(oidc.Issuer)}{Authority(oidc.CertificateAuthority)}
             audiences:
-            - '{oidc.ClientId}'
+            - {YamlText.SingleQuoted(oidc.ClientId)}
           claimMappings:
             username:
-              claim: '{oidc.UsernameClaim}'
+              claim: {YamlText.SingleQuoted(oidc.UsernameClaim)}
               prefix: 'oidc:'
             groups:
-              claim: '{oidc.GroupsClaim}'
+              claim: {YamlText.SingleQuoted(oidc.GroupsClaim)}
               prefix: 'oidc:'
 
         """;
 
-    private static string Authority(string pem) => pem.Length == 0 ? "" : $"\n    certificateAuthority: {JsonSerializer.Serialize(pem)}";
+    private static string Authority(string pem)
+    {
+        if (pem.Length == 0)
+            return "";
+        // Existing clusters have JSON's escapes here. YAML reads all of them but surrogate pairs.
+        var quoted = pem.Any(char.IsSurrogate) ? YamlText.DoubleQuoted(pem) : JsonSerializer.Serialize(pem);
+        return $"\n    certificateAuthority: {quoted}";
+    }
+
+    private static string Entry(EncryptionKey key) =>
+        $"      - name: {YamlText.Scalar(key.Name)}\n        secret: {YamlText.Scalar(key.Secret)}";
 
     private static string EncryptionConfiguration(IReadOnlyList<EncryptionKey> keys) =>
         $$"""
@@ -64,7 +74,7 @@ internal static class ControlPlaneFiles
           providers:
           - secretbox:
               keys:
-        {{string.Join('\n', keys.Select(key => $"      - name: {key.Name}\n        secret: {key.Secret}"))}}
+        {{string.Join('\n', keys.Select(Entry))}}
           - identity: {}
 
         """;

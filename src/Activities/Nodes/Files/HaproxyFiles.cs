@@ -36,7 +36,7 @@ internal static class HaproxyFiles
     {
         var port = context.Spec.Kubernetes.ApiPort;
         var servers = string.Join('\n', context.Masters.Select(master =>
-            $"    server {master.Key} {master.Value}:{port} check check-ssl verify required "
+            $"    server {Word(master.Key)} {Word(master.Value)}:{port} check check-ssl verify required "
                 + $"ca-file {NodePaths.Haproxy}/kubernetes-ca.crt"));
         yield return TextFile.Readable($"{NodePaths.Haproxy}/kubernetes-ca.crt", context.Authorities[CertificateAuthorityName.Kubernetes]);
         yield return TextFile.Readable($"{NodePaths.Haproxy}/haproxy.cfg",
@@ -55,10 +55,10 @@ internal static class HaproxyFiles
                 default_backend kubernetes
 
             backend ingress-http
-                server node {context.Address}:{HttpNodePort} send-proxy-v2
+                server node {Word(context.Address)}:{HttpNodePort} send-proxy-v2
 
             backend ingress-https
-                server node {context.Address}:{HttpsNodePort} send-proxy-v2
+                server node {Word(context.Address)}:{HttpsNodePort} send-proxy-v2
 
             backend kubernetes
                 option httpchk GET /readyz
@@ -72,4 +72,6 @@ internal static class HaproxyFiles
 
             """);
     }
+
+    private static string Word(string value) => ConfigText.Word(value, "haproxy.cfg");
 }

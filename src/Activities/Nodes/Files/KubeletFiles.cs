@@ -54,7 +54,7 @@ internal static class KubeletFiles
             $"""
             clusterDNS:
             - {ServiceNetwork.DnsAddress(context.Spec.Kubernetes.ServiceCidr)}
-            clusterDomain: {context.Spec.Kubernetes.ClusterDomain}
+            clusterDomain: {YamlText.Scalar(context.Spec.Kubernetes.ClusterDomain)}
 
             """;
         // In seconds. crictl's 2 are too few for a busy node.
@@ -72,8 +72,13 @@ internal static class KubeletFiles
         var taints = node.Pool.Taints.Select(NodeTaint.Parse).OfType<NodeTaint>();
         if (node.Role == NodeRole.Master)
             taints = taints.Prepend(new("node-role.kubernetes.io/control-plane", "", "NoSchedule"));
-        var lines = taints.Select(taint =>
-            $"- key: {taint.Key}\n{(taint.Value.Length > 0 ? $"  value: '{taint.Value}'\n" : "")}  effect: {taint.Effect}\n").ToList();
+        var lines = taints.Select(Entry).ToList();
         return lines.Count == 0 ? "" : $"registerWithTaints:\n{string.Concat(lines)}";
+    }
+
+    private static string Entry(NodeTaint taint)
+    {
+        var value = taint.Value.Length > 0 ? $"  value: {YamlText.SingleQuoted(taint.Value)}\n" : "";
+        return $"- key: {YamlText.Scalar(taint.Key)}\n{value}  effect: {YamlText.Scalar(taint.Effect)}\n";
     }
 }

@@ -23,7 +23,7 @@ internal static class NetworkFiles
             version = 3
 
             [plugins.'io.containerd.cri.v1.images'.pinned_images]
-            sandbox = '{context.Spec.Images.Pause}'
+            sandbox = {TomlText.Literal(context.Spec.Images.Pause)}
 
             [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
             runtime_type = 'io.containerd.runc.v2'
@@ -32,9 +32,9 @@ internal static class NetworkFiles
             SystemdCgroup = true
 
             """ + (MirrorFolder(context.Spec.Artifacts) is { } folder
-                ? $"\n[plugins.'io.containerd.cri.v1.images'.registry]\nconfig_path = '{folder}'\n" : "")),
+                ? $"\n[plugins.'io.containerd.cri.v1.images'.registry]\nconfig_path = {TomlText.Literal(folder)}\n" : "")),
         .. context.Spec.Artifacts.Registries.Select(mirror => TextFile.Secret(
-            $"{MirrorFolder(context.Spec.Artifacts)}/{mirror.Key}/hosts.toml",
+            $"{MirrorFolder(context.Spec.Artifacts)}/{ConfigText.FolderName(mirror.Key)}/hosts.toml",
             Mirror(mirror.Key, new(mirror.Value), context.RegistryLogins))),
     ];
 
@@ -45,21 +45,23 @@ internal static class NetworkFiles
             + Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(artifacts.Registries)))[..8];
 
     /// <summary>A mirror with a path has the API there, not below /v2. containerd reads the file for each image.</summary>
-    private static string Mirror(string registry, Uri mirror, IReadOnlyDictionary<string, RegistryLogin> logins) =>
-        (registry == ArtifactsSpec.OtherRegistries ? ""
-            : $"server = \"https://{(registry == "docker.io" ? "registry-1.docker.io" : registry)}\"\n\n") +
-        $"""
-        [host."{mirror.ToString().TrimEnd('/')}"]
-        capabilities = ["pull", "resolve"]
-        override_path = {(mirror.AbsolutePath == "/" ? "false" : "true")}
+    private static string Mirror(string registry, Uri mirror, IReadOnlyDictionary<string, RegistryLogin> logins)
+    {
+        var server = registry == "docker.io" ? "https://registry-1.docker.io" : $"https://{registry}";
+        var host = TomlText.Basic(mirror.ToString().TrimEnd('/'));
+        var text = new StringBuilder();
+        if (registry != ArtifactsSpec.OtherRegistries)
+            text.Append($"server = {TomlText.Basic(server)}\n\n");
+        text.Append($"""
+            [host.{host}]
+            capabilities = ["pull", "resolve"]
+            override_path = {(mirror.AbsolutePath == "/" ? "false" : "true")}
 
-        """ + (!logins.TryGetValue(mirror.Authority, out var login) ? "" :
-        $"""
-
-        [host."{mirror.ToString().TrimEnd('/')}".header]
-        Authorization = "{login.Basic()}"
-
-        """);
+            """);
+        if (logins.TryGetValue(mirror.Authority, out var login))
+            text.Append($"\n[host.{host}.header]\nAuthorization = {TomlText.Basic(login.Basic())}\n");
+        return text.ToString();
+    }
 
     /// <summary>Flatcar's own settings, which the public interface keeps, would take routes and DNS from private networks.</summary>
     public static NodeFile PrivateInterfaces(string publicInterface) => TextFile.Readable(NodePaths.PrivateInterfaces,
@@ -67,7 +69,7 @@ internal static class NetworkFiles
         [Match]
         Type=ether
         Kind=!*
-        Name=!{publicInterface}
+        Name=!{ConfigText.Word(publicInterface, NodePaths.PrivateInterfaces)}
 
         [Link]
         RequiredForOnline=no

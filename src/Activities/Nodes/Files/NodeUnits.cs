@@ -22,6 +22,8 @@ internal static class NodeUnits
 
     private static NodeUnit Unit(string name, string text) => new(name, TextFile.Readable($"{NodePaths.Units}/{name}", text));
 
+    private static string Lines(IEnumerable<string> flags) => UnitText.Arguments(flags, " \\\n  ");
+
     private static string InfraEtcdUnit(NodeContext context, string inputs) =>
         $"""
         # inputs {inputs}
@@ -35,7 +37,7 @@ internal static class NodeUnits
         Type=notify
         ExecStartPre=/usr/bin/mkdir -p -m 0700 /var/lib/infra-etcd
         ExecStart={NodePaths.Binaries}/etcd \
-          {string.Join(" \\\n  ", EtcdFlags.Render(context, EtcdCluster.Infra))}
+          {Lines(EtcdFlags.Render(context, EtcdCluster.Infra))}
         Restart=always
         RestartSec=5s
         KillMode=mixed
@@ -60,17 +62,7 @@ internal static class NodeUnits
         [Service]
         Type=notify
         ExecStart={NodePaths.Binaries}/flanneld \
-          --etcd-endpoints={context.EtcdEndpoints(EtcdCluster.Infra.ClientPort)} \
-          --etcd-prefix=/coreos.com/network \
-          --etcd-cafile={NodePaths.FlanneldPki}/ca.crt \
-          --etcd-certfile={NodePaths.FlanneldPki}/client.crt \
-          --etcd-keyfile={NodePaths.FlanneldPki}/client.key \
-          --public-ip={context.Address} \{(context.Spec.Network.Private.Length > 0 ? $"\n  --iface={context.Address} \\" : "")}
-          --ip-masq=true \
-          --iptables-resync=60 \
-          --subnet-file=/run/flannel/subnet.env \
-          --healthz-ip=127.0.0.1 \
-          --healthz-port=8471
+          {Lines(FlanneldFlags(context))}
         Restart=always
         RestartSec=5s
         TimeoutStartSec=infinity
@@ -81,6 +73,22 @@ internal static class NodeUnits
         WantedBy=multi-user.target
 
         """;
+
+    private static IEnumerable<string> FlanneldFlags(NodeContext context) =>
+    [
+        $"--etcd-endpoints={context.EtcdEndpoints(EtcdCluster.Infra.ClientPort)}",
+        "--etcd-prefix=/coreos.com/network",
+        $"--etcd-cafile={NodePaths.FlanneldPki}/ca.crt",
+        $"--etcd-certfile={NodePaths.FlanneldPki}/client.crt",
+        $"--etcd-keyfile={NodePaths.FlanneldPki}/client.key",
+        $"--public-ip={context.Address}",
+        .. context.Spec.Network.Private.Length > 0 ? [$"--iface={context.Address}"] : Array.Empty<string>(),
+        "--ip-masq=true",
+        "--iptables-resync=60",
+        "--subnet-file=/run/flannel/subnet.env",
+        "--healthz-ip=127.0.0.1",
+        "--healthz-port=8471",
+    ];
 
     private static string ContainerdDropIn(string inputs) =>
         $"""
@@ -104,12 +112,7 @@ internal static class NodeUnits
         ExecStartPre=/usr/bin/mkdir -p -m 0700 {NodePaths.Manifests} /var/log/kubernetes/audit{(context.IsMaster
             ? $" {EtcdCluster.Kubernetes.DataFolder}" : "")}
         ExecStart={NodePaths.Binaries}/kubelet \
-          --config={NodePaths.KubeletConfig} \
-          --kubeconfig={NodePaths.Kubeconfig("kubelet")} \
-          --hostname-override={context.Node.Name} \
-          --node-ip={context.Address} \
-          --provider-id={ClusterPlan.ProviderId(context.InstanceId)} \
-          --node-labels={string.Join(',', context.Plan.TopologyLabels.Select(label => $"{label.Key}={label.Value}"))}
+          {Lines(KubeletFlags(context))}
         Restart=always
         RestartSec=5s
 
@@ -117,6 +120,16 @@ internal static class NodeUnits
         WantedBy=multi-user.target
 
         """;
+
+    private static IEnumerable<string> KubeletFlags(NodeContext context) =>
+    [
+        $"--config={NodePaths.KubeletConfig}",
+        $"--kubeconfig={NodePaths.Kubeconfig("kubelet")}",
+        $"--hostname-override={context.Node.Name}",
+        $"--node-ip={context.Address}",
+        $"--provider-id={ClusterPlan.ProviderId(context.InstanceId)}",
+        "--node-labels=" + string.Join(',', context.Plan.TopologyLabels.Select(label => $"{label.Key}={label.Value}")),
+    ];
 }
 
 public static class NodePaths

@@ -60,9 +60,9 @@ internal static class KubeProxyFiles
             bindAddress: 0.0.0.0
             clientConnection:
               kubeconfig: {NodePaths.Kubeconfig("kube-proxy")}
-            clusterCIDR: {context.Spec.Network.PodCidr}
+            clusterCIDR: {YamlText.Scalar(context.Spec.Network.PodCidr)}
             healthzBindAddress: 127.0.0.1:10256
-            hostnameOverride: {context.Node.Name}
+            hostnameOverride: {YamlText.Scalar(context.Node.Name)}
             metricsBindAddress: 127.0.0.1:10249
             mode: nftables
             nodePortAddresses:

@@ -57,13 +57,13 @@ internal sealed record StaticPodTemplate(string Name, string Image)
                   type: {(Privileged ? "Unconfined" : "RuntimeDefault")}
               containers:
               - name: {Name}
-                image: {Image}
+                image: {YamlText.Scalar(Image)}
                 imagePullPolicy: IfNotPresent
                 command:
 
             """);
         foreach (var argument in Command)
-            text.Append($"    - {Quote(argument)}\n");
+            text.Append($"    - {YamlText.Scalar(argument)}\n");
         text.Append($"    resources:\n      requests:\n        cpu: {Cpu}\n");
         AppendSecurity(text);
         AppendProbes(text);
@@ -91,7 +91,7 @@ internal sealed record StaticPodTemplate(string Name, string Image)
 
         void Append(string kind, string path, int period, int failures) => text.Append(
             $"    {kind}:\n      httpGet:\n        "
-            + $"host: {Probe.Host}\n        path: {path}\n        port: {Probe.Port}\n        scheme: {Probe.Scheme}\n"
+            + $"host: {YamlText.Scalar(Probe.Host)}\n        path: {path}\n        port: {Probe.Port}\n        scheme: {Probe.Scheme}\n"
             + $"      periodSeconds: {period}\n      timeoutSeconds: 15\n      failureThreshold: {failures}\n");
     }
 
@@ -110,6 +110,4 @@ internal sealed record StaticPodTemplate(string Name, string Image)
         foreach (var volume in volumes)
             text.Append($"  - name: {volume.Name}\n    hostPath:\n      path: {volume.Path}\n      type: {volume.Type}\n");
     }
-
-    private static string Quote(string argument) => argument.Contains('*') || argument.StartsWith('-') ? $"\"{argument}\"" : argument;
 }

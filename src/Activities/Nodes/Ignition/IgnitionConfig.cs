@@ -44,7 +44,7 @@ public static class IgnitionConfig
     private static JsonArray Files(
         ClusterPlan plan, PlannedNode node, KubernetesVersion version, IReadOnlyDictionary<string, string>? checksums) =>
     [
-        Text("/etc/hostname", node.Name + "\n"),
+        Text("/etc/hostname", ConfigText.Word(node.Name, "/etc/hostname") + "\n"),
         Text("/etc/flatcar/update.conf", "REBOOT_STRATEGY=off\n"),
         Text("/etc/modules-load.d/kubernetes.conf", "overlay\nbr_netfilter\n"),
         Text("/etc/sysctl.d/90-kubernetes.conf",
@@ -63,9 +63,9 @@ public static class IgnitionConfig
 
     private static string UnpackUnit(ClusterSpec spec, NodeRole role)
     {
-        var etcd = NodeArtifacts.Path(NodeArtifacts.EtcdUrl(spec));
-        var plugins = NodeArtifacts.Path(NodeArtifacts.CniPluginsUrl(spec));
-        var members = string.Join(' ', NodeArtifacts.EtcdPrograms.Select(program => $"{NodeArtifacts.EtcdFolder(spec)}/{program}"));
+        var etcd = UnitText.Argument(NodeArtifacts.Path(NodeArtifacts.EtcdUrl(spec)));
+        var plugins = ConfigText.Word(NodeArtifacts.Path(NodeArtifacts.CniPluginsUrl(spec)), NodeArtifacts.UnpackUnit);
+        var members = UnitText.Arguments(NodeArtifacts.EtcdPrograms.Select(program => $"{NodeArtifacts.EtcdFolder(spec)}/{program}"));
         var unpackEtcd = $"\nExecStart=/usr/bin/tar -xzf {etcd} -C {NodePaths.Binaries} --strip-components=1 {members}";
         var cni = string.Join(' ', NodeArtifacts.CniPlugins.Select(plugin => $"./{plugin}"));
         return $"""

@@ -84,10 +84,10 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
             NodeLimits.Download,
             $"""
             set -e
-            if echo '{artifact.Sha512}  '{path} | sha512sum --check --status 2>/dev/null; then echo kept; exit 0; fi
+            if echo {Shell.Quote(artifact.Sha512 + "  ")}{path} | sha512sum --check --status 2>/dev/null; then echo kept; exit 0; fi
             install -d -m 0755 {Shell.Quote(Path.GetDirectoryName(artifact.Path)!)}
             curl --fail --silent --show-error --location --retry 3 --output {temporary} {Shell.Quote(artifact.Url)}{Login(artifact)}
-            if ! echo '{artifact.Sha512}  '{temporary} | sha512sum --check --status; then
+            if ! echo {Shell.Quote(artifact.Sha512 + "  ")}{temporary} | sha512sum --check --status; then
               rm -f {temporary}; echo "the download does not have the pinned SHA-512" >&2; exit 1
             fi
             chmod {artifact.Mode} {temporary}
