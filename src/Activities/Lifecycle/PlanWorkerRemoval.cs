@@ -38,7 +38,7 @@ public sealed class LowerWorkers : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.SpecYaml;
+        var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.ReadSpec().EditableYaml();
         var next = WorkerRemoval.Without(scope.Plan, known, Removed(scope));
         if (next != known)
             await scope.Registry.AcceptAsync(scope.Cluster, next, scope.CancellationToken);

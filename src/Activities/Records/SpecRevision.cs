@@ -10,17 +10,22 @@ public static class SpecRevision
     public static ResolvedSpec Revise(ClusterRow? known, string name, SpecRequest request)
     {
         var stored = known?.ReadSpec();
-        var isNewText = request.Yaml.Length > 0;
+        var isNewText = !SpecText.IsBlank(request.Yaml);
         if (stored is not null && !isNewText && request is { Workers: <= 0, AdoptsDefaults: false })
             return stored.Keep();
-        var next = Resolve(isNewText || stored is null ? request.Yaml : stored.EditableYaml());
+        var yaml = stored is null ? request.Yaml : isNewText ? stored.Translated(request.Yaml) : stored.EditableYaml();
+        var next = Resolve(yaml);
         if (isNewText)
-            next = Resolve(WithAutoscaled(next.Yaml, next.Spec, stored?.LastKnown));
+        {
+            yaml = WithAutoscaled(yaml, next.Spec, stored?.LastKnown);
+            next = Resolve(yaml);
+        }
+
         if (request.Workers > 0)
         {
             new ClusterPlan(next.Spec).WorkersOf(request.Pool);
             var (_, grown, held) = next.Spec.PoolsOfWorkers().First(candidate => candidate.Name == ClusterPlan.PoolName(request.Pool));
-            next = Resolve(SpecEditor.WithNumbers(next.Yaml, grown, held, request.Workers, Skipped(held, request.Workers)));
+            next = Resolve(SpecEditor.WithNumbers(yaml, grown, held, request.Workers, Skipped(held, request.Workers)));
         }
 
         if (isNewText)
@@ -31,7 +36,7 @@ public static class SpecRevision
             Compare(current, name, next.Spec);
         return next;
 
-        ResolvedSpec Resolve(string yaml) => stored?.Revise(yaml, request.AdoptsDefaults) ?? ResolvedSpec.OfNewCluster(yaml, name);
+        ResolvedSpec Resolve(string text) => stored?.Revise(text, request.AdoptsDefaults) ?? ResolvedSpec.OfNewCluster(text, name);
     }
 
     private static void CheckAddOns(ClusterSpec? current, ClusterSpec wanted)
@@ -124,7 +129,7 @@ public static class SpecRevision
         select (before.Path, before.Text, after.Text);
 }
 
-/// <summary>An empty text keeps the stored one.</summary>
+/// <summary>A text without fields keeps the stored one.</summary>
 public sealed record SpecRequest(string Yaml)
 {
     /// <summary>The total of the pool. 0 leaves it to the spec.</summary>

@@ -6,6 +6,12 @@ namespace Masterplan.Activities.Specs;
 
 public static class ClusterSpecRules
 {
+    /// <summary>Kubernetes supports no larger cluster.</summary>
+    private const int MostWorkers = 5000;
+
+    /// <summary>.NET searches the whole text again for the end of each one.</summary>
+    private const int MostCertificates = 200;
+
     private static readonly Regex NamePattern = new(@"^[a-z]([a-z0-9-]{0,38}[a-z0-9])?\z");
     private static readonly Regex BucketPattern = new(@"^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z");
     private static readonly Regex DnsNamePattern =
@@ -22,8 +28,17 @@ public static class ClusterSpecRules
         new(@"^[a-z0-9][a-z0-9.:-]{0,252}(/[a-z0-9._-]{1,128}){1,8}(:[A-Za-z0-9._-]{1,128})?(@sha256:[0-9a-f]{64})?\z");
     private static readonly Regex Md5Pattern = new(@"^[0-9a-fA-F]{32}\z");
     private static readonly Regex Sha512Pattern = new(@"^[0-9a-fA-F]{128}\z");
+    private static readonly Regex HostAndPortPattern = new(@"^([A-Za-z0-9_.-]{1,253}|\[[0-9A-Fa-f:.]{2,45}\]):[0-9]{1,5}\z");
 
-    public static IEnumerable<ConfigurationFault> Check(ClusterSpec spec) =>
+    /// <summary>A field with a control character is reported for that alone.</summary>
+    public static IEnumerable<ConfigurationFault> Check(ClusterSpec spec)
+    {
+        var hidden = ControlCharacters.FaultsOf(spec).ToList();
+        var reported = hidden.Select(fault => fault.Path).ToHashSet(StringComparer.Ordinal);
+        return [.. hidden, .. Values(spec).Where(fault => !reported.Contains(fault.Path))];
+    }
+
+    private static IEnumerable<ConfigurationFault> Values(ClusterSpec spec) =>
         [.. Names(spec), .. Pools(spec), .. Versions(spec), .. PartVersions(spec), .. Networks(spec), .. Ports(spec), .. Texts(spec),
             .. Marks(spec), .. SignIn(spec), .. Windows(spec), .. Backups(spec), .. Images(spec)];
 
@@ -66,6 +81,8 @@ public static class ClusterSpecRules
                 yield return new($"{path}.diskGib", "The image of workers without public addresses needs 13 GiB or more.");
         }
 
+        if (spec.PoolsOfWorkers().Sum(pool => Math.Clamp(LargestSize(pool.Pool), 0, 1000)) is > MostWorkers and var total)
+            yield return new("workerPools", $"The pools have up to {total} workers together; a cluster may have {MostWorkers}.");
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (path, name, pool) in spec.Pools())
         {
@@ -82,6 +99,8 @@ public static class ClusterSpecRules
                 yield return new($"{path}.instanceType", $"'{pool.InstanceType}' is not an instance type; one is standard.medium.");
         }
     }
+
+    private static long LargestSize(WorkersSpec pool) => Math.Max(pool.Count, pool.Autoscale.Max);
 
     private static IEnumerable<ConfigurationFault> Marks(ClusterSpec spec)
     {
@@ -157,8 +176,7 @@ public static class ClusterSpecRules
         if (pods.Contains(services.BaseAddress) || services.Contains(pods.BaseAddress))
             yield return new("kubernetes.serviceCidr",
                 $"{services} overlaps the pods' network {pods} (network.podCidr); give them separate ranges.");
-        if (1L << Math.Max(0, 24 - pods.PrefixLength) < spec.Masters.Count
-            + spec.PoolsOfWorkers().Sum(pool => Math.Max(pool.Pool.Count, pool.Pool.Autoscale.Max)))
+        if (1L << Math.Max(0, 24 - pods.PrefixLength) < spec.Masters.Count + spec.PoolsOfWorkers().Sum(pool => LargestSize(pool.Pool)))
             yield return new("network.podCidr", $"{pods} has fewer /24 networks than the cluster has nodes; take a shorter prefix.");
         if (services.PrefixLength > 24)
             yield return new("kubernetes.serviceCidr", $"{services} is too small; use a prefix of /24 or shorter.");
@@ -193,8 +211,7 @@ public static class ClusterSpecRules
             yield return new("addOns.networkPolicies", "Cilium always enforces network policies; leave this member out.");
         if (spec.AddOns.Ingress is not ("nginx" or "none"))
             yield return new("addOns.ingress", $"'{spec.AddOns.Ingress}' is not known; use nginx or none.");
-        if (spec.AddOns.Autoscaler is { Length: > 0 } server && !(Uri.TryCreate($"https://{server}", UriKind.Absolute, out var target)
-            && server.EndsWith($"{target.Host}:{target.Port}", StringComparison.OrdinalIgnoreCase) && target.UserInfo.Length == 0))
+        if (spec.AddOns.Autoscaler is { Length: > 0 } server && !IsHostAndPort(server))
             yield return new("addOns.autoscaler", $"'{server}' is not a host and its port; one is masterplan.example.org:8443.");
         if (spec.OperatingSystem.ImageMd5.Length > 0 && !Md5Pattern.IsMatch(spec.OperatingSystem.ImageMd5))
             yield return new("operatingSystem.imageMd5", "Expected 32 hexadecimal digits.");
@@ -226,6 +243,10 @@ public static class ClusterSpecRules
             yield return new($"artifacts.checksums['{url}']", "Expected the 128 hexadecimal digits of a SHA-512.");
     }
 
+    private static bool IsHostAndPort(string text) =>
+        HostAndPortPattern.IsMatch(text) && Uri.TryCreate($"https://{text}", UriKind.Absolute, out var address)
+        && address.Port > 0 && text.Equals($"{address.Host}:{address.Port}", StringComparison.OrdinalIgnoreCase);
+
     private static IEnumerable<ConfigurationFault> SignIn(ClusterSpec spec)
     {
         var oidc = spec.Access.Oidc;
@@ -248,6 +269,8 @@ public static class ClusterSpecRules
 
     private static bool AreCertificates(string pem)
     {
+        if (Regex.Count(pem, "-----BEGIN") > MostCertificates)
+            return false;
         try
         {
             var found = new X509Certificate2Collection();

@@ -6,19 +6,23 @@ public sealed record ResolvedSpec(string Yaml, ClusterSpec Spec, string Resolved
     /// <summary>Checks the text, and completes it with the defaults of this release.</summary>
     public static ResolvedSpec OfNewCluster(string yaml, string name)
     {
-        var (spec, written, faults) = ClusterSpecReader.Bind(yaml, name, isStored: false);
-        ClusterSpecReader.Refuse(name, faults, ClusterSpecRules.Check(spec));
+        var draft = ClusterSpecReader.Bind(yaml, name, isStored: false);
+        var (spec, written, faults) = draft;
+        draft.Refuse(name, faults, ClusterSpecRules.Check(spec));
         var replaced = SpecField.DefaultsOf(spec).Where(field => written.Contains(field.Path));
-        return new(yaml, spec, ResolvedValues.Write(spec, spec.Kubernetes.Version, replaced));
+        return new(yaml, spec, ResolvedValues.Write(spec, spec.Kubernetes.Version, replaced, isEarlierText: false));
     }
 }
 
 /// <summary>
 /// The column Resolved. "values" has every field by its key. "defaults" has the cluster's defaults of the fields that the text names:
 /// they apply again when a later text leaves those fields out.
+/// "syntax" is missing if the text means what it meant to an earlier release.
 /// </summary>
 internal sealed class ResolvedValues
 {
+    private const int Syntax = 2;
+
     private readonly Dictionary<string, JsonElement> _values = new(StringComparer.Ordinal);
     private readonly Dictionary<string, JsonElement> _defaults = new(StringComparer.Ordinal);
 
@@ -40,12 +44,27 @@ internal sealed class ResolvedValues
     public IEnumerable<string> Pools =>
         _values.TryGetValue(SpecField.Pools, out var names) ? names.EnumerateArray().Select(name => name.ToString()) : [];
 
-    public static string Write(ClusterSpec spec, string firstVersion, IEnumerable<SpecField> defaults)
+    public static bool IsOfEarlierText(string? json)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(json ?? "{}");
+            return document.RootElement.ValueKind != JsonValueKind.Object || !document.RootElement.TryGetProperty("syntax", out _);
+        }
+        catch (JsonException)
+        {
+            return true;
+        }
+    }
+
+    public static string Write(ClusterSpec spec, string firstVersion, IEnumerable<SpecField> defaults, bool isEarlierText)
     {
         var values = ByKey(SpecField.AllOf(spec));
         values[SpecField.Kubernetes] = firstVersion;
         values[SpecField.Pools] = spec.WorkerPools.Select(pool => pool.Name).ToList();
-        return JsonSerializer.Serialize(new { values, defaults = ByKey(defaults) });
+        return isEarlierText
+            ? JsonSerializer.Serialize(new { values, defaults = ByKey(defaults) })
+            : JsonSerializer.Serialize(new { values, defaults = ByKey(defaults), syntax = Syntax });
     }
 
     public bool WasWritten(SpecField field) => _defaults.ContainsKey(field.Key);

@@ -4,13 +4,15 @@ namespace Masterplan.Activities.Specs;
 
 internal static class SpecWriter
 {
+    private static readonly ISerializer Serializer =
+        new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).WithIndentedSequences().DisableAliases().Build();
+
     /// <summary>Every field but the cluster's name, so that the text also serves for another cluster.</summary>
     public static string Write(ClusterSpec spec)
     {
         var fields = Fields(spec);
         fields.Remove("name");
-        return new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).WithIndentedSequences().DisableAliases()
-            .Build().Serialize(fields);
+        return Serializer.Serialize(fields);
     }
 
     private static OrderedDictionary<string, object> Fields(object section) => new(

@@ -7,6 +7,7 @@ namespace Masterplan.Activities.Specs;
 public sealed class StoredSpec
 {
     private readonly string _cluster;
+    private readonly string _original;
     private readonly string _yaml;
     private readonly SpecDraft? _text;
     private readonly ResolvedValues _resolved = new(null);
@@ -17,7 +18,8 @@ public sealed class StoredSpec
     /// <summary>The version is the one that the cluster runs. If it is empty, that of the spec applies.</summary>
     public StoredSpec(string cluster, string specYaml, string? resolved, string version)
     {
-        (_cluster, _yaml) = (cluster, specYaml);
+        (_cluster, _original) = (cluster, specYaml);
+        _yaml = ResolvedValues.IsOfEarlierText(resolved) ? EarlierSpecText.Translate(specYaml) : specYaml;
         _text = ReadText(out var fault);
         try
         {
@@ -62,6 +64,9 @@ public sealed class StoredSpec
         var support = SupportWarning(_cluster, _spec.Kubernetes.Version);
         var others = Faults().Where(fault => support is null || fault.Path != SpecField.Kubernetes)
             .Select(fault => $"The stored spec stays in use, but this release would refuse it for a new cluster. {fault}");
+        if (_yaml != _original)
+            others = others.Append("An earlier release misread the stored spec, and those values stay in use. "
+                + $"`masterplan spec {_cluster}` prints them. A changed file is read as it is written.");
         return support is null ? [.. others] : [support, .. others];
     }
 
@@ -86,16 +91,20 @@ public sealed class StoredSpec
     /// <summary>Like <see cref="Replace"/>, but refuses every fault that the stored spec does not have already.</summary>
     public ResolvedSpec Revise(string yaml, bool adoptsDefaults)
     {
+        yaml = Translated(yaml);
         var draft = ClusterSpecReader.Bind(yaml, _cluster, isStored: yaml == _yaml);
         var next = Resolve(yaml, draft, adoptsDefaults);
         var before = SpecField.AllOf(_spec).Select(field => (field.Key, field.Text)).ToHashSet();
         var changed = SpecField.AllOf(next.Spec).Where(field => !before.Contains((field.Key, field.Text))).ToList();
-        var tolerated = Faults().ToList();
+        var tolerated = Faults().ToHashSet();
         var broken = ClusterSpecRules.Check(next.Spec)
             .Where(fault => !tolerated.Contains(fault) || changed.Exists(field => Overlap(field.Path, fault.Path)));
-        ClusterSpecReader.Refuse(_cluster, [.. draft.Faults.Except(tolerated)], broken);
+        draft.Refuse(_cluster, [.. draft.Faults.Except(tolerated)], broken);
         return next;
     }
+
+    /// <summary>The file that an earlier release stored keeps its meaning when it is applied again.</summary>
+    internal string Translated(string yaml) => yaml == _original ? _yaml : yaml;
 
     private static bool Overlap(string path, string other) =>
         path.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(path, StringComparison.Ordinal);
@@ -115,7 +124,7 @@ public sealed class StoredSpec
         try
         {
             var draft = ClusterSpecReader.Bind(_yaml, _cluster, isStored: true);
-            fault = draft.Faults.FirstOrDefault(found => found.Path != "name" && IsKnownPath(draft.Spec, found.Path))?.ToString();
+            fault = draft.Faults.FirstOrDefault(found => found.Path != "name" && IsKnownPath(draft.Spec, FieldOf(found.Path)))?.ToString();
             return fault is null ? draft : null;
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
@@ -124,6 +133,9 @@ public sealed class StoredSpec
             return null;
         }
     }
+
+    /// <summary>Without the index of an item or the key of an entry.</summary>
+    private static string FieldOf(string path) => path.EndsWith(']') && path.LastIndexOf('[') is >= 0 and var end ? path[..end] : path;
 
     private static bool IsKnownPath(ClusterSpec spec, string path) => path is "" or SpecField.Pools
         || SpecField.AllOf(spec).Exists(field => $"{field.Path}.".StartsWith($"{path}.", StringComparison.Ordinal));
@@ -178,6 +190,11 @@ public sealed class StoredSpec
         return defaults;
     }
 
-    private ResolvedSpec Record(string yaml, ClusterSpec spec, Func<SpecField, bool> isWritten) =>
-        new(yaml, spec, ResolvedValues.Write(spec, _resolved.FirstVersion ?? _writtenVersion, DefaultsFor(spec).Where(isWritten)));
+    private ResolvedSpec Record(string yaml, ClusterSpec spec, Func<SpecField, bool> isWritten)
+    {
+        var isEarlierText = yaml == _yaml && _yaml != _original;
+        var firstVersion = _resolved.FirstVersion ?? _writtenVersion;
+        var resolved = ResolvedValues.Write(spec, firstVersion, DefaultsFor(spec).Where(isWritten), isEarlierText);
+        return new(isEarlierText ? _original : yaml, spec, resolved);
+    }
 }

@@ -228,5 +228,10 @@ internal sealed record PlanRequest(
     bool AdoptDefaults = false)
 {
     /// <summary>JSON is YAML.</summary>
-    public string ToYaml() => Spec is JsonValue text ? text.ToString() : Spec?.ToJsonString() ?? "";
+    public string ToYaml() => Spec switch
+    {
+        null => "",
+        JsonValue text => RequestJson.Checked(text).ToString(),
+        _ => RequestJson.Checked(Spec).ToJsonString(),
+    };
 }

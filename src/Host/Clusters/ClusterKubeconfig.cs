@@ -48,6 +48,6 @@ internal sealed partial class ClusterKubeconfig(ClusterRegistry registry, Resour
     }
 
     /// <summary>Without colons, because Kubernetes gives rights to names such as system:kube-scheduler.</summary>
-    [GeneratedRegex("^[A-Za-z0-9][A-Za-z0-9 ._@-]{0,63}$")]
+    [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9 ._@-]{0,63}\z")]
     private static partial Regex Name();
 }

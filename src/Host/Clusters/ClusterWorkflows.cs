@@ -112,7 +112,7 @@ internal static class RunInputReader
     private static IEnumerable<KeyValuePair<string, JsonNode?>> Members(object? content) => content switch
     {
         null => [],
-        JsonObject json => json,
+        JsonObject json => RequestJson.Checked(json),
         IReadOnlyDictionary<string, string> form =>
             form.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)JsonValue.Create(pair.Value))),
         _ => throw new ConfigurationException(Subject, "",

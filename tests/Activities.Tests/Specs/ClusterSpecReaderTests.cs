@@ -41,7 +41,7 @@ public sealed class ClusterSpecReaderTests
               count: -1
               size: large
             kubernetes:
-              version: 1.36.5
+              version: 1.36
               serviceCidr: 10.244.128.0/17
             etcd:
               version: v3.5.0
@@ -52,39 +52,39 @@ public sealed class ClusterSpecReaderTests
         Should.Throw<ConfigurationException>(() => ClusterSpecReader.Read(Yaml, "my_cluster")).Message.ShouldBe(
             """
             The spec of cluster 'my_cluster' has 11 faults:
-              masters.diskGib: Expected a whole number, found a text.
-              workers.size: No such member; known here: antiAffinity, autoscale, count, diskGib, instanceType, labels, privateNetworks, publicAddress, skip, taints.
-              access: Expected a mapping, found a text.
+              masters.diskGib: Expected a whole number, found 'much'. (line 4)
+              workers.size: No such member; known here: antiAffinity, autoscale, count, diskGib, instanceType, labels, privateNetworks, publicAddress, skip, taints. (line 7)
+              access: Expected a mapping, found a text. (line 13)
               name: 'my_cluster' is not a valid cluster name: use 1 to 40 lower-case letters, digits and dashes, starting with a letter and not ending with a dash (the cloud refuses '_').
-              zone: 'Geneva' is not a zone's name; one is ch-gva-2.
-              masters.count: 4 masters are not possible: etcd needs an odd number for its majority. Use 1, 3 or 5.
-              workers.count: -1 workers are not possible; use 0 to 1000.
-              kubernetes.version: '1.36.5' is not a version; write it as v1.36.5.
-              etcd.version: v3.5.0 does not fit Kubernetes 1.36.5; use v3.6.x or v3.7.x.
-              kubernetes.serviceCidr: 10.244.128.0/17 overlaps the pods' network 10.244.0.0/16 (network.podCidr); give them separate ranges.
-              addOns.ingress: 'traefik' is not known; use nginx or none.
+              zone: 'Geneva' is not a zone's name; one is ch-gva-2. (line 1)
+              masters.count: 4 masters are not possible: etcd needs an odd number for its majority. Use 1, 3 or 5. (line 3)
+              workers.count: -1 workers are not possible; use 0 to 1000. (line 6)
+              kubernetes.version: '1.36' is not a version; write it as v1.36.5. (line 9)
+              etcd.version: v3.5.0 does not fit Kubernetes 1.36; use v3.6.x or v3.7.x. (line 12)
+              kubernetes.serviceCidr: 10.244.128.0/17 overlaps the pods' network 10.244.0.0/16 (network.podCidr); give them separate ranges. (line 10)
+              addOns.ingress: 'traefik' is not known; use nginx or none. (line 15)
             """);
     }
 
     [Theory]
     [InlineData("colour: red", "colour: No such member; known here: access, addOns, artifacts, backup, etcd, images, kubernetes, maintenance, masters, name, network, operatingSystem, workerPools, workers, zone.")]
-    [InlineData("Masters: {count: 3}", "Masters: No such member; known here: access, addOns, artifacts, backup, etcd, images, kubernetes, maintenance, masters, name, network, operatingSystem, workerPools, workers, zone.")]
+    [InlineData("mastres: {count: 3}", "mastres: No such member. Did you mean 'masters'?")]
     [InlineData("network: {mtu: 1400}", "network.mtu: No such member; known here: cniPluginsVersion, flannelCniPluginVersion, flannelVersion, plugin, podCidr, private, vxlanPort.")]
     [InlineData("masters: 3", "masters: Expected a mapping, found a text.")]
     [InlineData("zone: [a, b]", "zone: Expected a single value, found a list.")]
     [InlineData("access: {apiCidrs: 0.0.0.0/0}", "access.apiCidrs: Expected a list of texts, found a text.")]
-    [InlineData("addOns: {coreDns: yes}", "addOns.coreDns: Expected true or false, found a text.")]
-    [InlineData("workers: {count: 3.5}", "workers.count: Expected a whole number, found a text.")]
+    [InlineData("addOns: {coreDns: maybe}", "addOns.coreDns: Expected true or false, found 'maybe'.")]
+    [InlineData("workers: {count: 3.5}", "workers.count: Expected a whole number, found '3.5'.")]
     [InlineData("artifacts: {checksums: none}", "artifacts.checksums: Expected a mapping, found a text.")]
     [InlineData("name: other", "name: The file is for cluster 'other', the command for 'demo'.")]
     [InlineData("- zone: ch-gva-2", "Expected one YAML document with a mapping, as in 'zone: ch-gva-2'.")]
     [InlineData("just text", "Expected one YAML document with a mapping, as in 'zone: ch-gva-2'.")]
-    [InlineData("zone: a\n---\nzone: b", "Expected one YAML document with a mapping, as in 'zone: ch-gva-2'.")]
+    [InlineData("zone: a\n---\nzone: b", "A second document begins at line 3. Expected one YAML document with a mapping, as in 'zone: ch-gva-2'.")]
     public void A_file_of_another_shape_is_refused(string yaml, string fault) => Refusal(yaml).ShouldBe($"The spec of cluster 'demo': {fault}");
 
     [Theory]
-    [InlineData("zone: [ch-gva-2", "line 2")]
-    [InlineData("zone: ch-gva-2\n\tworkers: {}", "line 1")]
+    [InlineData("zone: [ch-gva-2", "line 1")]
+    [InlineData("zone: ch-gva-2\n\tworkers: {}", "line 2")]
     [InlineData("zone: a\nzone: b", "Duplicate key")]
     [InlineData("masters: {count: 3, count: 5}", "Duplicate key")]
     public void A_file_that_is_no_yaml_is_refused_with_the_place(string yaml, string part)
@@ -103,7 +103,7 @@ public sealed class ClusterSpecReaderTests
     }
 
     [Fact]
-    public void A_key_that_is_no_text_is_refused() => Refusal("? [a, b]\n: c").ShouldContain("No such member");
+    public void A_key_that_is_no_text_is_refused() => Refusal("? [a, b]\n: c").ShouldContain("A key must be a string");
 
     [Theory]
     [InlineData("a", true)]

@@ -94,7 +94,7 @@ internal sealed partial class InstanceCreation(
     private static Guid[] Ids(Body body, string name) =>
         [.. body.Objects(name).Select(o => o.Id ?? throw Refusal.Bad($"'{name}' needs ids")).Distinct()];
 
-    [GeneratedRegex("^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$")]
+    [GeneratedRegex(@"^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?\z")]
     private static partial Regex NamePattern();
 }
 

@@ -46,7 +46,7 @@ internal sealed partial class SshKeyResource(CloudState state) : IResource
 #pragma warning restore CA5351
     }
 
-    [GeneratedRegex("^[a-zA-Z0-9][a-zA-Z0-9._-]{0,254}$")]
+    [GeneratedRegex(@"^[a-zA-Z0-9][a-zA-Z0-9._-]{0,254}\z")]
     private static partial Regex NamePattern();
 
     [GeneratedRegex("^(ssh-|ecdsa-sha2-|sk-)")]

@@ -79,10 +79,10 @@ internal sealed partial class TemplateResource(CloudState state, OperationQueue 
             throw Refusal.Bad("Registered Custom Template has failed: Invalid QCOW image: Wrong input parameters: the image is compressed");
     }
 
-    [GeneratedRegex("^[0-9a-fA-F]{32}$")]
+    [GeneratedRegex(@"^[0-9a-fA-F]{32}\z")]
     private static partial Regex Md5Pattern();
 
-    [GeneratedRegex(@"\.(bz2|gz|xz|zst)$")]
+    [GeneratedRegex(@"\.(bz2|gz|xz|zst)\z")]
     private static partial Regex CompressedPattern();
 }
 

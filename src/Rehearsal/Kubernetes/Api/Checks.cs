@@ -79,6 +79,6 @@ public static partial class Checks
             throw ApiException.Invalid(type.Kind, value.Name(), $"{path}.containers[{container.Text("name")}].image", "Required value");
     }
 
-    [GeneratedRegex("^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$")]
+    [GeneratedRegex(@"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\z")]
     private static partial Regex Subdomain();
 }

@@ -65,7 +65,7 @@ public sealed partial class Artifacts(Disk disk)
     [GeneratedRegex(@"v?(\d+\.\d+\.\d+(-[a-z]+\.?\d+)?)")]
     private static partial Regex Version();
 
-    [GeneratedRegex("^[0-9a-f]{128}$")]
+    [GeneratedRegex(@"^[0-9a-f]{128}\z")]
     private static partial Regex Sha512();
 }
 

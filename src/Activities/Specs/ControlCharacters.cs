@@ -1,0 +1,28 @@
+using System.Text.RegularExpressions;
+
+namespace Masterplan.Activities.Specs;
+
+/// <summary>One rule for every string of a spec, so that a new field has it without further code.</summary>
+internal static partial class ControlCharacters
+{
+    public static IEnumerable<ConfigurationFault> FaultsOf(ClusterSpec spec)
+    {
+        foreach (var field in SpecField.AllOf(spec))
+        {
+            var hasLines = field.Member.Name == nameof(OidcSpec.CertificateAuthority);
+            var forbidden = hasLines ? InLines() : InOneLine();
+            if (forbidden.Match(field.Text) is { Success: true } found)
+                yield return new(field.Path, Describe(found.Value[0]));
+        }
+    }
+
+    private static string Describe(char character) => character is '\r' or '\n'
+        ? "It has a line end. Write the value on one line."
+        : $"It has the invisible character U+{(int)character:X4}. Remove it.";
+
+    [GeneratedRegex(@"[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\uFFFE\uFFFF]")]
+    private static partial Regex InOneLine();
+
+    [GeneratedRegex(@"[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\uFFFE\uFFFF-[\t\r\n]]")]
+    private static partial Regex InLines();
+}

@@ -1,0 +1,120 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+
+namespace Masterplan.Activities.Specs;
+
+/// <summary>
+/// The spellings that have only one meaning. Each was refused by earlier releases, so none changes a stored spec.
+/// Any other string is left as it is, for the rules to judge.
+/// </summary>
+internal static partial class SpecSpellings
+{
+    private static readonly string[] Times = ["H:mm", "H:mm:'00'", "h:mm tt", "h:mmtt", "h tt", "htt"];
+
+    /// <summary>The same for diskGib, diskGiB, disk_gib and disk-gib.</summary>
+    public static string OfField(string name) => Separator().Replace(name, "").ToLowerInvariant();
+
+    public static bool AreSameField(string name, string other) => OfField(name) == OfField(other);
+
+    public static string WithoutCurlyQuotes(string text) =>
+        text is ['“' or '„' or '‘', .., '”' or '“' or '’'] ? text[1..^1] : text;
+
+    /// <summary>The words of YAML 1.1.</summary>
+    public static bool? Boolean(string text) => text.Trim().ToLowerInvariant() switch
+    {
+        "true" or "yes" or "y" or "on" => true,
+        "false" or "no" or "n" or "off" => false,
+        _ => null,
+    };
+
+    public static int? Number(PropertyInfo field, string text)
+    {
+        if (int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var plain))
+            return plain;
+        if (Quantity().Match(text.Trim()) is not { Success: true } quantity)
+            return null;
+        var digits = quantity.Groups["number"].Value.Replace("_", "", StringComparison.Ordinal);
+        var number = decimal.Parse(digits, CultureInfo.InvariantCulture) * Factor(field, quantity.Groups["unit"].Value);
+        return number is { } whole and <= int.MaxValue && decimal.IsInteger(whole) ? (int)whole : null;
+    }
+
+    /// <summary>Explains why <see cref="Number"/> did not read a string that looks like a number. Empty for other strings.</summary>
+    public static string NumberAdvice(PropertyInfo field, string text) => text switch
+    {
+        _ when field.Name == nameof(NodePoolSpec.DiskGib) && DecimalSize().IsMatch(text) =>
+            " Its unit may mean powers of 1000 or of 1024. Write the size in GiB, as in 100 or 100Gi.",
+        _ when Grouped().IsMatch(text) => " Its separator may mark thousands or decimals. Write only digits.",
+        [_, ..] when text.All(char.IsAsciiDigit) => " It is too large.",
+        _ => "",
+    };
+
+    public static string String(PropertyInfo field, string text)
+    {
+        var trimmed = text.Trim(' ', '\u00A0', '\u200B');
+        return field.Name switch
+        {
+            "Version" when field.DeclaringType == typeof(OperatingSystemSpec) => Version(trimmed, ""),
+            _ when field.Name.EndsWith("Version", StringComparison.Ordinal) => Version(trimmed, "v"),
+            _ when field.DeclaringType == typeof(AccessSpec) => Address().IsMatch(trimmed) ? $"{trimmed}/32" : trimmed,
+            _ when field.DeclaringType == typeof(ImagesSpec) => trimmed,
+            nameof(MaintenanceWindowSpec.Start) => Time(trimmed),
+            nameof(ClusterSpec.Zone) => Zone().IsMatch(trimmed) ? trimmed.ToLowerInvariant() : trimmed,
+            nameof(NodePoolSpec.Taints) => Effect().Replace(trimmed, effect => NodeTaintEffect(effect.Value)),
+            nameof(NodePoolSpec.InstanceType) or nameof(NetworkSpec.Plugin) or nameof(AddOnsSpec.Ingress)
+                or nameof(KubernetesSpec.EndpointName) or nameof(KubernetesSpec.ClusterDomain) => trimmed.ToLowerInvariant(),
+            nameof(ClusterSpec.Name) or nameof(NetworkSpec.PodCidr) or nameof(KubernetesSpec.ServiceCidr) or nameof(BackupSpec.Bucket)
+                or nameof(MaintenanceSpec.TimeZone) or nameof(OperatingSystemSpec.ImageMd5) => trimmed,
+            _ => text,
+        };
+    }
+
+    private static decimal? Factor(PropertyInfo field, string unit) => (field.Name, unit.ToLowerInvariant()) switch
+    {
+        (_, "") => 1,
+        (nameof(NodePoolSpec.DiskGib), "mi" or "mib") => 1m / 1024,
+        (nameof(NodePoolSpec.DiskGib), "gi" or "gib") => 1,
+        (nameof(NodePoolSpec.DiskGib), "ti" or "tib") => 1024,
+        (nameof(MaintenanceWindowSpec.Minutes), "m" or "min" or "minutes") => 1,
+        (nameof(MaintenanceWindowSpec.Minutes), "h" or "hour" or "hours") => 60,
+        (nameof(BackupSpec.EveryHours), "h" or "hour" or "hours") => 1,
+        (nameof(BackupSpec.EveryHours), "d" or "day" or "days") => 24,
+        _ => null,
+    };
+
+    private static string Version(string text, string prefix) =>
+        VersionNumbers().Match(text) is { Success: true } version ? prefix + version.Groups["numbers"].Value : text;
+
+    private static string Time(string text) =>
+        TimeOnly.TryParseExact(text, Times, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
+            ? time.ToString("HH:mm", CultureInfo.InvariantCulture)
+            : text;
+
+    private static string NodeTaintEffect(string text) =>
+        Array.Find(["NoSchedule", "PreferNoSchedule", "NoExecute"], effect => AreSameField(effect, text)) ?? text;
+
+    [GeneratedRegex(@"[-_\p{Zs}\u200B\uFEFF]")]
+    private static partial Regex Separator();
+
+    /// <summary>Three decimals could be thousands, as in 1.000.</summary>
+    [GeneratedRegex(@"\A(?<number>[0-9][0-9_]{0,12}(\.[0-9]{1,2})?)\p{Zs}?(?<unit>[A-Za-z]*)\z")]
+    private static partial Regex Quantity();
+
+    [GeneratedRegex(@"\A[0-9.]+ ?[GgTt][Bb]?\z")]
+    private static partial Regex DecimalSize();
+
+    [GeneratedRegex(@"\A[0-9]{1,3}[.,][0-9]{3}\z")]
+    private static partial Regex Grouped();
+
+    [GeneratedRegex(@"\A[vV]?(?<numbers>[0-9]+\.[0-9]+\.[0-9]+(-[a-z0-9.]+)?)\z")]
+    private static partial Regex VersionNumbers();
+
+    /// <summary>Not 0.0.0.0, which may mean every address.</summary>
+    [GeneratedRegex(@"\A[1-9][0-9]{0,2}(\.[0-9]{1,3}){3}\z")]
+    private static partial Regex Address();
+
+    [GeneratedRegex(@"\A[A-Za-z]{2}-[A-Za-z]+-[0-9]+\z")]
+    private static partial Regex Zone();
+
+    [GeneratedRegex(@"(?<=:)[A-Za-z_-]+\z")]
+    private static partial Regex Effect();
+}
