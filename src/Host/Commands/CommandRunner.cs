@@ -9,6 +9,8 @@ internal static class CommandRunner
         {
             foreach (var error in parsed.Errors)
                 await Console.Error.WriteLineAsync($"masterplan: {error.Message}");
+            foreach (var suggestion in Suggestions.For(parsed))
+                await Console.Error.WriteLineAsync(suggestion);
             await Console.Error.WriteLineAsync("`masterplan --help` lists the commands, `masterplan COMMAND --help` a command's options.");
             return ExitCodes.BadInput;
         }
@@ -22,6 +24,7 @@ internal static class CommandRunner
         Console.CancelKeyPress += interrupt;
         try
         {
+            UseAccount(parsed);
             return await parsed.InvokeAsync(
                 new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = TimeSpan.FromSeconds(10) },
                 interrupted.Token);
@@ -34,6 +37,17 @@ internal static class CommandRunner
         {
             Console.CancelKeyPress -= interrupt;
         }
+    }
+
+    private static void UseAccount(ParseResult parsed)
+    {
+        if (parsed.GetValue(CommonOptions.Account) is not { } account)
+            return;
+        if (parsed.GetValue(CommonOptions.Server) is not null)
+            throw new ConfigurationException("The option --account", "", "A server uses its own credentials. Leave it out.");
+        if (parsed.GetValue(CommonOptions.Cloud) == CloudChoice.Rehearsal)
+            throw new ConfigurationException("The option --account", "", "It cannot be combined with `--cloud rehearsal`.");
+        Settings.Override(ExoAccounts.SettingsOf(account));
     }
 
     private static int Report(Exception exception, bool json)
@@ -91,5 +105,6 @@ internal static class RootCommandFactory
             CompletionCommand.Create(),
             CommonOptions.Data,
             CommonOptions.Json,
+            CommonOptions.Account,
         };
 }

@@ -22,6 +22,9 @@ internal static class CommonOptions
         "Where to work: 'rehearsal' or 'exoscale' (default: exoscale where its credentials are set).",
         only: [CloudChoice.Rehearsal, "exoscale"]);
 
+    public static Option<string?> Account { get; } = Of<string?>("--account", "NAME",
+        "Work on Exoscale with this account of the exo command line (exoscale.toml).", isRecursive: true);
+
     public static Option<bool> Yes { get; } =
         Of<bool>("--yes", null, "Do not ask before a cluster is ordered or changed on Exoscale, or volumes are deleted there.");
 

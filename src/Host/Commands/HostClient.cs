@@ -144,7 +144,7 @@ internal sealed class HostClient : IAsyncDisposable
             new Option[] { CommonOptions.Data, CommonOptions.Cloud, CommonOptions.Speed, CommonOptions.Faults, CommonOptions.Seed }
             .Where(option => parsed.GetResult(option) is { Implicit: false } && !(writesFolder && option == CommonOptions.Data))
             .Select(option => new ConfigurationFault(option.Name, "It is the server's own; leave it out.")));
-        var key = Settings.Read(KeySetting);
+        var key = Settings.ReadTrimmed(KeySetting);
         if (key is null)
             faults.Add(new(KeySetting, $"It is not set, nor {KeySetting}_FILE. An "
                 + "administrator of the server makes a key with `masterplan keys add NAME --role operator`."));
@@ -154,11 +154,14 @@ internal sealed class HostClient : IAsyncDisposable
     /// <summary>The host was started with other options. Those of a rehearsal can be changed, the cloud cannot.</summary>
     private async Task ApplyOptionsAsync(ParseResult parsed, DataFolder data, CancellationToken cancellationToken)
     {
-        var asked = parsed.GetValue(CommonOptions.Cloud);
+        var option = parsed.GetValue(CommonOptions.Account) is null ? CommonOptions.Cloud : CommonOptions.Account;
+        var asked = option == CommonOptions.Account ? "exoscale" : parsed.GetValue(CommonOptions.Cloud);
         if (asked is not null && (await GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal is { } isRehearsal
             && isRehearsal != (asked == CloudChoice.Rehearsal))
-            throw new ConfigurationException("The option --cloud", "", $"Another process works on this "
+            throw new ConfigurationException($"The option {option.Name}", "", $"Another process works on this "
                 + $"data folder, on {(isRehearsal ? "a rehearsal" : "Exoscale")}. Use another folder with --data, or stop that process.");
+        if (parsed.GetValue(CommonOptions.Account) is not null)
+            await Console.Error.WriteLineAsync("masterplan: another process works on this data folder. It uses its own credentials.");
         var rehearsal = parsed.Rehearsal();
         if (rehearsal != new RehearsalStart())
             await new RehearsalProcess(data.Root, TimeProvider.System).StartAsync(rehearsal, cancellationToken);

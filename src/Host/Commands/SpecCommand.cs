@@ -3,11 +3,13 @@ namespace Masterplan.Host.Commands;
 /// <summary>Prints a cluster's spec, and reads the spec files of other commands.</summary>
 internal static class SpecCommand
 {
+    private const int LargestFile = 8 << 20;
+
     private static readonly Option<bool> Resolved =
         CommonOptions.Of<bool>("--resolved", null, "Print every field, with the defaults that the cluster got.");
 
-    public static Option<FileInfo?> File { get; } =
-        CommonOptions.Of<FileInfo?>("--spec", "FILE", "The cluster's spec (YAML); without it the one known, or the defaults.");
+    public static Option<FileInfo?> File { get; } = CommonOptions.Of<FileInfo?>("--spec", "FILE",
+        "The cluster's spec (YAML or JSON), or - for standard input; without it the one known, or the defaults.");
 
     public static Option<bool> AdoptDefaults { get; } = CommonOptions.Of<bool>("--adopt-defaults", null,
         "Take this release's versions and images where the spec names none. Without it, the cluster keeps its own.");
@@ -15,12 +17,37 @@ internal static class SpecCommand
     public static Command Create() => CommonOptions.Create("spec", "Print a cluster's current spec, ready to apply again.",
         CommonOptions.Cluster, Resolved, CommonOptions.Server).Asking(PrintAsync);
 
-    public static string ReadFile(ParseResult parsed) => parsed.GetValue(File) switch
+    public static string ReadFile(ParseResult parsed)
     {
-        null => "",
-        { Exists: true } file => System.IO.File.ReadAllText(file.FullName),
-        var file => throw new ConfigurationException("The option --spec", "", $"There is no file '{file.FullName}'."),
-    };
+        if (parsed.GetValue(File) is not { } file)
+            return "";
+        var isInput = file.ToString() == "-";
+        var source = isInput ? "Standard input" : $"'{file.FullName}'";
+        if (!isInput && !file.Exists)
+            throw new ConfigurationException("The option --spec", "", $"There is no file {source}.");
+        var text = SpecText.Decode(ReadBytes(isInput ? Console.OpenStandardInput : file.OpenRead, source));
+        if (SpecText.IsBlank(text))
+            Console.Error.WriteLine($"masterplan: {source} is empty, so the stored spec is used. A new cluster gets the defaults.");
+        return text;
+    }
+
+    /// <summary>A pipe has no length, and may never end.</summary>
+    private static ReadOnlySpan<byte> ReadBytes(Func<Stream> open, string source)
+    {
+        try
+        {
+            using var stream = open();
+            var bytes = GC.AllocateUninitializedArray<byte>(LargestFile + 1);
+            var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            return length <= LargestFile
+                ? bytes.AsSpan(0, length)
+                : throw new ConfigurationException("The option --spec", "", $"{source} has more than 8 MiB, so it cannot be a spec.");
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException("The option --spec", "", $"{source} cannot be read: {exception.Message}");
+        }
+    }
 
     /// <summary>Refuses a bad spec before a rehearsal starts. Only the host can judge that of an existing cluster.</summary>
     public static async Task<string> ReadFileAsync(ParseResult parsed, CancellationToken cancellationToken)

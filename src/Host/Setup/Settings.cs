@@ -5,10 +5,15 @@ namespace Masterplan.Host.Setup;
 /// <summary>Each setting may also be in a file that NAME_FILE names, as container secrets are.</summary>
 internal static class Settings
 {
+    private static readonly char[] Wrapping = [.. " \t\r\n\"'“”‘’\u00A0\u200B\uFEFF"];
     private static readonly AsyncLocal<IReadOnlyDictionary<string, string?>?> Own = new();
 
     /// <summary>For tests, which run many commands in one process.</summary>
     public static void Use(IReadOnlyDictionary<string, string?> variables) => Own.Value = variables;
+
+    /// <summary>Replaces some variables for the rest of a command. Child processes do not inherit them.</summary>
+    public static void Override(IReadOnlyDictionary<string, string?> variables) =>
+        Own.Value = variables.UnionBy(Own.Value ?? variables, variable => variable.Key).ToDictionary(StringComparer.Ordinal);
 
     public static string? Variable(string name) =>
         Own.Value?.TryGetValue(name, out var value) == true ? value : Environment.GetEnvironmentVariable(name);
@@ -16,16 +21,29 @@ internal static class Settings
     public static string? Read(params string[] names) =>
         names.Select(name => Of(Variable(name), name, Variable(name + "_FILE"))).FirstOrDefault(value => value is not null);
 
+    /// <summary>For keys and addresses, not passwords. Files of variables often leave quotes or a line end around a value.</summary>
+    public static string? ReadTrimmed(params string[] names)
+    {
+        var value = Read(names)?.Trim(Wrapping);
+        if (value?.Any(character => character is < ' ' or > '~') == true)
+            throw new ConfigurationException($"The setting {names[0]}", "",
+                "It has a line end or an unusual character inside. Copy it again.");
+        return value is "" ? null : value;
+    }
+
     /// <summary>A folder of ours below one of the XDG base directories.</summary>
     public static string Home(string variable, string standard, string folder = "") =>
-        Path.Combine(Variable(variable) is { Length: > 0 } home ? home : Path.Combine(UserHome, standard), "masterplan", folder);
+        Path.Combine(BaseDirectory(variable, standard), "masterplan", folder);
+
+    public static string BaseDirectory(string variable, string standard) =>
+        Variable(variable) is { Length: > 0 } home ? home : Path.Combine(UserHome, standard);
 
     /// <summary>Unverified, because .NET answers with an empty path for a missing folder, and data would land in the working one.</summary>
-    private static string UserHome =>
+    public static string UserHome =>
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);
 
-    public static BucketKey? BucketKey() => Read(Activities.Etcd.Backups.BucketKey.IdSetting) is { } id
-        && Read(Activities.Etcd.Backups.BucketKey.SecretSetting) is { } secret ? new(id, secret) : null;
+    public static BucketKey? BucketKey() => ReadTrimmed(Activities.Etcd.Backups.BucketKey.IdSetting) is { } id
+        && ReadTrimmed(Activities.Etcd.Backups.BucketKey.SecretSetting) is { } secret ? new(id, secret) : null;
 
     public static string? Of(string? value, string name, string? file)
     {
@@ -72,7 +90,7 @@ public sealed record CloudChoice(string ApiKey, string ApiSecret, Uri? Endpoint)
         return new(key, secret, endpoint.Length > 0 ? new Uri(endpoint) : null);
     }
 
-    private static string Read(params string[] names) => Settings.Read(names) ?? "";
+    private static string Read(params string[] names) => Settings.ReadTrimmed(names) ?? "";
 }
 
 internal static class CloudConnector
@@ -80,6 +98,8 @@ internal static class CloudConnector
     public static CloudLink Connect(DataFolder folder, string? asked, RehearsalStart rehearsal, CancellationToken cancellationToken)
     {
         var choice = CloudChoice.FromEnvironment(asked);
+        if (choice.IsRehearsal && asked is null && ExoAccounts.FindFile() is { } file)
+            Console.Error.WriteLine($"masterplan: '{file}' was found and not used, so this is a rehearsal. --account NAME uses it.");
         return choice.IsRehearsal ? new(true, StartAsync(folder, rehearsal, cancellationToken)) : Exoscale(choice);
     }
 
