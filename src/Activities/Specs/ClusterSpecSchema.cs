@@ -19,6 +19,8 @@ public static class ClusterSpecSchema
         };
         foreach (var (name, value) in Describe(new ClusterSpec()).ToList())
             schema[name] = value?.DeepClone();
+        // In some validators, $ also matches before a line end.
+        schema["patternProperties"] = new JsonObject { [@"^(x-|\$schema(?![\s\S]))"] = new JsonObject() };
         return schema.ToJsonString(Pretty) + "\n";
     }
 

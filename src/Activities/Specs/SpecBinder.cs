@@ -115,7 +115,7 @@ internal sealed class SpecBinder(SpecLimits limits)
             if (value.Kind != SpecNodeKind.Scalar)
                 Faults.Add(new(entryPath, $"{(isLabels ? "A label" : "An entry")} takes one value, found {Kind(value)}."));
             else if (!value.IsNull || (isLabels && value.Text.Length == 0))
-                map[key.Text] = value.Text;
+                map[key.Text] = isLabels ? value.Text.Trim(' ') : value.Text;
         }
 
         return map;

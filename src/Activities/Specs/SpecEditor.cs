@@ -69,13 +69,15 @@ public static class SpecEditor
     private static IEnumerable<string> Forms(string yaml)
     {
         yield return yaml;
-        yield return WithoutAliases(yaml);
+        var expanded = WithoutAliases(yaml);
+        if (ClusterSpecReader.Bind(expanded, "", isStored: true).Written.Count > 0)
+            yield return expanded;
         yield return Root(yaml) is { } root ? $"{root.Inline()}\n" : "";
     }
 
     private static string Apply(string yaml, Edit edit)
     {
-        var isJson = SpecText.IsJson(yaml);
+        var isJson = SpecText.IsJson(SpecText.AsYaml(yaml));
         var lineEnd = yaml.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
         var value = edit.Field == "version" ? Word(edit.Value) : edit.Value;
         var entry = $"{Word(edit.Field)}: {value}";

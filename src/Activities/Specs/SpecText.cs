@@ -41,6 +41,8 @@ public static partial class SpecText
     internal static string AsYaml(string text)
     {
         text = text.TrimStart(ByteOrderMark);
+        if (text.AsSpan().TrimStart().StartsWith("```"))
+            text = Fence().Replace(text, Blank);
         if (IsJson(text))
             text = JsonToken().Replace(text, token => token.Groups["skipped"].Success ? Blank(token) : token.Value);
         return Padding().Replace(text, Blank);
@@ -49,6 +51,10 @@ public static partial class SpecText
     internal static bool IsJson(string text) => JsonStart().IsMatch(text);
 
     private static string Blank(Match match) => string.Concat(match.Value.Select(character => character is '\r' or '\n' ? character : ' '));
+
+    /// <summary>Around a block of code that was copied from Markdown.</summary>
+    [GeneratedRegex(@"\A\s*```[A-Za-z]*|(?<=[\r\n])```(?=\s*\z)")]
+    private static partial Regex Fence();
 
     [GeneratedRegex("""\A\s*(/[/*]|\{\s*("|/[/*]))""")]
     private static partial Regex JsonStart();

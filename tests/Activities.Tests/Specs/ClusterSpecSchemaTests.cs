@@ -25,6 +25,10 @@ public sealed class ClusterSpecSchemaTests
     [Fact]
     public async Task The_default_spec_holds_by_the_schema() => (await FaultsAsync(ClusterSpecText.Generate())).ShouldBeEmpty();
 
+    [Fact]
+    public async Task The_schema_allows_the_keys_of_other_tools() =>
+        (await FaultsAsync("{$schema: a, x-pool: {count: 1}}")).ShouldBeEmpty();
+
     [Theory]
     [InlineData("colour: red")]
     [InlineData("masters: {size: 3}")]
