@@ -9,12 +9,24 @@ internal static class Format0Cloud
             return;
         List<JsonNode> lines;
         using (var file = new LineFile(journal))
-            lines = [.. file.Lines.Select(line => JsonNode.Parse(line.Span)!)];
+            lines = [.. file.Lines.Select((line, index) => Parse(line.Span, journal, index))];
         var converted = lines.ConvertAll(Converted);
         if (lines.Zip(converted, JsonNode.DeepEquals).All(isSame => isSame))
             return;
         File.Copy(journal, $"{journal}.format0", overwrite: true);
         LineFile.Write(journal, converted.Select(line => JsonSerializer.SerializeToUtf8Bytes(line)));
+    }
+
+    private static JsonArray Parse(ReadOnlySpan<byte> line, string journal, int index)
+    {
+        try
+        {
+            return JsonNode.Parse(line) as JsonArray ?? throw new JsonException("It is not a list.");
+        }
+        catch (JsonException exception)
+        {
+            throw CloudState.Unreadable(journal, index, exception);
+        }
     }
 
     private static JsonNode Converted(JsonNode line)

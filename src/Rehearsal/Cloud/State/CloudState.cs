@@ -107,11 +107,13 @@ internal sealed class CloudState : IDisposable
             catch (Exception e) when (e is JsonException or KeyNotFoundException)
             {
                 _file.Dispose();
-                throw new InvalidOperationException(
-                    $"Line {index + 1} of '{path}' is not readable: {e.Message} Delete its folder to begin a new rehearsal.", e);
+                throw Unreadable(path, index, e);
             }
         }
     }
+
+    public static InvalidOperationException Unreadable(string path, int index, Exception cause) =>
+        new($"Line {index + 1} of '{path}' is not readable: {cause.Message} Delete its folder to begin a new rehearsal.", cause);
 
     private void Compact()
     {
