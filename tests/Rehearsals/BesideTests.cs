@@ -53,7 +53,7 @@ public sealed class BesideTests
         string run;
         using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", "30"))
         {
-            run = (await running.NextAsync(line => line.Event == "Completed" && line["activity"] == "CheckCloud"))!["run"];
+            run = (await running.NextAsync(line => line.Event == "Completed" && line["activity"] == "RegisterSshKey"))!["run"];
             // As `sqlite3 masterplan.db ".backup copy.db"` does, beside the host that works.
             using (var database = new SqliteConnection($"Data Source={Path.Combine(stage.Data, "masterplan.db")};Pooling=false"))
             using (var backup = new SqliteConnection($"Data Source={copy};Pooling=false"))

@@ -35,7 +35,8 @@ public sealed class DataFolderTests
         using (var hold = folder.Take("a", Clock))
         {
             folder.TryTake("b", Clock).ShouldBeNull();
-            folder.Holder.ShouldBe(new FolderHolder(Environment.ProcessId, "a", Clock.GetUtcNow(), hold.Socket));
+            var release = typeof(DataFolder).Assembly.GetName().Version!.ToString(3);
+            folder.Holder.ShouldBe(new FolderHolder(Environment.ProcessId, "a", Clock.GetUtcNow(), hold.Socket, release));
         }
 
         folder.Holder.ShouldBeNull();
