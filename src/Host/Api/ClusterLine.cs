@@ -12,6 +12,16 @@ internal sealed record ClusterLine(string Name, string Version, DateTimeOffset C
     /// <summary>The edited workflows of which this release has a new version that waits for a choice.</summary>
     public IReadOnlyList<string> WorkflowUpdates { get; init; } = [];
 
+    /// <summary>The first reading of a spec loads and compiles much code. This does it on another core.</summary>
+    public static void Prepare() => _ = Task.Run(() => Of(new()
+    {
+        Name = "sample",
+        CreatedAt = default,
+        Version = new ClusterSpec().Kubernetes.Version,
+        SpecYaml = "masters: {count: 3}",
+        Resolved = """{"values": {"masters.count": 3}}""",
+    }));
+
     public static ClusterLine Of(ClusterRow row)
     {
         var stored = row.ReadSpec();

@@ -24,6 +24,7 @@ internal static class StatusCommand
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
+        ClusterLine.Prepare();
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
         var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken);
         var updates = clusters is [var first, ..] ? first.WorkflowUpdates : await WorkflowsCommand.UpdatesAsync(host, cancellationToken);
