@@ -101,6 +101,8 @@ operatingSystem:
   # MD5 of the image in hexadecimal, as the Exoscale API asks for it; empty reads it from the DIGESTS file beside the
   # image.
   imageMd5: ""
+  # How new instances boot the image: uefi or legacy. Change it only if they do not boot.
+  bootMode: uefi
 
 # Who may reach the nodes and the API server.
 access:
@@ -230,3 +232,7 @@ images:
   volumeRegistrar: registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.16.0@sha256:ab482308a4921e28a6df09a16ab99a457e9af9641ff44fb1be1a690d07ce8b70
   # The liveness probe of the driver on each node.
   volumeNodeProbe: registry.k8s.io/sig-storage/livenessprobe:v2.18.0@sha256:c4cc074199c045dd73ab85f28897e2a32f4d6f38ffdba4f3b13b8007ccbd3570
+
+# Which of Masterplan's flags, units and configuration files the nodes get: 1 or 2. A cluster keeps its own until you
+# name another or adopt newer defaults.
+settingsVersion: 2

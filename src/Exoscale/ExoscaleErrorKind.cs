@@ -12,7 +12,7 @@ public enum ExoscaleErrorKind
     /// <summary>404: the resource, or another one in the request, does not exist.</summary>
     NotFound,
 
-    /// <summary>409: the name is taken, or the resource is in use.</summary>
+    /// <summary>409 and 412: the name is taken, or the resource is in use.</summary>
     Conflict,
 
     TooManyRequests,

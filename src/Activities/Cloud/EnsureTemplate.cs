@@ -24,7 +24,7 @@ public sealed class EnsureTemplate : CloudActivity
             missing.Add(new(name, url, md5)
             {
                 DefaultUser = "core",
-                BootMode = "uefi",
+                BootMode = scope.Plan.Spec.OperatingSystem.BootMode,
                 Version = scope.Plan.Spec.OperatingSystem.Version,
                 Description = "Registered by Masterplan",
             });

@@ -3,6 +3,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ignition;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.InstanceTypes;
+using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Cloud;
 
@@ -62,7 +63,20 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
         if (old is not null)
             await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         return await CloudStep.CreateAsync(scope, ResourceKinds.Instance, node.Name, $"Creating instance '{node.Name}'",
-            () => scope.Cloud.Instances.CreateAsync(request, scope.CancellationToken));
+            () => OrderAsync(scope, node, request));
+    }
+
+    /// <summary>Security groups filter only the public interface. No source says whether Exoscale accepts them without one.</summary>
+    private static async Task<Operation> OrderAsync(ClusterScope scope, PlannedNode node, NewInstance request)
+    {
+        try
+        {
+            return await scope.Cloud.Instances.CreateAsync(request, scope.CancellationToken);
+        }
+        catch (ExoscaleException exception) when (!node.HasPublicAddress && exception.Kind == ExoscaleErrorKind.Refused)
+        {
+            return await scope.Cloud.Instances.CreateAsync(request with { SecurityGroups = null }, scope.CancellationToken);
+        }
     }
 
     private static async Task<NewInstance> RequestAsync(ClusterScope scope, PlannedNode node)

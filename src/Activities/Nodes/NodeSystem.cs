@@ -141,7 +141,11 @@ public sealed record NodeCommand(IReadOnlyList<string> Argv, string? StandardInp
 }
 
 public sealed class NodeException(string message, bool isTransient, Exception? inner = null)
-    : MasterplanException(message, isTransient, inner, exitCode: 5);
+    : MasterplanException(message, isTransient, inner, exitCode: 5)
+{
+    /// <summary>The node answered, but did not accept the cluster's SSH key.</summary>
+    public bool IsKeyRefused { get; init; }
+}
 
 /// <summary>Missing folders get mode 0755, or 0700 for a file with mode 0600.</summary>
 public sealed record NodeFile(string Path, ReadOnlyMemory<byte> Content, string Mode = "0644", string Owner = "root:root")

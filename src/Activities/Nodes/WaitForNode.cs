@@ -24,11 +24,18 @@ public sealed class WaitForNode : NodeActivity
             // A booting machine does not answer yet.
             return Progress.NotYet(exception.Message);
         }
+        catch (NodeException exception) when (exception.IsKeyRefused)
+        {
+            // At the first boot, Flatcar's sshd can answer before update-ssh-keys has merged the key.
+            if ((await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken)).ConfiguredAt is not null)
+                throw;
+            return Progress.NotYet(exception.Message);
+        }
     }
 
     private async Task<Progress> CheckAsync(ClusterScope scope, INode node, string state)
     {
-        if (state == "inactive" && !await WasUnpackedAsync(scope, node))
+        if (state == "failed" || (state == "inactive" && !await WasUnpackedAsync(scope, node)))
             state = await DownloadAsync(scope, node);
         if (state is not ("active" or "inactive"))
             return Progress.NotYet($"Node '{node.Name}' answers; its binaries are not unpacked yet ({state})");
@@ -36,11 +43,13 @@ public sealed class WaitForNode : NodeActivity
         return Progress.Done;
     }
 
-    /// <summary>For a mirror that asks for a password, which the first boot did not have.</summary>
+    /// <summary>For a mirror that asks for a password, which the first boot did not have, and for a unit that has failed.</summary>
     private static async Task<string> DownloadAsync(ClusterScope scope, INode node)
     {
         foreach (var url in NodeArtifacts.Urls(scope.Plan.Spec, await scope.VersionAsync(node.Name), scope.Plan.Node(node.Name).Role))
             await PrepareNodes.FetchAsync(scope, node, await PrepareNodes.ArtifactAsync(scope, url, NodeArtifacts.Path(url)));
+        // The unit of a machine that an earlier release launched does not create the folder.
+        await node.MustRunAsync(scope.CancellationToken, "mkdir", "-p", NodePaths.CniBinaries);
         await node.MustRunAsync(scope.CancellationToken, "systemctl", "start", NodeArtifacts.UnpackUnit);
         return await UnpackingAsync(scope, node);
     }

@@ -39,7 +39,8 @@ public sealed class ClusterPlan
     /// <summary>The Service's namespace and name follow.</summary>
     public string ServiceIpPrefix => $"{Name}: Service ";
 
-    public string TemplateName => $"Flatcar Container Linux {Spec.OperatingSystem.Version}";
+    public string TemplateName =>
+        $"Flatcar Container Linux {Spec.OperatingSystem.Version}{(Spec.OperatingSystem.BootMode == "legacy" ? " for legacy boot" : "")}";
 
     public string ImageUrl => Spec.OperatingSystem.ImageUrl.Length > 0
         ? Spec.OperatingSystem.ImageUrl

@@ -52,6 +52,10 @@ public sealed record ClusterSpec
     [Description("The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.")]
     public ImagesSpec Images { get; init; } = new();
 
+    [Description("Which of Masterplan's flags, units and configuration files the nodes get: 1 or 2. A cluster keeps its own until you "
+        + "name another or adopt newer defaults.")]
+    public int SettingsVersion { get; init; } = SettingsVersions.Newest;
+
     /// <summary>Masters come first.</summary>
     public IReadOnlyList<(string Path, string Name, NodePoolSpec Pool)> Pools() =>
     [
@@ -306,4 +310,7 @@ public sealed record OperatingSystemSpec
     [Description("MD5 of the image in hexadecimal, as the Exoscale API asks for it; empty reads it from the DIGESTS file "
         + "beside the image.")]
     public string ImageMd5 { get; init; } = "";
+
+    [Description("How new instances boot the image: uefi or legacy. Change it only if they do not boot.")]
+    public string BootMode { get; init; } = "uefi";
 }

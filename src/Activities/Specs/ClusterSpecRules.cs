@@ -122,6 +122,10 @@ public static class ClusterSpecRules
 
     private static IEnumerable<ConfigurationFault> Versions(ClusterSpec spec)
     {
+        if (spec.SettingsVersion is < 1 or > SettingsVersions.Newest)
+            yield return new("settingsVersion", $"{spec.SettingsVersion} is not known; use 1 to {SettingsVersions.Newest}.");
+        if (spec.OperatingSystem.BootMode is not ("uefi" or "legacy"))
+            yield return new("operatingSystem.bootMode", $"'{spec.OperatingSystem.BootMode}' is not a boot mode; use uefi or legacy.");
         if (!KubernetesVersion.TryParse(spec.Kubernetes.Version, out var kubernetes))
             yield return new("kubernetes.version",
                 $"'{spec.Kubernetes.Version}' is not a version; write it as {SupportedVersions.Kubernetes}.");

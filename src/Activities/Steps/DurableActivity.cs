@@ -82,6 +82,10 @@ public abstract partial class DurableActivity : Activity
         {
             return (null, new TimeoutException($"The attempt took longer than {Words(timeout)}.", exception));
         }
+        catch (NotYetException waiting)
+        {
+            return (Progress.NotYet(waiting.Message), null);
+        }
         catch (Exception exception) when (Transience.IsTransient(exception))
         {
             return (null, exception);
@@ -131,6 +135,9 @@ public abstract partial class DurableActivity : Activity
         _ => $"{time.TotalSeconds:0.#} s",
     };
 }
+
+/// <summary>Makes the step wait, from code that cannot return <see cref="Progress"/>.</summary>
+internal sealed class NotYetException(string waiting) : MasterplanException(waiting, isTransient: true);
 
 public sealed class NotInTimeException(string message, Exception? inner = null)
     : MasterplanException(message, isTransient: false, inner, exitCode: 9);

@@ -54,11 +54,15 @@ internal sealed class ErrorHandler(TimeProvider clock) : DelegatingHandler
             $"{request.Method} {request.RequestUri} returned {(int)status}: '{text}'.{ErrorText.Advice(status, unknown, text)}")
         {
             StatusCode = status,
-            IsTransient = isServer || status is HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout,
+            IsTransient = isServer || status is HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout || IsBusy(request, status),
             IsOutcomeUnknown = unknown,
             RetryAfter = RetryAfter(response),
         };
     }
+
+    /// <summary>Many instances attach one elastic IP. Exoscale may refuse a change of it while another is under way.</summary>
+    private static bool IsBusy(HttpRequestMessage request, HttpStatusCode status) => Kind(status) == ExoscaleErrorKind.Conflict
+        && request.Method == HttpMethod.Put && request.RequestUri!.AbsolutePath.Contains("/elastic-ip/", StringComparison.Ordinal);
 
     private TimeSpan? RetryAfter(HttpResponseMessage response) => response.Headers.RetryAfter switch
     {
@@ -71,7 +75,7 @@ internal sealed class ErrorHandler(TimeProvider clock) : DelegatingHandler
     {
         HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => ExoscaleErrorKind.Credentials,
         HttpStatusCode.NotFound => ExoscaleErrorKind.NotFound,
-        HttpStatusCode.Conflict => ExoscaleErrorKind.Conflict,
+        HttpStatusCode.Conflict or HttpStatusCode.PreconditionFailed => ExoscaleErrorKind.Conflict,
         HttpStatusCode.TooManyRequests => ExoscaleErrorKind.TooManyRequests,
         >= HttpStatusCode.InternalServerError => ExoscaleErrorKind.Server,
         >= HttpStatusCode.BadRequest => ExoscaleErrorKind.Refused,

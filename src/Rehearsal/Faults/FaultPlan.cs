@@ -65,10 +65,14 @@ public static class FaultNames
     public const string PdbBlocks = "pdb-blocks";
     public const string Quota = "quota";
     public const string LostLabels = "lost-labels";
+    public const string LateKey = "late-key";
+    public const string BusyElasticIp = "busy-elastic-ip";
+    public const string NoPrivateGroups = "no-private-groups";
+    public const string LegacyBoot = "legacy-boot";
 
     public static IReadOnlyList<string> All { get; } =
     [
         Api5xx, Api429, LostResponse, OperationFailure, SlowBoot, DeadNode, ConnectionReset, EtcdPortBusy, SlowApiServer, PdbBlocks,
-        Quota, LostLabels,
+        Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot,
     ];
 }

@@ -33,6 +33,8 @@ public interface IMachines
 public sealed record Machine(Guid Id, string Name, string Address, string UserData, int Cpus, long MemoryBytes, int DiskGib)
 {
     public IReadOnlyList<string> PrivateAddresses { get; init; } = [];
+
+    public bool IsUefi { get; init; }
 }
 
 /// <summary>Without a firewall, security groups only limit the traffic through elastic IPs.</summary>

@@ -10,6 +10,7 @@ public sealed class SimulatedMachine : IDisposable
     private readonly Machine _machine;
     private readonly string _folder;
     private CancellationTokenSource _power = new();
+    private DateTimeOffset _keyMergedAt;
     private int _lastPid = 1000;
     private Task _booting = Task.CompletedTask;
 
@@ -75,6 +76,8 @@ public sealed class SimulatedMachine : IDisposable
 
     public bool Authorizes(string key)
     {
+        if (World.Faults.IsOn(FaultNames.LateKey) && World.Now < _keyMergedAt)
+            return false;
         var given = key.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         return given.Length >= 2 && (Disk.ReadText("/home/core/.ssh/authorized_keys.d/ignition") ?? "")
             .Split('\n').Select(l => l.Split(' ')).Any(l => l.Length >= 2 && l[0] == given[0] && l[1] == given[1]);
@@ -193,6 +196,9 @@ public sealed class SimulatedMachine : IDisposable
             "NAME=\"Flatcar Container Linux by Kinvolk\"\nID=flatcar\nVERSION_ID=4757.2.1\nPRETTY_NAME=\"Flatcar Container Linux by "
                 + "Kinvolk 4757.2.1 (Oklo)\"\n");
         Disk.WriteText("/etc/resolv.conf", "nameserver 127.0.0.53\n");
+        // Flatcar's baselayout has this folder, but not /opt/cni/bin.
+        Disk.MakeFolder("/opt/bin");
+        _keyMergedAt = World.Now + World.Pace.ToReal(TimeSpan.FromMinutes(1));
         new IgnitionRunner(Disk, Artifacts).Apply(_machine.UserData);
         State.Change(s => s.IgnitionDone = true);
     }

@@ -53,7 +53,7 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
             return new SimulatedMachine(World, machine);
         });
         if (!known && simulated.State.Phase == MachineState.Phases.Off)
-            simulated.PowerOn(IsStruckDead(machine));
+            simulated.PowerOn(CannotBoot(machine) || IsStruckDead(machine));
         return Task.CompletedTask;
     }
 
@@ -61,7 +61,7 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
     {
         var simulated = _machines.GetOrAdd(machine.Id, _ => new SimulatedMachine(World, machine));
         if (simulated.State.Phase is MachineState.Phases.Off)
-            simulated.PowerOn(isDead: false);
+            simulated.PowerOn(CannotBoot(machine));
         return Task.CompletedTask;
     }
 
@@ -89,6 +89,8 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
 
     /// <summary>Machines keep their state, and nothing writes to their disks any more.</summary>
     public async ValueTask DisposeAsync() => await Task.WhenAll(_machines.Values.Select(machine => machine.Abandon()));
+
+    private bool CannotBoot(Machine machine) => machine.IsUefi && faults.IsOn(FaultNames.LegacyBoot);
 
     private bool IsStruckDead(Machine machine)
     {

@@ -73,6 +73,8 @@ public sealed class ClusterSpecRulesTests
     [InlineData("network: {plugin: calico}\naddOns: {networkPolicies: true}", "network.plugin: 'calico' is not known; use flannel or cilium. (line 1)")]
     [InlineData("network: {plugin: cilium}\naddOns: {networkPolicies: false}", "addOns.networkPolicies: Cilium always enforces network policies; leave this member out. (line 2)")]
     [InlineData("network: {vxlanPort: 70000}", "network.vxlanPort: 70000 is not a port.")]
+    [InlineData("operatingSystem: {bootMode: bios}", "operatingSystem.bootMode: 'bios' is not a boot mode; use uefi or legacy.")]
+    [InlineData("settingsVersion: 3", "settingsVersion: 3 is not known; use 1 to 2.")]
     [InlineData("operatingSystem: {imageMd5: abc}", "operatingSystem.imageMd5: Expected 32 hexadecimal digits.")]
     [InlineData("operatingSystem: {imageUrl: 'file:///x'}", "operatingSystem.imageUrl: 'file:///x' is not an http or https address.")]
     [InlineData("access: {oidc: {usernameClaim: ''}}", "access.oidc.usernameClaim: It is empty. Name a claim, or leave this member out.")]

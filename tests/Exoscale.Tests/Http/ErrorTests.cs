@@ -25,6 +25,7 @@ public sealed class ErrorTests
     [InlineData(403, ExoscaleErrorKind.Credentials)]
     [InlineData(404, ExoscaleErrorKind.NotFound)]
     [InlineData(409, ExoscaleErrorKind.Conflict)]
+    [InlineData(412, ExoscaleErrorKind.Conflict)]
     [InlineData(429, ExoscaleErrorKind.TooManyRequests)]
     [InlineData(500, ExoscaleErrorKind.Server)]
     public async Task Errors_are_told_apart_by_status(int status, ExoscaleErrorKind kind)

@@ -97,7 +97,7 @@ public sealed class CloudRefusalTests
 
         (await RefusedAsync(cloud.Api.SecurityGroups.DeleteAsync(group, Cancellation), HttpStatusCode.Conflict)).Message.ShouldContain("in use by virtual machines");
         await RefusedAsync(cloud.Api.SecurityGroups.DeleteAsync(other, Cancellation), HttpStatusCode.Conflict);
-        await RefusedAsync(cloud.Api.AntiAffinityGroups.DeleteAsync(apart, Cancellation), HttpStatusCode.Conflict);
+        await RefusedAsync(cloud.Api.AntiAffinityGroups.DeleteAsync(apart, Cancellation), HttpStatusCode.PreconditionFailed);
         await RefusedAsync(cloud.Api.ElasticIps.DeleteAsync(elasticIp, Cancellation), HttpStatusCode.Conflict);
     }
 

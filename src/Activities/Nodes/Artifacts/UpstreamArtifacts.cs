@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text.RegularExpressions;
 
@@ -7,6 +8,7 @@ public sealed class UpstreamArtifacts(HttpClient http) : IArtifactSource
 {
     private static readonly Regex Md5Line = new(@"# MD5 HASH\s+([0-9a-fA-F]{32})");
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private readonly ConcurrentDictionary<string, ResumedDownload> _downloads = new(StringComparer.Ordinal);
 
     public Task<string> Sha512Async(string url, CancellationToken cancellationToken = default) =>
         CopyAsync(url, Stream.Null, cancellationToken);
@@ -14,21 +16,21 @@ public sealed class UpstreamArtifacts(HttpClient http) : IArtifactSource
     /// <summary>Returns the SHA-512 of what was copied.</summary>
     public async Task<string> CopyAsync(string url, Stream target, CancellationToken cancellationToken = default)
     {
-        await using var stream = await http.GetStreamAsync(url, cancellationToken);
         using var sha512 = IncrementalHash.CreateHash(HashAlgorithmName.SHA512);
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var buffer = new byte[1 << 16];
-        while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var read)
+        var download = _downloads[url] = new(http, url, TimeProvider.System);
+        await download.ReadAsync(part =>
         {
-            sha512.AppendData(buffer.AsSpan(0, read));
-            sha256.AppendData(buffer.AsSpan(0, read));
-            await target.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
-        }
-
+            sha512.AppendData(part.Span);
+            sha256.AppendData(part.Span);
+            return target.WriteAsync(part, cancellationToken);
+        }, cancellationToken);
         var result = Convert.ToHexStringLower(sha512.GetHashAndReset());
         await CompareAsync(url, result, Convert.ToHexStringLower(sha256.GetHashAndReset()), cancellationToken);
         return result;
     }
+
+    public string? ProgressOf(string url) => _downloads.GetValueOrDefault(url)?.Progress;
 
     public async Task<bool> IsPublishedAsync(string url, CancellationToken cancellationToken = default)
     {
@@ -80,6 +82,8 @@ public sealed class UpstreamArtifacts(HttpClient http) : IArtifactSource
 /// <summary>Checksums that the spec does not contain are pinned at first use.</summary>
 public sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, IArtifactSource source)
 {
+    private readonly SharedDownloads _downloads = new(source, TimeProvider.System);
+
     public async Task<IReadOnlyDictionary<string, string>> ResolveAsync(
         ClusterPlan plan, KubernetesVersion version, CancellationToken cancellationToken = default)
     {
@@ -93,7 +97,7 @@ public sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, I
     public async Task<string> ResolveAsync(ClusterPlan plan, string url, CancellationToken cancellationToken = default) =>
         plan.Spec.Artifacts.Checksums.TryGetValue(url, out var pinned)
             ? pinned.ToLowerInvariant()
-            : await KeepAsync(plan.Name, url, () => source.Sha512Async(url, cancellationToken), cancellationToken);
+            : await KeepAsync(plan.Name, url, () => _downloads.Sha512Async(url, cancellationToken), cancellationToken);
 
     public async Task<string> ImageMd5Async(ClusterPlan plan, string url, CancellationToken cancellationToken = default) =>
         plan.Spec.OperatingSystem.ImageMd5 is { Length: > 0 } pinned && url == plan.ImageUrl
@@ -121,6 +125,9 @@ public interface IArtifactSource
 {
     /// <summary>Checked against upstream's checksum file, if there is one.</summary>
     Task<string> Sha512Async(string url, CancellationToken cancellationToken = default);
+
+    /// <summary>How far the download for <see cref="Sha512Async"/> is, such as "12 of 56 MB". Null if that is unknown.</summary>
+    string? ProgressOf(string url) => null;
 
     /// <summary>True if upstream cannot be reached.</summary>
     Task<bool> IsPublishedAsync(string url, CancellationToken cancellationToken = default);

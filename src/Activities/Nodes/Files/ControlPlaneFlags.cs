@@ -48,6 +48,10 @@ internal static class ControlPlaneFlags
         "--service-account-extend-token-expiration=false",
         $"--service-cluster-ip-range={context.Spec.Kubernetes.ServiceCidr}",
         .. Serving,
+        // Load balancers notice the shutdown before requests fail: the elastic IP needs two checks, 5 s apart.
+        $"--shutdown-delay-duration={(context.Spec.OutlastsHealthChecks() ? 12 : 5)}s",
+        // The shutdown takes seconds instead of thirty.
+        "--shutdown-send-retry-after=true",
     ];
 
     private static readonly string[] Serving =
@@ -56,9 +60,6 @@ internal static class ControlPlaneFlags
         $"--tls-private-key-file={NodePaths.KubernetesPki}/apiserver.key",
         "--tls-min-version=VersionTLS12",
         $"--tls-cipher-suites={string.Join(',', TlsSuites)}",
-        // Load balancers notice the shutdown before requests fail, and it takes seconds instead of thirty.
-        "--shutdown-delay-duration=5s",
-        "--shutdown-send-retry-after=true",
     ];
 
     private static readonly string[] Aggregation =

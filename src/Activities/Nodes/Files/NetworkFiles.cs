@@ -20,7 +20,7 @@ internal static class NetworkFiles
         .. context.Spec.Network.IsFlannel() ? [Flannel] : Array.Empty<NodeFile>(),
         TextFile.Readable(NodePaths.ContainerdConfig,
             $"""
-            version = 3
+            version = 3{(context.Spec.ProtectsDaemons() ? "\noom_score = -999" : "")}
 
             [plugins.'io.containerd.cri.v1.images'.pinned_images]
             sandbox = {TomlText.Literal(context.Spec.Images.Pause)}

@@ -24,6 +24,8 @@ internal static class NodeUnits
 
     private static string Lines(IEnumerable<string> flags) => UnitText.Arguments(flags, " \\\n  ");
 
+    private static string Protection(NodeContext context) => context.Spec.ProtectsDaemons() ? "\nOOMScoreAdjust=-999" : "";
+
     private static string InfraEtcdUnit(NodeContext context, string inputs) =>
         $"""
         # inputs {inputs}
@@ -43,7 +45,7 @@ internal static class NodeUnits
         KillMode=mixed
         TimeoutStartSec=infinity
         TimeoutStopSec=60s
-        LimitNOFILE=65536
+        LimitNOFILE=65536{Protection(context)}
 
         [Install]
         WantedBy=multi-user.target
@@ -67,7 +69,7 @@ internal static class NodeUnits
         RestartSec=5s
         TimeoutStartSec=infinity
         # After a restore of etcd, it ignores SIGTERM for minutes. It has nothing to save.
-        TimeoutStopSec=5s
+        TimeoutStopSec=5s{Protection(context)}
 
         [Install]
         WantedBy=multi-user.target

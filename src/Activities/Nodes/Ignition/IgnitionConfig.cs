@@ -77,6 +77,7 @@ public static class IgnitionConfig
             [Service]
             Type=oneshot
             RemainAfterExit=yes
+            ExecStartPre=/usr/bin/mkdir -p {NodePaths.CniBinaries}
             ExecStart=/usr/bin/tar -xzf {plugins} -C {NodePaths.CniBinaries} {cni}{(role == NodeRole.Master ? unpackEtcd : "")}
 
             [Install]

@@ -44,7 +44,10 @@ internal sealed class SshSession(SshClient client, ForwardedPortLocal? way) : IS
             if (shown is not null)
                 await hostKeys.CheckAsync(target, shown, cancellationToken);
             throw new NodeException($"Node '{target.Name}' at {target.Address} cannot be reached over SSH: {exception.Message}",
-                exception is not SshAuthenticationException, exception);
+                exception is not SshAuthenticationException, exception)
+            {
+                IsKeyRefused = exception is SshAuthenticationException,
+            };
         }
         catch
         {
@@ -144,7 +147,8 @@ public sealed class SshConnector(HostKeys hostKeys, TimeProvider clock) : INodeC
             bridge.Dispose();
     }
 
-    private static string Key(NodeTarget target) => $"{target.Cluster} {target.Name} {target.Address}";
+    /// <summary>A new cluster may have the name and the addresses of a deleted one, but has another key.</summary>
+    private static string Key(NodeTarget target) => $"{target.Cluster} {target.Name} {target.Address} {target.Key.PublicKey}";
 
     private async Task<ISshSession> ConnectAsync(NodeTarget target, CancellationToken cancellationToken)
     {

@@ -42,7 +42,7 @@ internal sealed class AntiAffinityGroupResource(CloudState state, OperationQueue
     {
         var group = Find(call);
         if (Members(group.Id).Any())
-            throw Refusal.Conflict("Cannot delete group when it's in use by virtual machines");
+            throw new Refusal(412, "Cannot delete group when it's in use by virtual machines");
         return queue.Start("delete-anti-affinity-group", group.Id, group.Name, Durations.Group, Kind);
     }
 }

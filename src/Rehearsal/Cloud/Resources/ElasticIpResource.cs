@@ -1,7 +1,7 @@
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>An attached elastic IP cannot be deleted. Answering with a conflict is an assumption.</summary>
-internal sealed class ElasticIpResource(CloudState state, OperationQueue queue, QuotaLimits quota, AddressPool addresses) : IResource
+internal sealed class ElasticIpResource(CloudState state, OperationQueue queue, QuotaLimits quota, AddressPool addresses, FaultPlan faults) : IResource
 {
     internal const string Kind = "elastic-ip";
 
@@ -29,6 +29,11 @@ internal sealed class ElasticIpResource(CloudState state, OperationQueue queue, 
     private ElasticIpRecord Find(Call call) =>
         state.ElasticIps.Find(call.Id) is { } found && call.Sees(found.Zone) ? found : throw Refusal.NotFound("Elastic IP");
 
+    private ElasticIpRecord FindIdle(Call call) =>
+        faults.IsOn(FaultNames.BusyElasticIp) && state.Operations.All.Any(operation => operation.IsPending && operation.Target == call.Id)
+            ? throw Refusal.Conflict("Another operation on this elastic IP is in progress")
+            : Find(call);
+
     private JsonObject Create(Call call)
     {
         if (call.Body.OneOf("addressfamily", "inet4", "inet6") == "inet6")
@@ -47,7 +52,7 @@ internal sealed class ElasticIpResource(CloudState state, OperationQueue queue, 
 
     private JsonObject Update(Call call)
     {
-        var elasticIp = Find(call);
+        var elasticIp = FindIdle(call);
         var change = elasticIp with
         {
             Description = call.Body.Text("description") ?? elasticIp.Description,
@@ -68,7 +73,7 @@ internal sealed class ElasticIpResource(CloudState state, OperationQueue queue, 
 
     private JsonObject Move(Call call, string command)
     {
-        var elasticIp = Find(call);
+        var elasticIp = FindIdle(call);
         var instance = state.InstanceOf(call);
         return queue.Start(command, elasticIp.Id, $"{Name(elasticIp)} {instance.Name}", Durations.Attach, Kind, instance.Id);
     }

@@ -47,6 +47,8 @@ internal sealed partial class InstanceCreation(
             MacAddress = $"06:{string.Join(':', id.ToByteArray()[..5].Select(b => $"{b:x2}"))}",
             Address = "",
         };
+        if (faults.IsOn(FaultNames.NoPrivateGroups) && instance.PublicIpAssignment == "none" && body.Has("security-groups"))
+            throw Refusal.Bad("Security groups need a public address");
         quota.Demand(QuotaLimits.Instances);
         return Start(instance with { Address = addresses.Node() }, userData, template);
     }

@@ -95,12 +95,14 @@ internal sealed class InstanceEffects(CloudState state, IMachines machines) : IR
         var addresses = PrivateNetworkResource.AddressesOf(instance);
         var address = !isPrivate ? instance.Address : addresses is [var first, ..] ? first : "";
         // Without a public address, user data is on a drive, where only some images look. They still need a network for downloads.
-        var readsDrive = state.Templates.Find(instance.TemplateId)?.Url?.Contains("kubevirt", StringComparison.Ordinal) == true;
+        var template = state.Templates.Find(instance.TemplateId);
+        var readsDrive = template?.Url?.Contains("kubevirt", StringComparison.Ordinal) == true;
         var isRead = isPrivate == readsDrive && address.Length > 0;
         var userData = isRead && state.UserData.Find(instance.Id) is { } encoded ? UserDataCheck.Decode(encoded) : "";
         return new(instance.Id, instance.Name, address, userData, type.Cpus, type.Memory, instance.DiskSize)
         {
             PrivateAddresses = addresses,
+            IsUefi = template?.BootMode == "uefi",
         };
     }
 }

@@ -82,7 +82,10 @@ public sealed class RehearsalNode(
             HttpStatusCode.ServiceUnavailable =>
                 new NodeException($"Node '{name}' ({address}) cannot be reached: connection refused.", isTransient: true),
             HttpStatusCode.Forbidden =>
-                new NodeException($"Node '{name}' ({address}) refused the key: permission denied (publickey).", isTransient: false),
+                new NodeException($"Node '{name}' ({address}) refused the key: permission denied (publickey).", isTransient: false)
+                {
+                    IsKeyRefused = true,
+                },
             _ => new NodeException($"Node '{name}' ({address}) refused '{verb}': {text}", isTransient: (int)response.StatusCode >= 500),
         };
     }

@@ -45,6 +45,8 @@ public sealed partial class Artifacts(Disk disk)
     {
         if (disk.ReadText(archive)?.Split(' ') is not ["simulated", _, var version, var url])
             return $"tar: {archive}: Cannot open: No such file or directory";
+        if (!disk.IsFolder(folder))
+            return $"tar: {folder}: Cannot open: No such file or directory";
         var file = Path.GetFileName(url.Trim());
         var kind = ArchiveMembers.Keys.Where(k => file.StartsWith(k, StringComparison.Ordinal)).MaxBy(k => k.Length);
         if (kind is null)

@@ -8,7 +8,7 @@ metadata:
     component: kube-apiserver
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "67ad0e48b57fd2fd21c2e3eddfcc7884"
+  uid: "0f08972f19c56d751188cf0823f4bd2c"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -66,7 +66,7 @@ spec:
     - "--tls-private-key-file=/etc/kubernetes/pki/apiserver.key"
     - "--tls-min-version=VersionTLS12"
     - "--tls-cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256"
-    - "--shutdown-delay-duration=5s"
+    - "--shutdown-delay-duration=12s"
     - "--shutdown-send-retry-after=true"
     resources:
       requests:
