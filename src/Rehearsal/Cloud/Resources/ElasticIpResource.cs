@@ -1,7 +1,8 @@
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>An attached elastic IP cannot be deleted. Answering with a conflict is an assumption.</summary>
-internal sealed class ElasticIpResource(CloudState state, OperationQueue queue, QuotaLimits quota, AddressPool addresses, FaultPlan faults) : IResource
+internal sealed class ElasticIpResource(
+    CloudState state, OperationQueue queue, QuotaLimits quota, AddressPool addresses, FaultPlan faults) : IResource
 {
     internal const string Kind = "elastic-ip";
 
