@@ -251,6 +251,16 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
         refused.Message.ShouldContain("shows another host key than at first contact");
     }
 
+    [LabFact]
+    public async Task Connection_with_the_key_of_a_deleted_cluster_is_not_used_for_another_key()
+    {
+        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, TimeProvider.System);
+        await using var open = await doors.OpenAsync(lab.Target(Name), Token);
+        var other = lab.Target(Name) with { Key = Activities.Records.SshKey.Create("other") };
+        var refused = await Should.ThrowAsync<NodeException>(() => doors.OpenAsync(other, Token));
+        refused.Message.ShouldContain("Permission denied");
+    }
+
     [GeneratedRegex("sha512-[0-9a-f]{128}")]
     private static partial Regex Sha512();
 
