@@ -8,13 +8,8 @@ internal sealed class HttpRoute(HttpEndpointStimulus endpoint)
 {
     private readonly TemplateMatcher _matcher = new(new RouteTemplate(RoutePatternFactory.Parse(endpoint.Path.Trim('/'))), []);
 
-    /// <summary>Null if anyone may call. An unknown policy requires an admin.</summary>
-    public AccessRole? Role => (endpoint.Authorize, endpoint.Policy) switch
-    {
-        (false, _) => null,
-        (true, null or "") => AccessRole.Operator,
-        (true, var policy) => Enum.TryParse<AccessRole>(policy, ignoreCase: true, out var role) ? role : AccessRole.Admin,
-    };
+    /// <summary>Null if anyone may call.</summary>
+    public AccessRole? Role => WorkflowAccess.RoleOf(endpoint);
 
     public TimeSpan? Timeout => endpoint.RequestTimeout;
 

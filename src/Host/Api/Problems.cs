@@ -41,6 +41,7 @@ internal static class Problems
     private static int? StatusOf(Exception exception) => exception switch
     {
         RunNotFoundException or DefinitionNotFoundException => StatusCodes.Status404NotFound,
+        AdminOnlyException => StatusCodes.Status403Forbidden,
         RunStateException or DefinitionInUseException => StatusCodes.Status409Conflict,
         StoreException or MasterplanException => StatusCodes.Status503ServiceUnavailable,
         _ => ExitCodes.Of(exception) == ExitCodes.Store ? StatusCodes.Status500InternalServerError : null,

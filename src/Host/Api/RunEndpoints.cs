@@ -41,7 +41,7 @@ internal static class RunEndpoints
         CancellationToken cancellationToken)
     {
         context.Concerns(null, id);
-        var run = await steering.ActAsync(action, id, cancellationToken);
+        var run = await steering.ActAsync(action, id, context.User, cancellationToken);
         context.Concerns(run.Cluster, id);
         var links = RunLinks.Of(id, run.Cluster);
         return Results.Accepted(links.Run, links);

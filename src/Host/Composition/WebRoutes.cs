@@ -14,7 +14,7 @@ internal static class WebRoutes
     public static IServiceCollection AddWeb(this IServiceCollection services, HostSetup setup)
     {
         services.AddRouting().AddAccess(setup.IsServing ? IdentityProvider.FromEnvironment() : null);
-        services.AddSingleton<DefinitionModel>().AddSingleton<Starter>().AddSingleton<FirstExecution>();
+        services.AddSingleton<DefinitionModel>().AddSingleton<Starter>().AddSingleton<FirstExecution>().AddSingleton<WorkflowAccess>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
             .AddSingleton<ClusterRequests>().AddSingleton<RunEventStream>().AddSingleton<FollowedRuns>();
         services.ConfigureHttpJsonOptions(json => (json.SerializerOptions.DefaultIgnoreCondition,

@@ -45,17 +45,18 @@ internal static class PageEndpoints
         context.Concerns(null, id);
         try
         {
-            context.Concerns((await steering.ActAsync(action, id, cancellationToken)).Cluster, id);
+            context.Concerns((await steering.ActAsync(action, id, context.User, cancellationToken)).Cluster, id);
             context.Response.Headers.Location = $"/runs/{Uri.EscapeDataString(id)}";
             return Results.StatusCode(StatusCodes.Status303SeeOther);
         }
-        catch (RuntimeException exception) when (exception is RunStateException or RunNotFoundException)
+        catch (Exception exception) when (exception is RunStateException or RunNotFoundException or AdminOnlyException)
         {
+            var status = exception is AdminOnlyException ? StatusCodes.Status403Forbidden : StatusCodes.Status409Conflict;
             var body = Html.Of($"""
                 <main id="main" tabindex="-1" class="message"><h1>Not done</h1><p role="alert">{exception.Message}</p>
                 <p><a href="/runs/{id}">Back to the run</a></p></main>
                 """);
-            return HtmlPage.Of(context, "Not done", body.Text, status: StatusCodes.Status409Conflict);
+            return HtmlPage.Of(context, "Not done", body.Text, status: status);
         }
     }
 }

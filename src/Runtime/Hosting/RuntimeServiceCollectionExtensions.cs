@@ -89,6 +89,7 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<IWorkflowInstances, WorkflowInstances>();
         services.AddSingleton<IRunHistory, RunHistory>();
         services.AddSingleton<IHttpWaits, HttpWaits>();
+        services.AddSingleton<IEntryPoints, EntryPoints>();
         services.AddSingleton<IWorkflowRuntime, WorkflowRuntime>();
         services.AddSingleton<IRunEvents>(provider => provider.GetRequiredService<RunEventHub>());
     }

@@ -77,15 +77,17 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
     ];
 }
 
-internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflowRuntime runtime)
+internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflowRuntime runtime, WorkflowAccess access)
 {
     /// <summary>Returns the run as it was before.</summary>
-    public async Task<RunLine> ActAsync(RunAction action, string id, CancellationToken cancellationToken)
+    public async Task<RunLine> ActAsync(RunAction action, string id, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         var run = RunLine.Of(await instances.GetAsync(id, cancellationToken),
             (await instances.IncidentsAsync(id, cancellationToken: cancellationToken)).Count);
         if (!action.IsOffered(run))
             throw new RunStateException(id, $"Run '{id}' cannot be asked to {action.Name}: it {How(run)}.");
+        if (action.Name == "skip")
+            await access.CheckSkipAsync(user, id, cancellationToken);
         foreach (var one in action.IncludesAlike ? await AlikeAsync(id, cancellationToken) : [id])
             await action.ActAsync(runtime, one, cancellationToken);
         return run;

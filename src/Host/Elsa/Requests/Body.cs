@@ -113,6 +113,7 @@ internal class RefusalFilter : IEndpointFilter
             DefinitionNotFoundException or RunNotFoundException => Results.NotFound(),
             AlreadyRunningException other => Refusal(StatusCodes.Status409Conflict, other.Message, RunLinks.Of(other.RunningInstanceId)),
             RunStateException or DefinitionInUseException => Refusal(StatusCodes.Status409Conflict, exception.Message),
+            AdminOnlyException => Refusal(StatusCodes.Status403Forbidden, exception.Message),
             TooManyLoginsException => Refusal(StatusCodes.Status429TooManyRequests, exception.Message),
             InvalidDataException => Refusal(StatusCodes.Status400BadRequest, $"The form cannot be read: {exception.Message}"),
             BadHttpRequestException bad => Refusal(bad.StatusCode, bad.Message),

@@ -67,7 +67,7 @@ internal sealed record ExecuteRequest(
         Input is null ? [] : RuntimeJson.Deserialize<Dictionary<string, object?>>(Input.ToJsonString())!;
 }
 
-internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clusters, Release release)
+internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clusters, Release release, WorkflowAccess access)
 {
     public async Task<StartRequest?> PrepareAsync(string definitionId, ExecuteRequest request, HttpContext context)
     {
@@ -75,6 +75,7 @@ internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clus
         if (await definitions.FindAsync(definitionId, Versions.Of(request.VersionOptions, VersionOptions.Published),
             cancellationToken) is not { } definition)
             return null;
+        await access.CheckStartAsync(context.User, definition, request.TriggerActivityId, cancellationToken);
         if (IsInternal(definition))
             throw new ConfigurationException(
                 $"The workflow '{definitionId}'", "", $"It is a part of others, which check what is asked "

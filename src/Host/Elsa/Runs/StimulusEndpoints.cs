@@ -17,8 +17,10 @@ internal static class StimulusEndpoints
             await runtime.PublishEventAsync(name, body.Input, body.CorrelationId, body.WorkflowInstanceId);
             return Results.Ok();
         });
-        steering.MapPost("/tasks/{taskId}/complete", async (string taskId, HttpRequest request, IWorkflowRuntime runtime) =>
+        steering.MapPost("/tasks/{taskId}/complete", async (string taskId, HttpRequest request, IWorkflowRuntime runtime,
+            WorkflowAccess access) =>
         {
+            await access.CheckTaskAsync(request.HttpContext.User, taskId, request.HttpContext.RequestAborted);
             var body = await Body.ReadAsync<TaskRequest>(request);
             await runtime.TriggerBookmarkAsync(taskId, new Dictionary<string, object?> { [RunTask.ResultKey] = body.Result });
             return Results.Ok();

@@ -1,0 +1,34 @@
+namespace Masterplan.Runtime.Execution.Triggers;
+
+/// <summary>The places at which a caller enters a workflow. A host reads them to decide who may enter there.</summary>
+public interface IEntryPoints
+{
+    /// <summary>Empty if the activity is no trigger of that published version.</summary>
+    Task<IReadOnlyList<EntryPoint>> TriggersAsync(string versionId, string activityId, CancellationToken cancellationToken = default);
+
+    /// <summary>Null if the bookmark does not exist.</summary>
+    Task<string?> BookmarkNameAsync(string bookmarkId, CancellationToken cancellationToken = default);
+}
+
+/// <summary>The endpoint is null for schedules and events.</summary>
+public sealed record EntryPoint(HttpEndpointStimulus? Endpoint);
+
+internal sealed class EntryPoints(RuntimeStore store) : IEntryPoints
+{
+    public async Task<IReadOnlyList<EntryPoint>> TriggersAsync(
+        string versionId, string activityId, CancellationToken cancellationToken = default)
+    {
+        await using var context = store.Read();
+        var triggers = await context.Triggers.AsNoTracking()
+            .Where(trigger => trigger.DefinitionVersionId == versionId && trigger.ActivityId == activityId).ToListAsync(cancellationToken);
+        return triggers.ConvertAll(trigger =>
+            new EntryPoint(trigger.Name == HttpEndpoint.TypeName ? RuntimeJson.Deserialize<HttpEndpointStimulus>(trigger.Payload!) : null));
+    }
+
+    public async Task<string?> BookmarkNameAsync(string bookmarkId, CancellationToken cancellationToken = default)
+    {
+        await using var context = store.Read();
+        return await context.Bookmarks.Where(bookmark => bookmark.Id == bookmarkId).Select(bookmark => bookmark.Name)
+            .FirstOrDefaultAsync(cancellationToken);
+    }
+}
