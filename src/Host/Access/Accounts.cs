@@ -38,7 +38,7 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
             return null;
         var given = Settings.Read("MASTERPLAN_ADMIN_PASSWORD");
         var password = given is { Length: > 0 } ? given : RandomText()[..20];
-        Check(FirstAdmin, password);
+        CheckPassword(FirstAdmin, password);
         var user = User(FirstAdmin, AccessRole.Admin, password);
         return await store.ChangeAsync(list => list.Users.Count == 0 ? list with { Users = [user] } : list) && password != given
             ? password : null;
@@ -46,7 +46,7 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
 
     public async Task AddUserAsync(string name, AccessRole role, string password)
     {
-        Check(name, password);
+        Refuse($"The user '{name}'", [.. Faults(name, role), .. PasswordFaults(password)]);
         var user = User(name, role, password);
         if (!await store.ChangeAsync(
             list => list.Users.Any(known => IsNamed(known.Name, name)) ? list : list with { Users = [.. list.Users, user] }))
@@ -54,10 +54,11 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
     }
 
     /// <summary>Stores a user of the identity provider; without a role, removes the user. The subject is their id there: a new person with
-    /// an old name ends the old sessions. Returns null without a role, or if a user with a password has the name.</summary>
+    /// an old name ends the old sessions. Returns null without a role, or if the name belongs to another identity.</summary>
     public async Task<UserAccount?> SignInAsync(string name, string subject, AccessRole? role)
     {
-        CheckName("The user", name);
+        if (string.IsNullOrWhiteSpace(name) || name.Any(char.IsControl) || (AccountNames.Imitates(name) && Find(name) is null))
+            return null;
         await store.ChangeAsync(list =>
         {
             var known = list.Users.FirstOrDefault(user => IsNamed(user.Name, name));
@@ -71,7 +72,7 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
 
     public Task<bool> SetPasswordAsync(string name, string password)
     {
-        Check(name, password);
+        CheckPassword(name, password);
         var changed = User(name, AccessRole.Viewer, password);
         return store.ChangeAsync(list => list with
         {
@@ -84,7 +85,7 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
 
     public async Task<string> AddKeyAsync(string name, AccessRole role)
     {
-        CheckName("The API key", name);
+        Refuse($"The API key '{name}'", [.. Faults(name, role)]);
         var secret = RandomText();
         var key = new ApiKey(name, role, Hash(secret));
         return await store.ChangeAsync(
@@ -130,17 +131,27 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
     private static UserAccount User(string name, AccessRole role, string password) =>
         new(name, role, Hasher.HashPassword(null!, password), RandomText());
 
-    private static void Check(string name, string password)
+    private static void CheckPassword(string name, string? password) => Refuse($"The user '{name}'", [.. PasswordFaults(password)]);
+
+    private static IEnumerable<ConfigurationFault> PasswordFaults(string? password)
     {
-        CheckName("The user", name);
-        if (password.Length < ShortestPassword)
-            throw new ConfigurationException($"The user '{name}'", "password", $"A password has {ShortestPassword} characters or more.");
+        if (password is not { Length: >= ShortestPassword })
+            yield return new("password", $"A password has {ShortestPassword} characters or more.");
     }
 
-    private static void CheckName(string subject, string name)
+    /// <summary>Only for new accounts: existing ones keep their names.</summary>
+    private static IEnumerable<ConfigurationFault> Faults(string name, AccessRole role)
     {
-        if (string.IsNullOrWhiteSpace(name) || name.Any(char.IsControl))
-            throw new ConfigurationException(subject, "name", $"'{name}' is not a name.");
+        if (AccountNames.Fault(name) is { } fault)
+            yield return new("name", fault);
+        if (!Enum.IsDefined(role))
+            yield return new("role", $"'{role}' is not a role; use viewer, operator or admin.");
+    }
+
+    private static void Refuse(string subject, IReadOnlyList<ConfigurationFault> faults)
+    {
+        if (faults.Count > 0)
+            throw new ConfigurationException(subject, faults);
     }
 
     private bool IsCurrent(ClaimsPrincipal reader)

@@ -108,7 +108,7 @@ internal sealed record IdentityProvider(Uri Issuer, string ClientId, string? Cli
         if (user is null)
         {
             await EndAsync(context, $"You are '{name}', but none of your groups has a role in Masterplan, or a user with a password has "
-                + "this name. Ask an admin.");
+                + "this name, or it reads like another identity. Ask an admin.");
             return;
         }
 

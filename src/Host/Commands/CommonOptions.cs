@@ -126,7 +126,7 @@ internal static class Output
     {
         var table = new Table().Border(TableBorder.None).AddColumns(columns);
         foreach (var row in rows)
-            table.AddRow([.. row.Select(Markup.Escape)]);
+            table.AddRow([.. row.Select(cell => Markup.Escape(Printable.Line(cell)))]);
         // Programs such as grep need each row on one line.
         if (Console.IsOutputRedirected)
             AnsiConsole.Profile.Width = short.MaxValue;

@@ -2,8 +2,8 @@ using System.CommandLine.Help;
 
 namespace Masterplan.Host.Commands;
 
-/// <summary>Rewrites the hints in each line that is written with <c>WriteLine</c>. Text that is written with <c>Write</c> passes
-/// unchanged: tables, and the pieces of coloured lines.</summary>
+/// <summary>Rewrites the hints and escapes the control characters in each line that is written with <c>WriteLine</c>. Text that is written
+/// with <c>Write</c> passes unchanged: tables, the log, and the pieces of coloured lines. Those use <see cref="Printable"/>.</summary>
 internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : TextWriter
 {
     /// <summary>The output of these commands is a file's content.</summary>
@@ -20,8 +20,15 @@ internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : Te
         Console.SetError(new HintWriter(Console.Error, () => true));
     }
 
-    public override void WriteLine(string? value) =>
-        console.WriteLine(value is not null && Hints.MayBeIn(value) && mayRewrite() ? Hints.Apply(value) : value);
+    public override void WriteLine(string? value)
+    {
+        var text = value ?? "";
+        if (Hints.MayBeIn(text) && mayRewrite())
+            text = Hints.Apply(text);
+        if (!Printable.IsPlain(text))
+            text = mayRewrite() ? Printable.Message(text) : Printable.File(text);
+        console.WriteLine(text);
+    }
 
     public override void Write(char value) => console.Write(value);
 

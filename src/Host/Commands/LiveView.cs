@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;
@@ -9,7 +10,7 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     private readonly DateTimeOffset _began = steps.Now;
 
     public override void Begin(bool resumed) =>
-        AnsiConsole.MarkupLineInterpolated($"[bold]run {steps.Run}[/] {(resumed ? "continues" : "started")}");
+        AnsiConsole.MarkupLineInterpolated($"[bold]run {Printable.Line(steps.Run)}[/] {(resumed ? "continues" : "started")}");
 
     public override Task ShowAsync(
         IAsyncEnumerable<RunEvent> events) => AnsiConsole.Live(Picture()).AutoClear(true).StartAsync(async live =>
@@ -23,15 +24,16 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     {
         var nodes = steps.ByNode;
         foreach (var (node, its) in nodes.Take(MostNodesAtEnd))
-            AnsiConsole.MarkupLineInterpolated($"{Mark(its)} {node}  [grey]{Words(its)}[/]");
+            AnsiConsole.MarkupLineInterpolated($"{Mark(its)} {Printable.Line(node)}  [grey]{Words(its)}[/]");
         if (nodes.Count > MostNodesAtEnd)
             AnsiConsole.MarkupLineInterpolated($"[grey]… and {nodes.Count - MostNodesAtEnd} more nodes[/]");
         foreach (var incident in summary.Incidents)
             WriteLabelled($"[red]incident at '{incident.DisplayName}'[/]", incident.Message);
         foreach (var warning in summary.Warnings)
             WriteLabelled($"[yellow]warning[/]", warning);
+        var status = Markup.Escape(Printable.Line(summary.Status));
         var colour = summary.Status == "succeeded" ? "green" : "yellow";
-        AnsiConsole.MarkupLine($"[{colour}]run {summary.Status}[/]: {summary.Changes} changes in {summary.Seconds:0.0} s");
+        AnsiConsole.MarkupLine($"[{colour}]run {status}[/]: {summary.Changes} changes in {summary.Seconds:0.0} s");
         if (summary.WebhookNote.Length > 0)
             Console.WriteLine(summary.WebhookNote);
         Console.WriteLine(summary.Next);
@@ -40,7 +42,8 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     /// <summary>The message bypasses Spectre, which would put line breaks into a command that is to be pasted.</summary>
     public static void WriteLabelled(FormattableString label, string message)
     {
-        AnsiConsole.MarkupInterpolated(label);
+        var values = label.GetArguments().Select(object? (value) => Printable.Line($"{value}"));
+        AnsiConsole.MarkupInterpolated(FormattableStringFactory.Create(label.Format, [.. values]));
         Console.WriteLine($": {message}");
     }
 
@@ -56,7 +59,8 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
             List<Text> own = [Line($"  {step.Node.PadRight(width)}  {step.Step}  {step.Elapsed(steps.Now)}{attempts}",
                 step.IsError ? Color.Yellow : Color.Default)];
             if (step.Message.Length > 0)
-                own.AddRange(Wrapped(Hints.Apply(step.Message).ReplaceLineEndings(" "), width + 4).Select(line => Line(line, Color.Grey)));
+                own.AddRange(Wrapped(Printable.Line(Hints.Apply(step.Message).ReplaceLineEndings(" ")), width + 4)
+                    .Select(line => Line(line, Color.Grey)));
             if (lines.Count + own.Count > room)
                 break;
             lines.AddRange(own);
@@ -96,5 +100,5 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
         $"{its.Count} step{(its.Count == 1 ? ""
             : "s")}, {(its.Max(step => step.EndedAt ?? steps.Now) - its.Min(step => step.StartedAt)).TotalSeconds:0.0} s";
 
-    private static Text Line(string text, Color colour) => new(text, colour);
+    private static Text Line(string text, Color colour) => new(Printable.Line(text), colour);
 }

@@ -69,7 +69,8 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         var question = deletesVolumes ? await AboutVolumesAsync(cancellationToken)
             : isWarned ? "Continue?" : await IsKnownAsync(cluster, cancellationToken) ? ""
             : $"Cluster '{cluster}' is new. Its machines are ordered on Exoscale and cost money. Continue?";
-        return question.Length > 0 && !await AnsiConsole.ConfirmAsync(Markup.Escape(question), defaultValue: false, cancellationToken);
+        return question.Length > 0
+            && !await AnsiConsole.ConfirmAsync(Markup.Escape(Printable.File(question)), defaultValue: false, cancellationToken);
     }
 
     private async Task<bool> IsKnownAsync(string? cluster, CancellationToken cancellationToken) =>

@@ -88,11 +88,11 @@ internal static class RunDetailText
     public static void Write(RunDetail detail)
     {
         var run = detail.Run;
-        Console.WriteLine($"run {run.Id}: {run.Definition} of '{run.Cluster}', {run.Status}, started {run.StartedAt:u}");
+        Console.WriteLine(Printable.Line($"run {run.Id}: {run.Definition} of '{run.Cluster}', {run.Status}, started {run.StartedAt:u}"));
         foreach (var step in detail.Steps)
         {
             var took = step.CompletedAt is { } completed ? $"{(completed - step.StartedAt).TotalSeconds:0.0} s" : "under way";
-            Console.WriteLine($"{step.StartedAt:HH:mm:ss.f}  {step.Node}  {step.Name}  {step.Status}  {took}");
+            Console.WriteLine(Printable.Line($"{step.StartedAt:HH:mm:ss.f}  {step.Node}  {step.Name}  {step.Status}  {took}"));
             if (step.Output is { } output)
                 Console.WriteLine($"            {output}");
             foreach (var attempt in step.Attempts)

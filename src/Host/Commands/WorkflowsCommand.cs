@@ -93,7 +93,7 @@ internal static class WorkflowsCommand
     private static void Write(PartDifference part)
     {
         Console.WriteLine();
-        Console.WriteLine($"{Printable(part.Part)}, {part.Remark}");
+        Console.WriteLine($"{Printable.Line(part.Part)}, {part.Remark}");
         foreach (var (setting, yours, shipped) in part.Settings)
         {
             if (yours is not null)
@@ -107,14 +107,11 @@ internal static class WorkflowsCommand
     {
         foreach (var line in text.ReplaceLineEndings("\n").Split('\n'))
         {
-            var shown = $"{sign} {Printable(line)}";
+            var shown = $"{sign} {Printable.Line(line.Replace('\t', ' '))}";
             if (Console.IsOutputRedirected)
                 Console.Write($"{shown}\n");
             else
                 AnsiConsole.Write(new Text($"{shown}\n", new Style(sign == '-' ? Color.Red : Color.Green)));
         }
     }
-
-    /// <summary>Control characters in a definition must not reach the terminal.</summary>
-    private static string Printable(string text) => string.Concat(text.Select(character => char.IsControl(character) ? ' ' : character));
 }

@@ -89,7 +89,8 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         // EF Core also logs lost races. Real errors are thrown.
-        builder.Logging.AddSimpleConsole(console => console.SingleLine = true).SetMinimumLevel(LogLevel.Error)
+        builder.Logging.AddConsole(console => console.FormatterName = LogLines.FormatterName)
+            .AddConsoleFormatter<LogLines, ConsoleFormatterOptions>().SetMinimumLevel(LogLevel.Error)
             .AddFilter("Microsoft.EntityFrameworkCore", LogLevel.None)
             // Missed and blocked schedules are warnings.
             .AddFilter("Masterplan.Runtime.Execution.Triggers", LogLevel.Warning);

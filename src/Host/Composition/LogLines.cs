@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging.Console;
+
+namespace Masterplan.Host.Composition;
+
+/// <summary>The single lines of .NET's simple formatter, which itself would pass control characters on.</summary>
+internal sealed class LogLines() : ConsoleFormatter(FormatterName)
+{
+    public const string FormatterName = "lines";
+
+    public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
+    {
+        var text = $"{logEntry.Formatter(logEntry.State, logEntry.Exception)} {logEntry.Exception}".TrimEnd().Replace('\n', ' ');
+        textWriter.WriteLine(Printable.Line($"{Word(logEntry.LogLevel)}: {logEntry.Category}[{logEntry.EventId.Id}] {text}"));
+    }
+
+    private static string Word(LogLevel level) => level switch
+    {
+        LogLevel.Critical => "crit",
+        LogLevel.Error => "fail",
+        LogLevel.Warning => "warn",
+        LogLevel.Information => "info",
+        LogLevel.Debug => "dbug",
+        _ => "trce",
+    };
+}

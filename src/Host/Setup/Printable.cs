@@ -1,0 +1,40 @@
+namespace Masterplan.Host.Setup;
+
+/// <summary>
+/// Keeps text from steering a terminal or forging lines. A control character is written as in JSON, so a line of JSON keeps its values.
+/// </summary>
+internal static class Printable
+{
+    public static bool IsPlain(string text) => !text.Any(IsControl);
+
+    /// <summary>For a cell of a table, a label or a line of the log.</summary>
+    public static string Line(string text) => Escape(text, kept: "");
+
+    /// <summary>Every further line is indented, so that none looks like an entry of its own.</summary>
+    public static string Message(string text)
+    {
+        var lines = Escape(text.Replace("\r\n", "\n", StringComparison.Ordinal), kept: "\n\t").Split('\n');
+        return string.Join('\n', lines.Select((line, index) => index == 0 || line is "" or [' ', ' ', ..] ? line : $"  {line}"));
+    }
+
+    /// <summary>A file's content keeps its lines. A carriage return without a line feed would overwrite its line.</summary>
+    public static string File(string text) =>
+        string.Join("\r\n", text.Split("\r\n").Select(part => Escape(part.Replace('\r', '\n'), kept: "\n\t")));
+
+    private static string Escape(string text, string kept)
+    {
+        if (IsPlain(text))
+            return text;
+        var escaped = new StringBuilder(text.Length);
+        foreach (var character in text)
+            if (IsControl(character) && !kept.Contains(character))
+                escaped.Append($"\\u{(int)character:x4}");
+            else
+                escaped.Append(character);
+        return escaped.ToString();
+    }
+
+    /// <summary>C0, DEL and C1; then the separators of lines, and the marks that change the direction of text.</summary>
+    private static bool IsControl(char character) => char.IsControl(character)
+        || character is '\u061c' or '\u200e' or '\u200f' or (>= '\u2028' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
+}
