@@ -62,12 +62,25 @@ internal sealed class DataImport(DataPlace place)
             await place.RefuseFullAsync(cancellationToken);
             var key = export.Open(passphrase());
             await export.CheckAsync(key, cancellationToken);
-            var tables = export.Tables(key).ToAsyncEnumerable();
-            return (await place.FillAsync(export.Header.Schema, tables, cancellationToken), export.Header);
+            return (await FillAsync(export, key, file.FullName, cancellationToken), export.Header);
         }
         catch (DbException exception)
         {
             throw place.Explain(exception);
+        }
+    }
+
+    private async Task<long> FillAsync(ExportReader export, ExportKey key, string file, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await place.FillAsync(export.Header.Schema, export.Tables(key).ToAsyncEnumerable(), cancellationToken);
+        }
+        // An unknown table, or rows of format 0 without the columns and types that their conversion reads.
+        catch (Exception exception) when (exception is InvalidOperationException or InvalidCastException or IndexOutOfRangeException
+            or NullReferenceException or ArgumentException or JsonException)
+        {
+            throw ExportContent.Malformed(file, exception);
         }
     }
 }

@@ -41,44 +41,31 @@ internal sealed class ExportReader
         using var chunks = new Chunks(key, _name);
         using var opened = new CryptoStream(_file, chunks, CryptoStreamMode.Read, leaveOpen: true);
         using var unpacked = new GZipStream(opened, CompressionMode.Decompress);
-        using var content = new BinaryReader(unpacked);
+        using var content = new ExportContent(unpacked, _name);
         var counts = new Dictionary<string, long>(StringComparer.Ordinal);
-        var kind = (RowKind)content.ReadByte();
+        var kind = content.Kind();
         while (kind == RowKind.Table)
         {
-            var table = content.ReadString();
-            var columns = Enumerable.Range(0, content.Read7BitEncodedInt()).Select(_ => content.ReadString()).ToList();
+            var table = content.Name();
+            var columns = content.List(content.Name);
             counts[table] = 0;
             yield return new(table, columns, Rows().ToAsyncEnumerable());
 
             IEnumerable<object?[]> Rows()
             {
-                while ((kind = (RowKind)content.ReadByte()) == RowKind.Row)
+                while ((kind = content.Kind()) == RowKind.Row)
                 {
                     counts[table]++;
-                    yield return [.. columns.Select(_ => Value(content))];
+                    yield return [.. columns.Select(_ => content.Value())];
                 }
             }
         }
 
-        var expected = kind == RowKind.End ? Enumerable.Range(0, content.Read7BitEncodedInt())
-            .Select(_ => (Table: content.ReadString(), Rows: content.Read7BitEncodedInt64())).ToList() : [];
-        if (kind != RowKind.End || unpacked.ReadByte() != -1 || opened.ReadByte() != -1 || expected.Count != counts.Count
+        var expected = kind == RowKind.End ? content.List(() => (Table: content.Name(), Rows: content.Number())) : [];
+        if (kind != RowKind.End || !content.IsAtEnd() || opened.ReadByte() != -1 || expected.Count != counts.Count
             || expected.Any(count => counts.GetValueOrDefault(count.Table, -1) != count.Rows))
             throw new ExportException($"The content of '{_name}' is not what its end says. Nothing was changed. Use another copy of it.");
     }
-
-    private static object? Value(BinaryReader content) => (ValueKind)content.ReadByte() switch
-    {
-        ValueKind.Nothing => null,
-        ValueKind.False => false,
-        ValueKind.True => true,
-        ValueKind.Integer => content.Read7BitEncodedInt64(),
-        ValueKind.Real => content.ReadDouble(),
-        ValueKind.Text => content.ReadString(),
-        ValueKind.Bytes => content.ReadBytes(content.Read7BitEncodedInt()),
-        var kind => throw new InvalidDataException($"A value begins with {kind}."),
-    };
 }
 
 /// <summary>The key of a file, and a proof that passphrase and header belong together.</summary>
