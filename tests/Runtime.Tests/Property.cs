@@ -1,6 +1,6 @@
 using CsCheck;
 
-namespace Masterplan.Tests;
+namespace Masterplan.Runtime.Tests;
 
 internal static class Property
 {

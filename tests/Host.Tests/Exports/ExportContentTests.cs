@@ -4,7 +4,7 @@ using CsCheck;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Exports;
 using Masterplan.Host.Setup;
-using Masterplan.Tests;
+using Masterplan.Runtime.Tests;
 
 namespace Masterplan.Host.Tests.Exports;
 
