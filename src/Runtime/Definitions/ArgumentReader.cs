@@ -88,6 +88,9 @@ internal static class ArgumentReader
 
 internal static class VariableTypes
 {
+    /// <summary>It also limits how deep lists are nested.</summary>
+    private const int LongestName = 200;
+
     private static readonly Dictionary<string, Type> ByName = new(StringComparer.OrdinalIgnoreCase)
     {
         ["Object"] = typeof(object),
@@ -124,6 +127,8 @@ internal static class VariableTypes
 
     public static Type? Find(string name, bool isArray)
     {
+        if (name.Length > LongestName)
+            return null;
         if (isArray)
             return Find(name, isArray: false) is { } item ? typeof(List<>).MakeGenericType(item) : null;
         if (name.EndsWith("[]", StringComparison.Ordinal))

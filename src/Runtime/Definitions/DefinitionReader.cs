@@ -14,8 +14,16 @@ internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActiv
     {
         try
         {
-            return JsonNode.Parse(json, documentOptions: Lenient) as JsonObject
+            var document = JsonNode.Parse(json, documentOptions: Lenient) as JsonObject
                 ?? throw new DefinitionException(name, [new DefinitionFault("$", "A definition is a JSON object.")]);
+            // The parser accepts half of a surrogate pair, which would throw wherever the string is first read.
+            if (json.Contains(@"\ud", StringComparison.OrdinalIgnoreCase))
+                _ = document.ToJsonString();
+            return document;
+        }
+        catch (Exception e) when (e is InvalidOperationException or ArgumentException)
+        {
+            throw new DefinitionException(name, [new DefinitionFault("$", $"A string is not valid Unicode. {e.Message}")]);
         }
         catch (JsonException e)
         {

@@ -124,9 +124,12 @@ public static class References
     {
         try
         {
-            return JsonNode.Parse(text) as JsonObject;
+            // Names and strings are decoded when they are first read, so a repeated name or broken Unicode would throw later.
+            var json = JsonNode.Parse(text, documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject;
+            _ = json?.ToJsonString();
+            return json;
         }
-        catch (JsonException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             return null;
         }
