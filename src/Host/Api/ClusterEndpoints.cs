@@ -75,16 +75,13 @@ internal static class ClusterEndpoints
         if (rows.Count == 0)
             return Results.Ok(Array.Empty<ClusterLine>());
         var offered = Task.Run(shipped.OfferedAsync, cancellationToken);
-        var clusters = rows.Select(ClusterLine.Of).ToList();
-        var updates = await offered;
-        clusters = clusters.ConvertAll(cluster => cluster with { WorkflowUpdates = updates });
-        if (isIdle)
-            return Results.Ok(clusters);
-        var underWay = await RunLine.ListAsync(instances,
+        var underWay = isIdle ? [] : (await RunLine.ListAsync(instances,
             new() { Status = WorkflowStatus.Running, DefinitionIds = ClusterWorkflows.DefinitionIds, Take = int.MaxValue },
-            cancellationToken);
-        var runs = underWay.Items.ToLookup(run => run.Cluster ?? "", StringComparer.Ordinal);
-        return Results.Ok(clusters.Select(cluster => cluster with { Run = runs[cluster.Name].FirstOrDefault() }));
+            cancellationToken)).Items;
+        var runs = underWay.ToLookup(run => run.Cluster ?? "", StringComparer.Ordinal);
+        var clusters = rows.ConvertAll(row => ClusterLine.Of(row) with { Run = runs[row.Name].FirstOrDefault() });
+        var updates = await offered;
+        return Results.Ok(clusters.ConvertAll(cluster => cluster with { WorkflowUpdates = updates }));
     }
 
     private static async Task<IResult> FindAsync(
