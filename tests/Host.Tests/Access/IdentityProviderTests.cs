@@ -59,7 +59,7 @@ public sealed class IdentityProviderTests : IAsyncDisposable
 
         groups = ["staff"];
         using (var answer = await SignInAsync(server))
-            (answer.StatusCode, await answer.Content.ReadAsStringAsync(Token)).ShouldBe((HttpStatusCode.Forbidden, $"You are '{email}', but none of your groups has a role in Masterplan, or a user with a password has this name. Ask an admin."));
+            (answer.StatusCode, await answer.Content.ReadAsStringAsync(Token)).ShouldBe((HttpStatusCode.Forbidden, $"You are '{email}', but none of your groups has a role in Masterplan, or a user with a password has this name, or it reads like another identity. Ask an admin."));
         (await StatusAsync(server)).ShouldBe(HttpStatusCode.Redirect);
         server.Accounts.Find(email).ShouldBeNull();
     }
