@@ -13,6 +13,9 @@ internal sealed class Artifacts(string folder)
     /// <summary>Its path; relative ones count from where <c>./lab</c> was called.</summary>
     public string Folder { get; } = Path.GetFullPath(folder, Environment.GetEnvironmentVariable("LAB_FOLDER") ?? Environment.CurrentDirectory);
 
+    /// <summary>The folder with the programs of the conformance tests.</summary>
+    public string Conformance => $"{Folder}/conformance";
+
     /// <summary>What Flatcar brings, and Debian has only older.</summary>
     private static readonly IReadOnlyList<string> OfSystem =
     [
@@ -28,10 +31,13 @@ internal sealed class Artifacts(string folder)
     public static IReadOnlyList<string> Images(ClusterPlan plan) => Of(plan).Images;
 
     /// <summary>What the folder lacks for a cluster.</summary>
-    public IReadOnlyList<string> Missing(ClusterPlan plan)
+    public IReadOnlyList<string> Missing(ClusterPlan plan) => [.. Binaries(plan).Where(url => !File.Exists(PathOf(url))), .. Lacking(Images(plan))];
+
+    /// <summary>Those of the images that no archive in the folder contains.</summary>
+    public IEnumerable<string> Lacking(IEnumerable<string> images)
     {
         var archived = Archives().SelectMany(Names).ToHashSet(StringComparer.Ordinal);
-        return [.. Binaries(plan).Where(url => !File.Exists(PathOf(url))), .. Images(plan).Where(image => !archived.Contains(image.Split('@')[0]))];
+        return images.Where(image => !archived.Contains(image.Split('@')[0]));
     }
 
     /// <summary>Downloads what the folder lacks for a cluster. Binaries are compared with upstream's checksums.</summary>
@@ -56,7 +62,8 @@ internal sealed class Artifacts(string folder)
     {
         if (Missing(plan) is { Count: > 0 } missing)
             throw new LabException($"'{Folder}' lacks what nodes need:\n{string.Join('\n', missing)}");
-        var files = new DirectoryInfo(Folder).GetFiles("*", SearchOption.AllDirectories).OrderBy(file => file.FullName, StringComparer.Ordinal);
+        var files = new DirectoryInfo(Folder).GetFiles("*", SearchOption.AllDirectories)
+            .Where(file => file.DirectoryName != Conformance).OrderBy(file => file.FullName, StringComparer.Ordinal);
         var key = string.Concat(files.Select(file => string.Create(CultureInfo.InvariantCulture, $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}\n")));
         return new($"{Folder}/binaries", [], await BaseImage.BuildOnceAsync("Real", key, [Folder, .. Images(plan).Where(image => image.Contains('@', StringComparison.Ordinal))]));
     }

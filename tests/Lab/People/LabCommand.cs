@@ -21,6 +21,10 @@ internal static class LabCommand
                                                  all three also take a SPEC in place of VERSION
         ./lab run NAME ARGUMENTS…                masterplan on that cluster's cloud
         ./lab kubectl NAME ARGUMENTS…            kubectl through its elastic IP
+        ./lab conformance NAME                   runs Kubernetes' conformance tests from the lab's artifacts folder, and prints the counts
+            … --parallel N                       runs N tests at once instead of 8
+            … --focus REGEX, --skip REGEX        runs only the tests whose names match, or leaves them out
+            … -- ARGUMENTS…                      passes more arguments to e2e.test
         ./lab ssh NODE COMMAND…                  a command on one of its nodes, as root over SSH
         ./lab list                               the labs that are up
         ./lab down [NAME]                        ends a lab, or all
@@ -29,6 +33,9 @@ internal static class LabCommand
 
     /// <summary>Also with the add-on that clusters get only by a spec of their own.</summary>
     private const string Autoscaler = "localhost:8443";
+
+    /// <summary>The results of conformance tests outlive their lab here.</summary>
+    private const string Results = "/var/log/masterplan-lab/conformance";
 
     /// <summary>What was downloaded stays here for the next lab.</summary>
     private static readonly Artifacts Downloaded = new("/var/cache/masterplan-lab/artifacts");
@@ -57,6 +64,7 @@ internal static class LabCommand
                 ["list"] => List(),
                 ["run", var name, .. var rest] => Inside(name, [LabCloud.Program, .. rest]),
                 ["kubectl", var name, .. var rest] => await KubectlAsync(name, rest),
+                ["conformance", var name, .. var options] => await ConformanceAsync(name, ConformanceOptions.Parse(options)),
                 ["ssh", var node, .. var command] when command.Length > 0 => Ssh(node, command),
                 ["down", .. var names] => await DownAsync(names),
                 ["image"] => await BuildImageAsync(),
@@ -110,7 +118,7 @@ internal static class LabCommand
         });
         await using (var cloud = await LabCloud.StartAsync(WithAutoscaler(plan.Spec), artifacts))
         {
-            var description = await LabDescription.OfAsync(name, cloud) with { StandIns = artifacts is null ? StandIns.Names : [] };
+            var description = await LabDescription.OfAsync(plan, cloud, artifacts);
             description.Write();
             var listing = ListNodesAsync(cloud, description, end.Token);
             var code = await BootstrapAsync(cloud, plan, end.Token);
@@ -157,13 +165,35 @@ internal static class LabCommand
     /// <summary>Runs kubectl as an administrator, as soon as the cluster has certificates.</summary>
     private static async Task<int> KubectlAsync(string name, string[] arguments)
     {
-        if (LabDescription.Find(name) is { } lab && !File.Exists(lab.Kubeconfig))
-        {
-            var text = await Tool.OutputAsync("nsenter", lab.Environment, $"--net=/run/netns/{lab.Network}", LabCloud.Program, "kubeconfig", name, "--days", "365");
-            await File.WriteAllTextAsync(lab.Kubeconfig, text);
-        }
-
+        if (LabDescription.Find(name) is { } lab)
+            await WriteKubeconfigAsync(lab);
         return Inside(name, ["kubectl", $"--kubeconfig={LabDescription.Find(name)?.Kubeconfig}", .. arguments]);
+    }
+
+    private static async Task WriteKubeconfigAsync(LabDescription lab)
+    {
+        if (File.Exists(lab.Kubeconfig))
+            return;
+        var text = await Tool.OutputAsync("nsenter", lab.Environment, $"--net=/run/netns/{lab.Network}", LabCloud.Program, "kubeconfig", lab.Name, "--days", "365");
+        await File.WriteAllTextAsync(lab.Kubeconfig, text);
+    }
+
+    private static async Task<int> ConformanceAsync(string name, ConformanceOptions options)
+    {
+        var conformance = Conformance.Of(name, LabDescription.Find(name), options, Console.Out);
+        await WriteKubeconfigAsync(conformance.Lab);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
+        var folder = string.Create(CultureInfo.InvariantCulture, $"{Results}/{name}-{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss}");
+        return await conformance.RunAsync(folder, ["nsenter", $"--net=/run/netns/{conformance.Lab.Network}"]);
+
+        void Stop(PosixSignalContext signal)
+        {
+            signal.Cancel = conformance.InterruptAsync().GetAwaiter().GetResult();
+            if (signal.Cancel)
+                Console.Error.WriteLine("Stopping the tests. Press Ctrl-C again to skip their clean-up.");
+        }
     }
 
     private static async Task<int> BuildImageAsync()

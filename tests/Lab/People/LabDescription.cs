@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 
 namespace Masterplan.Lab.People;
@@ -24,12 +25,33 @@ internal sealed record LabDescription(string Name, int Process, string Network)
     /// <summary>The programs on its nodes that are stand-ins.</summary>
     public IReadOnlyList<string> StandIns { get; init; } = [];
 
+    /// <summary>The folder with the real programs of its nodes; unset with stand-ins.</summary>
+    public string? Artifacts { get; init; }
+
+    /// <summary>The version of Kubernetes that it was built with.</summary>
+    public string Version { get; init; } = "";
+
+    /// <summary>The cluster's DNS domain.</summary>
+    public string Domain { get; init; } = "";
+
+    /// <summary>The keys of the taints that its nodes were built with.</summary>
+    public IReadOnlyList<string> Taints { get; init; } = [];
+
     /// <summary>The nodes' addresses by name.</summary>
     public Dictionary<string, string> Nodes { get; init; } = [];
 
     /// <summary>That of this process.</summary>
-    public static async Task<LabDescription> OfAsync(string name, LabCloud cloud) => new(name, System.Environment.ProcessId, Switch.Name)
+    public static async Task<LabDescription> OfAsync(ClusterPlan plan, LabCloud cloud, Artifacts? artifacts) => new(plan.Name, System.Environment.ProcessId, Switch.Name)
     {
+        StandIns = artifacts is null ? Linux.StandIns.Names : [],
+        Artifacts = artifacts?.Folder,
+        Version = plan.Spec.Kubernetes.Version,
+        Domain = plan.Spec.Kubernetes.ClusterDomain,
+        Taints =
+        [
+            "node-role.kubernetes.io/control-plane",
+            .. plan.AllNodes.SelectMany(node => node.Pool.Taints).Select(taint => NodeTaint.Parse(taint)!.Key).Distinct(),
+        ],
         Key = await LabKey.CreateAsync(cloud),
         Kubeconfig = Path.Combine(cloud.Folder, "kubeconfig"),
         Environment = new(cloud.Environment),
