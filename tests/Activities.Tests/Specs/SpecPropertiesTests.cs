@@ -4,10 +4,10 @@ using CsCheck;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Tests;
 
 namespace Masterplan.Activities.Tests.Specs;
 
-/// <summary>The same cases at each run. With MASTERPLAN_FUZZ_SECONDS, each property tries random ones for that long.</summary>
 public sealed class SpecPropertiesTests
 {
     private const int Cases = 200;
@@ -48,14 +48,14 @@ public sealed class SpecPropertiesTests
         Gen.OneOf<string>(Pieces).Array[1, 20].Select(pieces => Encoding.Unicode.GetBytes(string.Concat(pieces))));
 
     [Fact]
-    public void A_written_spec_is_read_back_from_yaml_and_json() => Hold(Specs, spec =>
+    public Task A_written_spec_is_read_back_from_yaml_and_json() => Specs.HoldsAsync(Cases, spec =>
     {
         Values(ClusterSpecReader.Read(SpecWriter.Write(spec), "demo")).ShouldBe(Values(spec));
         Values(ClusterSpecReader.Read(Values(spec), "demo")).ShouldBe(Values(spec));
     }, Values);
 
     [Fact]
-    public void Any_bytes_give_a_spec_or_a_refusal() => Hold(Files, bytes =>
+    public Task Any_bytes_give_a_spec_or_a_refusal() => Files.HoldsAsync(Cases, bytes =>
     {
         var yaml = SpecText.Decode(bytes);
         try
@@ -71,8 +71,8 @@ public sealed class SpecPropertiesTests
     }, bytes => JsonSerializer.Serialize(SpecText.Decode(bytes)));
 
     [Fact]
-    public void An_edit_of_any_readable_text_changes_only_its_fields() =>
-        Hold(Gen.OneOf(Damaged, Specs.Select(SpecWriter.Write)), yaml =>
+    public Task An_edit_of_any_readable_text_changes_only_its_fields() =>
+        Gen.OneOf(Damaged, Specs.Select(SpecWriter.Write)).HoldsAsync(Cases, yaml =>
         {
             var (spec, _, faults) = ClusterSpecReader.Bind(yaml, "demo", isStored: false);
             if (faults.Count > 0)
@@ -89,21 +89,4 @@ public sealed class SpecPropertiesTests
     }
 
     private static string Values(ClusterSpec spec) => JsonSerializer.Serialize(spec);
-
-    /// <summary>CsCheck's own seed fixes only the first case.</summary>
-    private static void Hold<T>(Gen<T> inputs, Action<T> property, Func<T, string> print)
-    {
-        if (int.TryParse(Environment.GetEnvironmentVariable("MASTERPLAN_FUZZ_SECONDS"), out var seconds))
-        {
-            inputs.Sample(property, time: seconds, threads: 1, print: print);
-            return;
-        }
-
-        var random = new PCG(1, 31);
-        for (var round = 0; round < Cases; round++)
-        {
-            var input = inputs.Generate(random, null, out _);
-            Should.NotThrow(() => property(input), print(input));
-        }
-    }
 }
