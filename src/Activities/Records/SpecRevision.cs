@@ -15,11 +15,8 @@ public static class SpecRevision
             return stored.Keep();
         var yaml = stored is null ? request.Yaml : isNewText ? stored.Translated(request.Yaml) : stored.EditableYaml();
         var next = Resolve(yaml);
-        if (isNewText)
-        {
-            yaml = WithAutoscaled(yaml, next.Spec, stored?.LastKnown);
-            next = Resolve(yaml);
-        }
+        if (isNewText && WithAutoscaled(yaml, next.Spec, stored?.LastKnown) is var edited && edited != yaml)
+            (yaml, next) = (edited, Resolve(edited));
 
         if (request.Workers > 0)
         {
@@ -66,18 +63,19 @@ public static class SpecRevision
     /// <summary>cluster-autoscaler decides how many workers a pool has, whatever an older file says.</summary>
     private static string WithAutoscaled(string yaml, ClusterSpec wanted, ClusterSpec? current)
     {
+        var (pools, numbers) = (current?.PoolsOfWorkers(), new List<PoolNumbers>());
         foreach (var (path, name, pool) in wanted.PoolsOfWorkers().Where(pool => pool.Pool.Autoscale.IsOn()))
         {
-            var held = current?.PoolsOfWorkers().FirstOrDefault(known => known.Name == name).Pool;
+            var held = pools?.FirstOrDefault(known => known.Name == name).Pool;
             if (held is null && pool.Count > pool.Autoscale.Max)
                 throw new ConfigurationException($"The spec of cluster '{wanted.Name}'", $"{path}.count",
                     $"{pool.Count} workers are more than autoscale.max allows; use {pool.Autoscale.Min} to {pool.Autoscale.Max}.");
             held ??= pool;
             var count = Math.Max(held.Count, pool.Autoscale.Min);
-            yaml = SpecEditor.WithNumbers(yaml, name, pool, count, Skipped(held with { Autoscale = pool.Autoscale }, count));
+            numbers.Add(new(name, pool, count, Skipped(held with { Autoscale = pool.Autoscale }, count)));
         }
 
-        return yaml;
+        return SpecEditor.WithNumbers(yaml, numbers);
     }
 
     /// <summary>An autoscaled pool uses skipped numbers again. Otherwise, its list would never end.</summary>
@@ -94,23 +92,25 @@ public static class SpecRevision
             faults.Add(new("masters.count",
                 $"The cluster has {current.Masters.Count} masters. Masters can be added and replaced, but not removed."));
         var workers = new ClusterPlan(wanted).Workers.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        var leftOut = new ClusterPlan(current).Workers.Where(node => !workers.Contains(node.Name))
+            .ToLookup(node => node.PoolName, node => node.Name, StringComparer.Ordinal);
+        var (wantedPools, currentPools) = (wanted.PoolsOfWorkers(), current.Pools());
         foreach (var (_, pool, held) in current.PoolsOfWorkers())
         {
-            var (path, _, next) = wanted.PoolsOfWorkers().FirstOrDefault(other => other.Name == pool, ("workerPools", pool, new()));
+            var (path, _, next) = wantedPools.FirstOrDefault(other => other.Name == pool, ("workerPools", pool, new()));
             var option = pool == ClusterPlan.Word(NodeRole.Worker) ? "" : $"--pool {pool} ";
             if (next.Count < held.Count)
                 faults.Add(new($"{path}.count",
                     $"The cluster has {held.Count} workers{(option.Length > 0 ? $" in pool '{pool}'" : "")}; this command only adds, "
                         + $"and {next.Count} are fewer. Run `masterplan worker-remove {name} {option}--workers {next.Count}` to remove."));
-            else if (new ClusterPlan(current).WorkersOf(pool).Select(node => node.Name).Where(node => !workers.Contains(node))
-                .ToList() is { Count: > 0 } lost)
+            else if (leftOut[pool].ToList() is { Count: > 0 } lost)
                 faults.Add(new($"{path}.skip",
                     $"The spec leaves out {string.Join(", ", lost)}. Write `skip: [{string.Join(", ", held.Skip)}]` to keep them, or "
                         + $"remove them with `masterplan worker-remove {name} --node {string.Join(" --node ", lost)}`."));
         }
 
         foreach (var (path, pool, next) in wanted.Pools())
-            if (current.Pools().Any(held => held.Name == pool && held.Pool.Count > 0 && held.Pool.AntiAffinity != next.AntiAffinity))
+            if (currentPools.Any(held => held.Name == pool && held.Pool.Count > 0 && held.Pool.AntiAffinity != next.AntiAffinity))
                 faults.Add(new($"{path}.antiAffinity", "It cannot be changed for existing nodes. Keep it, or use a new pool for workers."));
         if (KubernetesVersion.TryParse(current.Etcd.Version, out var running)
             && KubernetesVersion.TryParse(wanted.Etcd.Version, out var etcd) && etcd < running)

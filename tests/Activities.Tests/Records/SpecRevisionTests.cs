@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Tests.Records;
@@ -90,6 +91,45 @@ public sealed class SpecRevisionTests
         Should.Throw<ConfigurationException>(() => SpecRevision.Next(known, "demo", Spec(5), 0)).Faults.Single().Path.ShouldBe("workerPools[0].count");
 
         static string Spec(int count) => $"addOns: {{autoscaler: 'server:8443'}}\nworkerPools: [{{name: gpu, count: {count}, autoscale: {{min: 1, max: 2}}}}]";
+    }
+
+    [Theory]
+    [InlineData("- {name: a, autoscale: {min: 2, max: 9}} # first\n- name: b\n  count: 0\n  autoscale: {min: 1, max: 9}",
+        "- {skip: [2], count: 4, name: a, autoscale: {min: 2, max: 9}} # first\n- name: b\n  count: 1\n  autoscale: {min: 1, max: 9}")]
+    [InlineData("- &a {name: a, count: 0, autoscale: {max: 9}}\n- {<<: *a, name: b, autoscale: {min: 1, max: 9}}", null)]
+    [InlineData("- name: a\n  count: &n 0\n  autoscale: {max: 9}\n- name: b\n  count: *n\n  autoscale: {min: 1, max: 9}", null)]
+    public void Each_autoscaled_pool_gets_its_own_numbers(string pools, string? edited)
+    {
+        const string Head = "addOns: {autoscaler: 'server:8443'}\nworkerPools:\n";
+        var known = Row(yaml: Head + "- {name: a, count: 4, skip: [2], autoscale: {max: 9}}");
+        var next = SpecRevision.Revise(known, "demo", new(Head + pools));
+        next.Spec.WorkerPools.Select(pool => $"{pool.Count} [{string.Join(',', pool.Skip)}]").ShouldBe(["4 [2]", "1 []"]);
+        if (edited is not null)
+            next.Yaml.ShouldBe(Head + edited);
+    }
+
+    /// <summary>Allocated bytes measure the work, whatever else the machine does.</summary>
+    [Fact]
+    public void Refusing_a_late_fault_after_100_autoscaled_pools_costs_a_few_readings_of_the_spec()
+    {
+        var known = Row(yaml: Spec("count: 40, skip: [2], "));
+        var wanted = Spec("") + "kubernetes: {clusterDomain: other.local}";
+
+        var reading = Allocated(() => ClusterSpecReader.Read(wanted, "demo"));
+        var refusing = Allocated(() => RefusedPath(known, wanted).ShouldBe("kubernetes.clusterDomain"));
+
+        (refusing / reading).ShouldBeLessThan(30);
+
+        static string Spec(string numbers) => "addOns: {autoscaler: 'server:8443'}\nnetwork: {podCidr: 10.128.0.0/9}\nworkerPools:\n"
+            + string.Concat(Enumerable.Range(1, 100).Select(pool => $"- {{name: p{pool}, {numbers}autoscale: {{min: 1, max: 45}}}}\n"));
+
+        static long Allocated(Action work)
+        {
+            work();
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            work();
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
     }
 
     [Theory]
