@@ -26,7 +26,12 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
     /// <summary>Null if the host answers other processes.</summary>
     public OwnServer? Own => Services.GetRequiredService<IServer>() as OwnServer;
 
-    public static async Task<MasterplanHost> CreateAsync(HostSetup setup, CancellationToken cancellationToken)
+    public static Task<MasterplanHost> CreateAsync(HostSetup setup, CancellationToken cancellationToken) =>
+        CreateAsync(setup, replace: null, cancellationToken);
+
+    /// <summary>Tests replace single services.</summary>
+    public static async Task<MasterplanHost> CreateAsync(
+        HostSetup setup, Action<IServiceCollection>? replace, CancellationToken cancellationToken)
     {
         ThreadPool.GetMinThreads(out var threads, out var others);
         ThreadPool.SetMinThreads(Math.Max(threads, FewestThreads), others);
@@ -35,7 +40,7 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
                 TimeProvider.System, cancellationToken);
         if (setup.Cloud is not null)
             _ = Task.Run(PrepareQueries, CancellationToken.None);
-        var app = Build(setup);
+        var app = Build(setup, replace);
         var definitions = Task.CompletedTask;
         try
         {
@@ -85,7 +90,7 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
         _ = context.Clusters.AsNoTracking().OrderBy(row => row.Name).ToQueryString();
     }
 
-    private static WebApplication Build(HostSetup setup)
+    private static WebApplication Build(HostSetup setup, Action<IServiceCollection>? replace)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         // EF Core also logs lost races. Real errors are thrown.
@@ -106,6 +111,7 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
                         https => (https.ServerCertificate, https.ServerCertificateChain) = (certificate.Leaf, certificate.Chain)));
         builder.AddTelemetry();
         builder.Services.AddMasterplan(setup).AddWeb(setup);
+        replace?.Invoke(builder.Services);
         if (setup.Role == HostRole.Answers)
             builder.Services.RemoveAll<IHostedService>().AddSingleton<IServer, OwnServer>();
         var app = builder.Build();

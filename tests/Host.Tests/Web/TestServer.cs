@@ -51,10 +51,11 @@ internal sealed class TestServer : IAsyncDisposable
 
     /// <summary>A server with a rehearsal to work on, and the workflows that come with the program.</summary>
     /// <param name="speed">Simulated seconds a second.</param>
-    public static async Task<TestServer> StartWithCloudAsync(double speed = 600)
+    /// <param name="replace">Replaces services of the host.</param>
+    public static async Task<TestServer> StartWithCloudAsync(double speed = 600, Action<IServiceCollection>? replace = null)
     {
         var folder = new TemporaryFolder();
-        return await StartAsync(await RunningRehearsal.StartAsync(new RehearsalOptions { DataFolder = folder.Path, Speed = speed }, new SimulatedNodesModule(), Token), folder);
+        return await StartAsync(await RunningRehearsal.StartAsync(new RehearsalOptions { DataFolder = folder.Path, Speed = speed }, new SimulatedNodesModule(), Token), folder, replace);
     }
 
     /// <summary>A server on what lies in a folder, which is gone with it.</summary>
@@ -68,14 +69,14 @@ internal sealed class TestServer : IAsyncDisposable
         return await StartAsync(null, folder);
     }
 
-    private static async Task<TestServer> StartAsync(RunningRehearsal? rehearsal, TemporaryFolder folder)
+    private static async Task<TestServer> StartAsync(RunningRehearsal? rehearsal, TemporaryFolder folder, Action<IServiceCollection>? replace = null)
     {
         Environment.SetEnvironmentVariable("MASTERPLAN_KEYS", Keys);
         Environment.SetEnvironmentVariable("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES", "true");
         var data = new DataFolder(folder.Path);
         var cloud = rehearsal?.Description is { } found ? new CloudLink(true, Task.FromResult(found.AsCloud())) : null;
         var setup = new HostSetup(data, HostRole.Serves, "http://127.0.0.1:0") { Cloud = cloud, FiresSchedules = false };
-        var server = new TestServer(folder, await MasterplanHost.CreateAsync(setup, Token), rehearsal);
+        var server = new TestServer(folder, await MasterplanHost.CreateAsync(setup, replace, Token), rehearsal);
         await server.Services.GetRequiredService<AccessStore>().ChangeAsync(list => list with { Users = Users });
         await server.host.StartAsync(Token);
         server.Client = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false, UseCookies = false }) { BaseAddress = server.Address };
