@@ -86,6 +86,7 @@ internal static class ApiEndpoints
     public static void MapApi(this IEndpointRouteBuilder app)
     {
         var api = app.MapGroup("/api").Demand(AccessRole.Viewer).AddEndpointFilter<ProblemFilter>();
+        ((IEndpointConventionBuilder)api).Finally(BoundBodies.Check);
         api.MapClusters();
         api.MapRuns();
         api.MapShippedWorkflows();

@@ -228,7 +228,7 @@ internal sealed record PlanRequest(
     public string ToYaml() => Spec switch
     {
         null => "",
-        JsonValue text => RequestJson.Checked(text).ToString(),
-        _ => RequestJson.Checked(Spec).ToJsonString(),
+        JsonValue text => text.ToString(),
+        _ => Spec.ToJsonString(),
     };
 }

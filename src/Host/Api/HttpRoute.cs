@@ -78,6 +78,7 @@ internal static class RequestReader
         var text = await reader.ReadToEndAsync(request.HttpContext.RequestAborted);
         if (text.Length == 0 || !request.HasJsonContentType())
             return text.Length == 0 ? null : text;
+        JsonBody.Check(Encoding.UTF8.GetBytes(text));
         try
         {
             return JsonNode.Parse(text);

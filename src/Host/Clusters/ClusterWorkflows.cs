@@ -112,12 +112,25 @@ internal static class RunInputReader
     private static IEnumerable<KeyValuePair<string, JsonNode?>> Members(object? content) => content switch
     {
         null => [],
-        JsonObject json => RequestJson.Checked(json),
+        JsonObject json => Members(json),
         IReadOnlyDictionary<string, string> form =>
             form.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)JsonValue.Create(pair.Value))),
         _ => throw new ConfigurationException(Subject, "",
             "Its body is not a JSON object. Send Content-Type: application/json and, as an example, {\"cluster\": \"demo\"}."),
     };
+
+    /// <summary>The parser accepts a repeated name, which throws when the object is first read.</summary>
+    private static KeyValuePair<string, JsonNode?>[] Members(JsonObject json)
+    {
+        try
+        {
+            return [.. json];
+        }
+        catch (ArgumentException)
+        {
+            throw new ConfigurationException(Subject, "", "Its body names an input twice. Remove one of them.");
+        }
+    }
 
     /// <summary>An object for a text input stays JSON, which is YAML too.</summary>
     private static bool TryConvert(string type, JsonNode value, out object? converted)

@@ -7,6 +7,8 @@ internal static class Body
     public static async Task<T> ReadAsync<T>(HttpRequest request)
     {
         var isEmpty = request.ContentLength is 0 || !request.HasJsonContentType() && request.ContentLength is null;
+        if (!isEmpty)
+            await JsonBody.CheckAsync(request);
         try
         {
             return (isEmpty ? default
@@ -21,6 +23,7 @@ internal static class Body
 
     public static async Task<JsonObject> ReadObjectAsync(HttpRequest request)
     {
+        await JsonBody.CheckAsync(request);
         try
         {
             var strict = new JsonDocumentOptions { AllowDuplicateProperties = false };
