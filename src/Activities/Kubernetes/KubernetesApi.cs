@@ -37,6 +37,15 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
     public async Task<IReadOnlyList<V1Pod>> PodsOnAsync(string node, CancellationToken cancellationToken = default) =>
         [.. (await ReadAsync<V1PodList>($"/api/v1/pods?fieldSelector=spec.nodeName%3D{node}", cancellationToken)).Items];
 
+    internal async Task<IReadOnlyList<V1Pod>> PodsOfAsync(JsonObject deployment, CancellationToken cancellationToken) =>
+        [.. (await ReadAsync<V1PodList>(PodsPath(deployment), cancellationToken)).Items];
+
+    internal static string PodsPath(JsonObject deployment)
+    {
+        var labels = deployment["spec"]!["selector"]!["matchLabels"]!.AsObject().Select(label => $"{label.Key}%3D{label.Value}");
+        return $"/api/v1/namespaces/{deployment["metadata"]!["namespace"]}/pods?labelSelector={string.Join(',', labels)}";
+    }
+
     public async Task<JsonObject?> GetAsync(string path, CancellationToken cancellationToken = default)
     {
         using var response = await http.GetAsync(path, cancellationToken);

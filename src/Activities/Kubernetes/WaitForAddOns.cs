@@ -50,10 +50,7 @@ public sealed class WaitForAddOns : ClusterActivity
 
     private static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment)
     {
-        var labels = deployment["spec"]!["selector"]!["matchLabels"]!.AsObject().Select(label => $"{label.Key}%3D{label.Value}");
-        var pods = await api.ItemsAsync(
-            $"/api/v1/namespaces/{deployment["metadata"]!["namespace"]}/pods?labelSelector={string.Join(',', labels)}",
-            scope.CancellationToken);
+        var pods = await api.ItemsAsync(KubernetesApi.PodsPath(deployment), scope.CancellationToken);
         var obstacles = pods.SelectMany(pod => Items(pod, "conditions").Where(condition => $"{condition?["type"]}" == "PodScheduled")
             .Concat(Items(pod, "containerStatuses").Select(container => container?["state"]?["waiting"])));
         return obstacles.FirstOrDefault(one => $"{one?["message"]}".Length > 0) is { } first

@@ -12,6 +12,12 @@ internal sealed class FakeKubernetes : HttpMessageHandler, IKubernetesClients
     /// <summary>Null when it is not registered.</summary>
     public V1Node? Node { get; set; }
 
+    /// <summary>The addresses of API servers that are not ready.</summary>
+    public HashSet<string> Unready { get; } = [];
+
+    /// <summary>The answer to a list of nodes.</summary>
+    public List<V1Node> Nodes { get; } = [];
+
     public List<V1Pod> Pods { get; } = [];
 
     public List<string> Calls { get; } = [];
@@ -32,7 +38,9 @@ internal sealed class FakeKubernetes : HttpMessageHandler, IKubernetesClients
 
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) => Task.FromResult((request.Method.Method, request.RequestUri!.Segments[^1]) switch
     {
+        ("GET", "readyz") when Unready.Contains(request.RequestUri.Host) => Answer(HttpStatusCode.InternalServerError, "readyz check failed"),
         ("GET", "readyz") => Answer(HttpStatusCode.OK, "ok"),
+        ("GET", "nodes") => Answer(HttpStatusCode.OK, KubernetesJson.Serialize(new V1NodeList { Items = Nodes })),
         ("GET", "pods") => Answer(HttpStatusCode.OK, KubernetesJson.Serialize(new V1PodList { Items = Pods })),
         ("POST", "eviction") => Evict(request.RequestUri.Segments[^2].TrimEnd('/')),
         (_, var name) when Node is null || Node.Metadata.Name != name => Answer(HttpStatusCode.NotFound, "{}"),
