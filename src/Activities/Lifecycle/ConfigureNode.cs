@@ -1,4 +1,5 @@
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Lifecycle;
 
@@ -62,13 +63,26 @@ public sealed class ConfigureNode : NodeActivity
         await scope.UploadAsync(node, certificates);
         changes = changes with { Files = [.. changes.Files.Except(certificates)] };
         var owner = TurnOf(scope, node.Name);
+        var hasBegun = await IsInTurnAsync(scope, node.Name);
         var holding = await scope.DisruptionLock.TakeAsync(scope.Cluster, owner, $"changing what runs on '{node.Name}'",
             scope.CancellationToken);
         if (holding.Owner != owner)
             return Progress.NotYet($"Node '{node.Name}' waits for the disruption lock, which "
                 + $"run '{holding.Owner}' holds for {holding.Purpose}");
+        // A master that waits for others releases the lock, because their repair may need it.
         if (await TakesAwayAsync(scope, node, changes) && await ObstacleAsync(scope, node) is { } obstacle)
+        {
+            if (!hasBegun)
+                await scope.DisruptionLock.ReleaseAsync(scope.Cluster, owner, scope.CancellationToken);
             return Progress.NotYet($"Node '{node.Name}' waits to be changed until {obstacle}");
+        }
+
+        if (await LastApiServer.ObstacleAsync(scope, node, changes.StaticPods) is { } needed)
+        {
+            await scope.DisruptionLock.ReleaseAsync(scope.Cluster, owner, scope.CancellationToken);
+            return needed;
+        }
+
         // Files must exist before pods restart, and infra-etcd must run again before a pod stops.
         await ApplyAsync(scope, node, desired, changes, []);
         if (RestartsEtcd(changes))

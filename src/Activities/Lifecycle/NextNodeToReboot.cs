@@ -119,8 +119,13 @@ public sealed class RebootNode : NodeActivity
             throw new NodeException($"Node '{node.Name}' has rebooted (boot {boot} after {before}) and asks for "
                 + $"another reboot: {Flag} exists. Look at `journalctl -u update-engine` there, then retry the step.", isTransient: false);
         if ((await node.RunAsync(IsShuttingDown, scope.CancellationToken)).Output.Trim() != "b true")
+        {
+            if (await LastApiServer.ObstacleAsync(scope, node.Name) is { } needed)
+                return needed;
             await scope.ChangeAsync([new(ChangeKind.Restart, $"{node.Name}: reboot")],
                 () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
+        }
+
         return Progress.NotYet($"Node '{node.Name}' is rebooting", TimeSpan.FromSeconds(5));
     }
 

@@ -19,6 +19,8 @@ public sealed class DrainAndUpgradeNode : NodeActivity
         await OutdatedRecords.AdoptKeysAsync(scope, machine);
         var desired = await scope.ConfigurationAsync(name, version);
         desired = desired with { StaticPods = [.. desired.StaticPods.Where(pod => pod.Name != StaticPods.Etcd)] };
+        if (await LastApiServer.ObstacleAsync(scope, machine, desired.StaticPods) is { } needed)
+            return needed;
         // An only master has no API server meanwhile, so nothing before this may need one.
         var stopping = isDue ? await StaticPodChange.ReplaceAsync(scope, machine, desired.StaticPods) : null;
         if (await scope.FindApiServerAsync() is not { } api)

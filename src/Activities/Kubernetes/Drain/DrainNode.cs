@@ -12,6 +12,9 @@ public sealed class DrainNode : NodeActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        // A drained master is rebooted or deleted next.
+        if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
+            return needed;
         var forGood = scope.Context.Get(ForGood);
         var api = await scope.AnyApiServerAsync();
         var node = forGood ? await api.NodeAsync(name, scope.CancellationToken) : await NodeDrain.RegisteredAsync(scope, api, name);
