@@ -43,7 +43,7 @@ public static class UpgradeFindings
         return findings;
     }
 
-    private static async Task<bool> HasEndpointAsync(KubernetesApi api, string space, string name, CancellationToken cancellationToken) =>
+    internal static async Task<bool> HasEndpointAsync(KubernetesApi api, string space, string name, CancellationToken cancellationToken) =>
         (await api.ItemsAsync(
             $"/apis/discovery.k8s.io/v1/namespaces/{space}/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D{name}",
             cancellationToken))

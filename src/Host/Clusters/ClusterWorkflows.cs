@@ -30,6 +30,15 @@ internal static class ClusterWorkflows
         new("cluster-teardown", [Cluster], checks => checks.KnownAsync()) { Later = [DeleteVolumes] },
     ];
 
+    /// <summary>Shown before every restore.</summary>
+    public static IReadOnlyList<string> EffectsOfRestore { get; } =
+    [
+        "Nothing can be changed for up to a minute.",
+        "Pods that were created or replaced since the backup are stopped, and those of the backup start again. "
+            + "Their Services may be unavailable for a minute or more.",
+        "Admission webhooks that could block the restore fail open until their backend is ready.",
+    ];
+
     /// <summary>A cluster has at most one run of these under way.</summary>
     public static IReadOnlyList<string> DefinitionIds { get; } = [.. All.Select(workflow => workflow.DefinitionId)];
 

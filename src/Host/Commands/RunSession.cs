@@ -18,6 +18,8 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         var input = more.Prepend((ClusterWorkflows.Cluster, parsed.GetValue(CommonOptions.Cluster))).ToDictionary();
         if (parsed.GetValue(CommonOptions.Webhook) is { } webhook)
             input[ClusterWorkflows.Webhook] = webhook;
+        if (definitionId == "cluster-restore")
+            await Console.Error.WriteLineAsync($"During a restore: {string.Join(' ', ClusterWorkflows.EffectsOfRestore)}");
         if (await session.IsDeclinedAsync(definitionId, input, cancellationToken))
             return ExitCodes.Cancelled;
         var answer = await host.PostAsync<JsonObject>($"workflows/{definitionId}?rejoin=true",

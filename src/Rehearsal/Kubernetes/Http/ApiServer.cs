@@ -8,6 +8,8 @@ namespace Masterplan.Rehearsal.Kubernetes.Http;
 public sealed class ApiServer(ApiCluster cluster, string machine, string version, X509Certificate2 certificate, Authenticator authenticator,
     bool authorizes, Func<bool> hasStorage)
 {
+    private bool _hasStarted = CanStart(cluster);
+
     public ApiCluster Cluster => cluster;
 
     public string Machine => machine;
@@ -26,6 +28,12 @@ public sealed class ApiServer(ApiCluster cluster, string machine, string version
 
     /// <summary>Without etcd, nearly every request fails.</summary>
     public bool HasStorage => hasStorage();
+
+    /// <summary>A starting server repairs the addresses of Services. Until that succeeds, it serves requests but is not ready.</summary>
+    public bool HasStarted => _hasStarted = _hasStarted || CanStart(cluster);
+
+    private static bool CanStart(ApiCluster cluster) =>
+        AdmissionWebhooks.Failing(cluster, new("create", "networking.k8s.io", "ipaddresses", "", "", "")) is null;
 
     public bool Allows(UserInfo user, AccessRequest request) => !authorizes || cluster.Rbac.Allows(user, request);
 

@@ -2,6 +2,8 @@ namespace Masterplan.Rehearsal.Kubernetes.Http;
 
 public sealed class RequestHandler(ApiServer server)
 {
+    private const string RepairCheck = "poststarthook/start-service-ip-repair-controllers";
+
     private readonly ResourceHandler _resources = new(server);
     private readonly DiscoveryDocuments _discovery = new(server.Cluster.Types);
     private readonly OpenApiDocuments _openApi = new(server.Cluster.Types);
@@ -24,6 +26,9 @@ public sealed class RequestHandler(ApiServer server)
                 await ServePath(context, path);
             else if (!server.HasStorage)
                 throw new ApiException(500, "InternalError", "etcdserver: request timed out");
+            else if (AdmissionWebhooks.Failing(server.Cluster, access) is { } webhook)
+                throw new ApiException(500, "InternalError",
+                    $"Internal error occurred: failed calling webhook \"{webhook}\": failed to call webhook: no backend answers");
             else
                 await _resources.Serve(context, info, user);
         }
@@ -100,7 +105,8 @@ public sealed class RequestHandler(ApiServer server)
 
     private Task Health(HttpContext context, string path)
     {
-        var ready = server.HasStorage;
+        var failed = !server.HasStorage ? "etcd" : !server.HasStarted ? RepairCheck : null;
+        var ready = failed is null;
         var verbose = context.Request.Query.ContainsKey("verbose") || !ready;
         var name = path.TrimStart('/').Split('/')[0];
         var checks = new StringBuilder();
@@ -108,9 +114,9 @@ public sealed class RequestHandler(ApiServer server)
             in new[]
             {
                 "ping", "log", "etcd", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-apiextensions-informers", "informer-sync",
-                "shutdown",
+                RepairCheck, "shutdown",
             })
-            checks.Append(check == "etcd" && !ready ? $"[-]{check} failed: reason withheld\n" : $"[+]{check} ok\n");
+            checks.Append(check == failed ? $"[-]{check} failed: reason withheld\n" : $"[+]{check} ok\n");
         checks.Append(ready ? $"{name} check passed\n" : $"{name} check failed\n");
         context.Response.StatusCode = ready ? 200 : 500;
         return WriteBytes(context, Encoding.UTF8.GetBytes(verbose ? checks.ToString() : "ok"), "text/plain; charset=utf-8");

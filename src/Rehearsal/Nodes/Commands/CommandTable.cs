@@ -15,6 +15,8 @@ public sealed class CommandTable
         _programs["ip"] = invocation => Task.FromResult(ShowInterface(invocation));
         _programs["networkctl"] = invocation => Task.FromResult(invocation.Arguments is ["reload"] ? Ok() : Fail(1, "Unknown verb."));
         _programs["findmnt"] = invocation => Task.FromResult(FindMount(invocation));
+        _programs["iptables"] = invocation => Task.FromResult(invocation.Has("--jump") ? Ok() : Fail(2, "iptables: no rule given"));
+        _programs["curl"] = invocation => Task.FromResult(AskWebhook(invocation));
         _programs["ss"] = _ => Task.FromResult(ListPorts());
         _programs["systemctl"] = new SystemctlCommand(machine).Run;
         _programs["crictl"] = new CrictlCommand(machine).Run;
@@ -73,6 +75,9 @@ public sealed class CommandTable
         var index = _machine.Addresses.ToList().IndexOf(address);
         return Ok(index < 0 ? "" : $"{index + 2}: eth{index}    inet {address}/22 scope global dynamic eth{index}\n");
     }
+
+    private static CommandResult AskWebhook(Invocation invocation) =>
+        invocation.Arguments is [.., "--url", var url] && AdmissionWebhooks.Answers(url) ? Ok() : Fail(7, "curl: (7) Failed to connect");
 
     private CommandResult FindMount(Invocation invocation) => invocation.Arguments is ["--source", var source]
         && Encoding.UTF8.GetString(_machine.Disk.Read("/etc/mtab") ?? []).Contains($"{source} ", StringComparison.Ordinal)

@@ -1,0 +1,61 @@
+namespace Masterplan.Activities.Kubernetes.Admission;
+
+/// <summary>A validating or mutating configuration. No webhook is ever called for these objects, so they can always be changed.</summary>
+internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
+{
+    /// <summary>Lists the webhooks that failed closed before a restore, separated by commas.</summary>
+    public const string Annotation = "masterplan/failed-closed";
+
+    private const string Group = "/apis/admissionregistration.k8s.io/v1";
+
+    private static readonly string[] Plurals = ["validatingwebhookconfigurations", "mutatingwebhookconfigurations"];
+
+    public string Name => $"{Live["metadata"]!["name"]}";
+
+    public IEnumerable<JsonObject> Webhooks => (Live["webhooks"] as JsonArray ?? []).OfType<JsonObject>();
+
+    public IReadOnlyList<string> Relaxed =>
+        $"{Live["metadata"]!["annotations"]?[Annotation]}".Split(',', StringSplitOptions.RemoveEmptyEntries);
+
+    public static async Task<IReadOnlyList<WebhookConfiguration>> ListAsync(KubernetesApi api, CancellationToken cancellationToken)
+    {
+        var found = new List<WebhookConfiguration>();
+        foreach (var plural in Plurals)
+        {
+            var items = await api.ItemsAsync($"{Group}/{plural}", cancellationToken);
+            found.AddRange(items.Select(item => new WebhookConfiguration(plural, item)));
+        }
+
+        return found;
+    }
+
+    public static string NameOf(JsonObject webhook) => $"{webhook["name"]}";
+
+    public static bool FailsClosed(JsonObject webhook) => (string?)webhook["failurePolicy"] != "Ignore";
+
+    /// <summary>These webhooks fail open afterwards. Others that were relaxed fail closed again.</summary>
+    public Task RelaxOnlyAsync(ClusterScope scope, KubernetesApi api, IReadOnlyList<string> names, string change)
+    {
+        var webhooks = Webhooks.Select(webhook => webhook.DeepClone().AsObject()).ToList();
+        foreach (var webhook in webhooks)
+        {
+            if (names.Contains(NameOf(webhook)))
+                webhook["failurePolicy"] = "Ignore";
+            else if (Relaxed.Contains(NameOf(webhook)))
+                webhook["failurePolicy"] = "Fail";
+        }
+
+        var patch = new JsonObject
+        {
+            ["metadata"] = new JsonObject
+            {
+                // The patch replaces the whole list, so it must fail if somebody has changed it since.
+                ["resourceVersion"] = Live["metadata"]!["resourceVersion"]?.DeepClone(),
+                ["annotations"] = new JsonObject { [Annotation] = names.Count == 0 ? null : string.Join(',', names) },
+            },
+            ["webhooks"] = new JsonArray([.. webhooks]),
+        };
+        return scope.ChangeAsync([new(ChangeKind.Api, $"{Plural}/{Name}: {change}")],
+            () => api.PatchAsync($"{Group}/{Plural}/{Name}", patch, scope.CancellationToken));
+    }
+}

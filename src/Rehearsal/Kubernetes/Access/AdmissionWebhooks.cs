@@ -1,0 +1,69 @@
+namespace Masterplan.Rehearsal.Kubernetes.Access;
+
+/// <summary>No webhook is called. One that has a backend allows everything; one without a backend follows its failure policy.</summary>
+public static class AdmissionWebhooks
+{
+    private static readonly string[] Configurations = ["mutatingwebhookconfigurations", "validatingwebhookconfigurations"];
+
+    /// <summary>The name of a webhook that fails closed on this request, or null.</summary>
+    public static string? Failing(ApiCluster cluster, AccessRequest request)
+    {
+        var operation = request.Verb switch
+        {
+            "create" => "CREATE",
+            "update" or "patch" => "UPDATE",
+            "delete" or "deletecollection" => "DELETE",
+            _ => null,
+        };
+        if (operation is null || request.Group == "admissionregistration.k8s.io")
+            return null;
+        return Configurations.SelectMany(plural => cluster.Objects.List(plural)).SelectMany(found => found.Items("webhooks"))
+            .Where(webhook => webhook.Text("failurePolicy") != "Ignore")
+            .Where(webhook => webhook.Items("rules").Any(rule => Matches(rule, operation, request)))
+            .Where(webhook => Selects(cluster, webhook, request.Scope))
+            .FirstOrDefault(webhook => !HasBackend(cluster, webhook.At("clientConfig")))?.Text("name");
+    }
+
+    /// <summary>Nothing listens on a node's loopback address. Hosts outside the rehearsal are taken to answer.</summary>
+    public static bool Answers(string? url) =>
+        Uri.TryCreate(url, UriKind.Absolute, out var address)
+        && !address.IsLoopback && !address.Host.EndsWith(".invalid", StringComparison.Ordinal);
+
+    private static bool Matches(JsonObject rule, string operation, AccessRequest request)
+    {
+        string[] resources = request.Subresource.Length == 0
+            ? ["*", "*/*", request.Resource, $"{request.Resource}/*"]
+            : ["*/*", $"*/{request.Subresource}", $"{request.Resource}/*", $"{request.Resource}/{request.Subresource}"];
+        var otherScope = request.Scope.Length == 0 ? "Namespaced" : "Cluster";
+        return rule.Texts("operations").Intersect(["*", operation]).Any()
+            && rule.Texts("apiGroups").Intersect(["*", request.Group]).Any()
+            && rule.Texts("resources").Intersect(resources).Any()
+            && rule.Text("scope") != otherScope;
+    }
+
+    /// <summary>The object is taken to have no labels.</summary>
+    private static bool Selects(ApiCluster cluster, JsonObject webhook, string scope)
+    {
+        if (!Holds(webhook.At("objectSelector"), null))
+            return false;
+        if (scope.Length == 0)
+            return true;
+        var labels = cluster.Objects.Find("namespaces", "", scope).At("metadata", "labels") as JsonObject;
+        return Holds(webhook.At("namespaceSelector"), labels);
+    }
+
+    private static bool Holds(JsonNode? selector, JsonObject? labels) =>
+        selector.Map("matchLabels").All(label => labels.Text(label.Key) == label.Value)
+        && selector.Items("matchExpressions")
+            .All(item => Selectors.Holds(labels, item.Text("key") ?? "", item.Text("operator") ?? "", [.. item.Texts("values")]));
+
+    private static bool HasBackend(ApiCluster cluster, JsonNode? backend)
+    {
+        if (backend.At("service") is not { } service)
+            return Answers(backend.Text("url"));
+        return cluster.Objects.List("endpointslices", service.Text("namespace"))
+            .Where(slice => slice.Text("metadata", "labels", "kubernetes.io/service-name") == service.Text("name"))
+            .SelectMany(slice => slice.Items("endpoints"))
+            .Any(endpoint => endpoint.Flag("conditions", "ready"));
+    }
+}
