@@ -68,6 +68,9 @@ kubernetes:
   apiPort: 6443
   # A DNS name that points at the elastic IP, put into certificates and kubeconfigs; empty uses the address.
   endpointName: ""
+  # More issuers of service account tokens, as in https://id.example.org/prod. New tokens name the first. Tokens of the
+  # others and of https://kubernetes.default.svc.<clusterDomain> stay valid.
+  serviceAccountIssuers: []
 
 # Both etcd clusters: infra-etcd and kubernetes-etcd.
 etcd:
@@ -233,6 +236,6 @@ images:
   # The liveness probe of the driver on each node.
   volumeNodeProbe: registry.k8s.io/sig-storage/livenessprobe:v2.18.0@sha256:c4cc074199c045dd73ab85f28897e2a32f4d6f38ffdba4f3b13b8007ccbd3570
 
-# Which of Masterplan's flags, units and configuration files the nodes get: 1 or 2. A cluster keeps its own until you
-# name another or adopt newer defaults.
-settingsVersion: 2
+# Which of Masterplan's flags, units and configuration files the nodes get: 1 to 3. A cluster keeps its own until you
+# name a higher one or adopt newer defaults.
+settingsVersion: 3

@@ -34,6 +34,8 @@ internal static class TestPlans
             isMaster ? [new("key1", "dGhlIGVuY3J5cHRpb24ga2V5IG9mIHRlc3RzIDMyIQ==")] : null)
         {
             InstanceId = $"a02baf5a-a3e4-49a0-857b-{node.Number:d12}",
+            SigningAuthority = isMaster && plan.Spec.SignsRequests() ? new("the certificate of the signer\n", "the key of the signer\n") : null,
+            IngressToken = !isMaster && plan.Spec.GuardsIngress() ? "the-ingress-token" : null,
         };
     }
 }

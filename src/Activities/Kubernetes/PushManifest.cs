@@ -33,7 +33,9 @@ public sealed class PushManifest : ClusterActivity
                 ?? throw new ConfigurationException("The manifest", "manifest", $"Node '{name}' runs no static pod '{wanted}'."))
             .ToList();
         await using var node = await scope.OpenAsync(name);
-        return await StaticPodChange.AdvanceAsync(scope, node, pods) ?? Progress.Done;
+        return await LastApiServer.ObstacleAsync(scope, node, pods)
+            ?? await StaticPodChange.AdvanceAsync(scope, node, pods)
+            ?? Progress.Done;
     }
 
     private static async Task<Progress> ToApiAsync(ClusterScope scope, string manifest)
@@ -74,6 +76,7 @@ public sealed class PushManifest : ClusterActivity
             [AddOnManifests.Authority] = authority.Certificate,
             [AddOnManifests.ApiKey] = volumes?.Key ?? "",
             [AddOnManifests.ApiSecret] = volumes?.Secret ?? "",
+            [AddOnManifests.IngressToken] = scope.Plan.Spec.GuardsIngress() ? scope.Secrets.IngressToken(scope.Cluster) : "",
         };
     }
 

@@ -26,6 +26,8 @@ public static class ClusterScopeExtensions
             EtcdJoins = memory.ReadEtcdJoins(),
             FirstMasters = memory.ConfiguredAt is null ? null : memory.ReadFirstMasters(),
             RegistryLogins = scope.Secrets.RegistryLogins(scope.Cluster),
+            SigningAuthority = isMaster && scope.Plan.Spec.SignsRequests() ? scope.Secrets.SigningAuthority(scope.Cluster) : null,
+            IngressToken = !isMaster && scope.Plan.Spec.GuardsIngress() ? scope.Secrets.IngressToken(scope.Cluster) : null,
         });
     }
 

@@ -35,6 +35,14 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     /// <summary>The autoscalers of all clusters trust it, because one certificate of Masterplan's server serves them all.</summary>
     public IssuedCertificate ServerAuthority() => GetOrCreate("server/authority", () => factory.CreateAuthority("masterplan"));
 
+    /// <summary>Signs approved CertificateSigningRequests. Of all authorities, only this one has its key on the masters.</summary>
+    public IssuedCertificate SigningAuthority(string cluster) =>
+        GetOrCreate(cluster, "authorities/signer-ca", () => factory.CreateAuthority("signer-ca"));
+
+    /// <summary>Proves to the ingress controller that a PROXY header comes from a worker's haproxy.</summary>
+    public string IngressToken(string cluster) =>
+        GetOrCreate(cluster, "ingress-token", () => RandomNumberGenerator.GetHexString(48, lowercase: true));
+
     public KeyPair ServiceAccountKeys(string cluster) => GetOrCreate(cluster, ServiceAccount, CertificateFactory.CreateKeyPair);
 
     /// <summary>The first key encrypts.</summary>

@@ -116,6 +116,9 @@ public static class SpecRevision
             && KubernetesVersion.TryParse(wanted.Etcd.Version, out var etcd) && etcd < running)
             faults.Add(new("etcd.version", $"The cluster has {current.Etcd.Version}; an "
                 + $"older etcd may not read its data, so the version only rises, and {wanted.Etcd.Version} is older."));
+        if (wanted.SettingsVersion < current.SettingsVersion)
+            faults.Add(new("settingsVersion", $"The cluster has {current.SettingsVersion}, and the version only rises. "
+                + "Certificates and add-ons may depend on the newer settings."));
         faults.AddRange(Fixed(current, wanted).Where(member => member.Before != member.After).Select(member => new ConfigurationFault(
             member.Path, $"It is '{member.Before}' and fixed once the cluster is built; '{member.After}' needs a new cluster.")));
         if (faults.Count > 0)

@@ -52,8 +52,8 @@ public sealed record ClusterSpec
     [Description("The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.")]
     public ImagesSpec Images { get; init; } = new();
 
-    [Description("Which of Masterplan's flags, units and configuration files the nodes get: 1 or 2. A cluster keeps its own until you "
-        + "name another or adopt newer defaults.")]
+    [Description("Which of Masterplan's flags, units and configuration files the nodes get: 1 to 3. A cluster keeps its own until you "
+        + "name a higher one or adopt newer defaults.")]
     public int SettingsVersion { get; init; } = SettingsVersions.Newest;
 
     /// <summary>Masters come first.</summary>
@@ -188,6 +188,10 @@ public sealed record KubernetesSpec
 
     [Description("A DNS name that points at the elastic IP, put into certificates and kubeconfigs; empty uses the address.")]
     public string EndpointName { get; init; } = "";
+
+    [Description("More issuers of service account tokens, as in https://id.example.org/prod. New tokens name the first. Tokens of the "
+        + "others and of https://kubernetes.default.svc.<clusterDomain> stay valid.")]
+    public IReadOnlyList<string> ServiceAccountIssuers { get; init; } = [];
 }
 
 public sealed record MaintenanceSpec

@@ -3,6 +3,11 @@ namespace Masterplan.Activities.Specs;
 /// <summary>A field that a cluster's spec does not name, and for which a new cluster would get another value.</summary>
 public sealed record NewerDefault(string Field, string Current, string Default, bool IsAdoptable)
 {
+    /// <summary>What adopting it would bring, where the values alone do not say so.</summary>
+    public IReadOnlyList<string> Effects => Field == "settingsVersion" && int.TryParse(Current, out var current)
+        ? [.. SettingsVersions.Between(current, SettingsVersions.Newest)]
+        : [];
+
     public override string ToString() => $"{Field}: {Short(Current, Default)} -> {Short(Default, Current)}";
 
     /// <summary>Only versions and images are adoptable. Add-ons, sizes and the like change when the user writes them.</summary>

@@ -9,11 +9,54 @@ internal static class SecurityGroups
     {
         var master = ClusterPlan.GroupName(plan.Name, NodeRole.Master);
         var worker = ClusterPlan.GroupName(plan.Name, NodeRole.Worker);
+        return plan.Spec.ConnectsNodes() ? Connected(plan, master, worker) : PortByPort(plan, master, worker);
+    }
+
+    /// <summary>NodePorts and pods on the host's network may use any port, so only the ports that must stay closed are listed.</summary>
+    private static PlannedGroup[] Connected(ClusterPlan plan, string master, string worker)
+    {
+        int[] proxy = [IngressPorts.Http, IngressPorts.Https];
+        int[] etcd = plan.Spec.Network.IsFlannel() ? [2380, 12379, 12380] : [2379, 2380, 12379, 12380];
+        return
+        [
+            new(master, NodeRole.Master,
+            [
+                .. Ssh(plan), .. ApiServer(plan),
+                .. AllPortsExcept(proxy, "masters", master), .. AllPortsExcept([.. etcd, .. proxy], "workers", worker),
+            ]),
+            new(worker, NodeRole.Worker,
+            [
+                .. Ssh(plan), .. Ingress(plan),
+                .. AllPortsExcept(proxy, "masters", master), .. AllPortsExcept(proxy, "workers", worker),
+            ]),
+        ];
+    }
+
+    /// <summary>The closed ports are those of TCP, in ascending order.</summary>
+    private static IEnumerable<PlannedRule> AllPortsExcept(int[] closed, string from, string group)
+    {
+        var first = 1;
+        foreach (var next in closed.Append(IPEndPoint.MaxPort + 1))
+        {
+            if (first < next)
+                yield return new($"TCP {first}-{next - 1} from {from}", "tcp", first, next - 1, SourceGroup: group);
+            first = next + 1;
+        }
+
+        yield return new($"UDP from {from}", "udp", 1, IPEndPoint.MaxPort, SourceGroup: group);
+        yield return new($"ping from {from}", "icmp", null, null, SourceGroup: group);
+    }
+
+    /// <summary>The rules before version 3 of the settings.</summary>
+    private static PlannedGroup[] PortByPort(ClusterPlan plan, string master, string worker)
+    {
+        var port = plan.Spec.Kubernetes.ApiPort;
+        var api = ApiServer(plan).Append(new("Kubernetes API from workers", "tcp", port, port, SourceGroup: worker));
         PlannedRule[] flanneld = plan.Spec.Network.IsFlannel()
             ? [new("infra-etcd for flanneld of workers", "tcp", 2379, 2379, SourceGroup: worker)] : [];
         return
         [
-            new(master, NodeRole.Master, [.. Ssh(plan), .. ApiServer(plan, worker), .. MasterOnly(master), .. Kubelet(master, worker),
+            new(master, NodeRole.Master, [.. Ssh(plan), .. api, .. MasterOnly(master), .. Kubelet(master, worker),
                 .. NodeToNode(plan, master, worker), .. flanneld]),
             new(worker, NodeRole.Worker, [.. Ssh(plan), .. Kubelet(master, worker), .. NodeToNode(plan, master, worker), .. Ingress(plan)]),
         ];
@@ -22,12 +65,10 @@ internal static class SecurityGroups
     private static IEnumerable<PlannedRule> Ssh(ClusterPlan plan) =>
         plan.Spec.Access.OperatorCidrs.Select(cidr => new PlannedRule($"SSH from {cidr}", "tcp", 22, 22, Network: cidr));
 
-    private static IEnumerable<PlannedRule> ApiServer(ClusterPlan plan, string worker)
+    private static IEnumerable<PlannedRule> ApiServer(ClusterPlan plan)
     {
         var port = plan.Spec.Kubernetes.ApiPort;
-        return plan.Spec.Access.ApiCidrs
-            .Select(cidr => new PlannedRule($"Kubernetes API from {cidr}", "tcp", port, port, Network: cidr))
-            .Append(new("Kubernetes API from workers", "tcp", port, port, SourceGroup: worker));
+        return plan.Spec.Access.ApiCidrs.Select(cidr => new PlannedRule($"Kubernetes API from {cidr}", "tcp", port, port, Network: cidr));
     }
 
     private static IEnumerable<PlannedRule> MasterOnly(string master) =>
@@ -61,6 +102,13 @@ internal static class SecurityGroups
             new($"HTTP from {cidr}", "tcp", 80, 80, Network: cidr),
             new($"HTTPS from {cidr}", "tcp", 443, 443, Network: cidr),
         });
+}
+
+/// <summary>The ingress controller's NodePorts, to which haproxy speaks the PROXY protocol.</summary>
+internal static class IngressPorts
+{
+    public const int Http = 30080;
+    public const int Https = 30443;
 }
 
 public enum NodeRole

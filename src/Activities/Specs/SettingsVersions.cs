@@ -6,11 +6,36 @@ namespace Masterplan.Activities.Specs;
 /// </summary>
 internal static class SettingsVersions
 {
-    public const int Newest = 2;
+    public const int Newest = 3;
+
+    private static readonly (int Version, string Effect)[] Effects =
+    [
+        (2, "containerd, infra-etcd and flanneld are killed last when memory runs out."),
+        (2, "A stopping API server serves until the elastic IP has noticed."),
+        (3, "Nodes and their pods reach all ports of other nodes, except those of etcd and the ingress controller."),
+        (3, "The ingress controller answers only requests that came through a worker's haproxy."),
+        (3, "Pods cannot reach the metadata server, unless they use the host's network."),
+        (3, "Approved CertificateSigningRequests get certificates from a separate authority, which the API servers trust."),
+        (3, "The keys of service account tokens are announced at the cluster's endpoint."),
+    ];
+
+    /// <summary>What a cluster gains between two versions, one sentence each.</summary>
+    public static IEnumerable<string> Between(int current, int desired) =>
+        Effects.Where(entry => entry.Version > current && entry.Version <= desired).Select(entry => entry.Effect);
 
     /// <summary>The kernel kills containerd, infra-etcd and flanneld last when memory runs out.</summary>
     public static bool ProtectsDaemons(this ClusterSpec spec) => spec.SettingsVersion >= 2;
 
     /// <summary>A stopping API server serves until the elastic IP has noticed.</summary>
     public static bool OutlastsHealthChecks(this ClusterSpec spec) => spec.SettingsVersion >= 2;
+
+    public static bool ConnectsNodes(this ClusterSpec spec) => spec.SettingsVersion >= 3;
+
+    public static bool GuardsIngress(this ClusterSpec spec) => spec.SettingsVersion >= 3;
+
+    public static bool HidesMetadata(this ClusterSpec spec) => spec.SettingsVersion >= 3;
+
+    public static bool SignsRequests(this ClusterSpec spec) => spec.SettingsVersion >= 3;
+
+    public static bool AnnouncesKeysAtEndpoint(this ClusterSpec spec) => spec.SettingsVersion >= 3;
 }

@@ -11,6 +11,10 @@ public static class SpecChanges
             .Select(path => $"{path}: {before.GetValueOrDefault(path, "(none)")} -> {after.GetValueOrDefault(path, "(none)")}")];
     }
 
+    /// <summary>What a higher settingsVersion brings, one sentence each.</summary>
+    public static IReadOnlyList<string> OfSettings(ClusterSpec current, ClusterSpec desired) =>
+        [.. SettingsVersions.Between(current.SettingsVersion, desired.SettingsVersion)];
+
     private static IEnumerable<(string Path, string Value)> Members(object value, string path) => value switch
     {
         IReadOnlyList<WorkerPoolSpec> pools => pools.SelectMany(pool => Members(pool, $"{path}[{pool.Name}]")),

@@ -65,6 +65,9 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
         if (certificates.Count > 0 && !certificates.ContainsKey(CertificateProfiles.MetricsServer))
             yield return "The first release of Masterplan configured this cluster. A bootstrap keeps its versions, but rewrites files and "
                 + "add-ons with stricter settings. It restarts etcd and the control plane, one master at a time, and every kubelet.";
+        if (SpecChanges.OfSettings(current, wanted) is { Count: > 0 } effects)
+            yield return $"settingsVersion {wanted.SettingsVersion} restarts the control plane, one master at a time, and the kubelets. "
+                + $"Ingress connections may be closed once. Afterwards: {string.Join(' ', effects)}";
         if (OfLaunch(current) != OfLaunch(wanted))
             yield return "Only new nodes get the new versions of infra-etcd, flannel, the CNI plugins and the operating system's image. "
                 + "Existing nodes keep theirs until they are replaced.";

@@ -66,6 +66,7 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
             ("artifacts", before.Artifacts, after.Artifacts),
             ("backup.bucket", before.Backup.Bucket, after.Backup.Bucket),
             ("backup.endpoint", before.Backup.Endpoint, after.Backup.Endpoint),
+            ("kubernetes.serviceAccountIssuers", before.Kubernetes.ServiceAccountIssuers, after.Kubernetes.ServiceAccountIssuers),
             ("operatingSystem.imageUrl", before.OperatingSystem.ImageUrl, after.OperatingSystem.ImageUrl),
             ("operatingSystem.imageMd5", before.OperatingSystem.ImageMd5, after.OperatingSystem.ImageMd5),
         }.Where(member => JsonSerializer.Serialize(member.Before) != JsonSerializer.Serialize(member.After))

@@ -4,7 +4,8 @@ internal static class NewerDefaultsText
 {
     public static IEnumerable<string> Lines(string cluster, IReadOnlyList<NewerDefault> defaults) =>
         from newer in defaults.OrderByDescending(newer => newer.IsAdoptable)
-        group $"  {newer}" by Heading(cluster, newer) into section
+        from text in newer.Effects.Select(effect => $"    {effect}").Prepend($"  {newer}")
+        group text by Heading(cluster, newer) into section
         from line in section.Prepend(section.Key)
         select line;
 

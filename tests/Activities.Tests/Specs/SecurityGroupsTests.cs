@@ -8,6 +8,7 @@ public sealed class SecurityGroupsTests
     [InlineData("security-groups.txt", "")]
     [InlineData("security-groups-of-own-networks.txt", "access: {operatorCidrs: [203.0.113.7/32, 198.51.100.0/24], apiCidrs: [203.0.113.0/24], ingressCidrs: [10.0.0.0/8]}\nkubernetes: {apiPort: 8443}\nnetwork: {vxlanPort: 4789}")]
     [InlineData("security-groups-with-cilium.txt", "network: {plugin: cilium}")]
+    [InlineData("security-groups-of-version-1.txt", "settingsVersion: 1")]
     public void The_rules_of_both_groups_are_as_in_the_golden_file(string golden, string spec)
     {
         var text = new StringBuilder();
@@ -31,8 +32,20 @@ public sealed class SecurityGroupsTests
         }
     }
 
-    [Fact]
-    public void Etcd_of_kubernetes_is_open_to_masters_only() =>
-        TestPlans.Plan().Groups.SelectMany(group => group.Rules).Where(rule => rule.StartPort <= 12380 && rule.EndPort >= 12379)
-            .Select(rule => rule.SourceGroup).ShouldBe(["demo-master"]);
+    [Theory]
+    [InlineData("flannel", "worker", "master", new[] { 2380, 12379, 12380, 30080, 30443 })]
+    [InlineData("cilium", "worker", "master", new[] { 2379, 2380, 12379, 12380, 30080, 30443 })]
+    [InlineData("flannel", "master", "master", new[] { 30080, 30443 })]
+    [InlineData("flannel", "master", "worker", new[] { 30080, 30443 })]
+    [InlineData("flannel", "worker", "worker", new[] { 30080, 30443 })]
+    public void Nodes_reach_all_ports_but_those_of_etcd_and_the_PROXY_protocol(string plugin, string from, string to, int[] closed)
+    {
+        var plan = TestPlans.Plan($"network: {{plugin: {plugin}}}\naccess: {{apiCidrs: [203.0.113.0/24]}}");
+        var rules = plan.Groups.Single(group => group.Name == $"demo-{to}").Rules.Where(rule => rule.SourceGroup == $"demo-{from}").ToList();
+        Closed("tcp").ShouldBe(closed);
+        Closed("udp").ShouldBeEmpty();
+
+        IEnumerable<int> Closed(string protocol) => Enumerable.Range(1, 65535)
+            .Where(port => !rules.Exists(rule => rule.Protocol == protocol && rule.StartPort <= port && port <= rule.EndPort));
+    }
 }

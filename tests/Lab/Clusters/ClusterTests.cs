@@ -12,6 +12,7 @@ namespace Masterplan.Lab.Clusters;
 public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
 {
     private const long MostMemory = 1_500_000_000;
+    private const int CurlTimedOut = 28;
 
     [LabFact]
     public async Task Bootstrap_has_every_node_Ready_through_the_elastic_IP_in_little_memory()
@@ -86,6 +87,26 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
     }
 
     [LabFact]
+    public async Task Nodes_reach_any_port_of_each_other_and_only_they_reach_the_metadata_server()
+    {
+        var (master, worker) = (lab.Node("lab-master-1"), lab.Node("lab-worker-1"));
+        await worker.RunAsync("systemd-run", "--quiet", "--collect", "--unit=exporter", "socat", "TCP-LISTEN:9100,fork,reuseaddr", "SYSTEM:echo metrics");
+        (await master.RunAsync("socat", "-", $"TCP:{lab.AddressOf("lab-worker-1")}:9100,connect-timeout=3,retry=10,interval=0.2")).Trim().ShouldBe("metrics");
+        await worker.RunAsync("systemctl", "stop", "exporter");
+
+        var manifest = Path.Combine(lab.Cloud.Folder, "curious.yaml");
+        await File.WriteAllTextAsync(manifest, Pod("curious", "lab-worker-1", "[sleep, infinity]"));
+        await lab.KubectlAsync("apply", "-f", manifest);
+        await lab.KubectlAsync("wait", "--for=condition=Ready", "--timeout=15s", "pod/curious");
+        string[] inPod = ["ip", "netns", "exec", await lab.KubectlAsync("get", "pod", "curious", "-o", "jsonpath={.metadata.uid}")];
+        string[] read = ["curl", "--silent", "--max-time", "2", $"http://{Metadata.Address}/1.0/user-data"];
+        (await worker.RunAsync(read)).ShouldContain("ignition");
+        (await worker.RunAsync([.. inPod, "ping", "-c", "1", "-W", "3", Switch.Address])).ShouldContain("1 received");
+        (await worker.TryAsync([.. inPod, .. read])).Code.ShouldBe(CurlTimedOut);
+        await lab.KubectlAsync("delete", "-f", manifest);
+    }
+
+    [LabFact]
     public async Task Ports_answer_to_those_only_whom_the_security_groups_name()
     {
         foreach (var (node, toOperator, toOutsider) in await Task.WhenAll(BuiltCluster.Plan.AllNodes.Select(async node => (node, await OpenAsync(Switch.Address, node), await OpenAsync(Switch.Outsider, node)))))
@@ -97,7 +118,7 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
         // One worker after the other: a process for each port of all of them at once is late for its own patience.
         foreach (var worker in BuiltCluster.Plan.Workers)
             foreach (var (master, open) in await Task.WhenAll(BuiltCluster.Plan.Masters.Select(async master => (master.Name, await OpenFromNodeAsync(worker.Name, lab.AddressOf(master.Name))))))
-                open.ShouldBe([2379, 6443, 10250], $"{worker.Name} to {master}");
+                open.ShouldBe([22, 2379, 6443, 10250], $"{worker.Name} to {master}");
     }
 
     /// <summary>The ports of an address that a node can connect to.</summary>

@@ -17,6 +17,7 @@ public sealed class IngressTests(BuiltCluster lab)
         var certificate = await ApplyAsync();
         var before = await NodeOfPodAsync();
         await ReachAsync(certificate, before);
+        await RefusePodsAsync(before);
 
         await lab.KubectlAsync("cordon", before);
         await lab.KubectlAsync("delete", "pod", "--selector=app=web", "--wait=true");
@@ -26,6 +27,20 @@ public sealed class IngressTests(BuiltCluster lab)
 
         await lab.KubectlAsync("delete", "deployment/web", "service/web", "ingress/plain", "ingress/secure", "secret/web");
         await LabCluster.UntilAsync("nothing is served any more", async () => await StatusAsync($"http://{Plain}/", Plain, 80) == "404");
+    }
+
+    /// <summary>A pod sends a PROXY header of its own to its node's port, to the Service and to a controller's pod.</summary>
+    private async Task RefusePodsAsync(string node)
+    {
+        var pod = await lab.KubectlAsync("get", "pods", "--selector=app=web", "--output=jsonpath={.items[0].metadata.uid}");
+        var service = await lab.KubectlAsync("get", "service", "nginx-ingress", "--namespace=nginx-ingress", "--output=jsonpath={.spec.clusterIP}");
+        var controller = await lab.KubectlAsync("get", "pods", "--namespace=nginx-ingress", "--output=jsonpath={.items[0].status.podIP}");
+        foreach (var target in new[] { $"{lab.AddressOf(node)}:30080", service, controller })
+        {
+            var status = await lab.Node(node).RunAsync(
+                "ip", "netns", "exec", pod, "curl", "--silent", "--max-time", "5", "--haproxy-protocol", "--header", $"Host: {Plain}", "--output", "/dev/null", "--write-out", "%{http_code}", $"http://{target}/");
+            status.Trim().ShouldBe("403", target);
+        }
     }
 
     private async Task ReachAsync(string certificate, string node)

@@ -23,6 +23,8 @@ public static class AddOnManifests
     public const string ApiKey = "apiKey";
     public const string ApiSecret = "apiSecret";
 
+    internal const string IngressToken = "ingressToken";
+
     private static readonly Regex Placeholder = new(@"\{\{([A-Za-z.]+)\}\}");
 
     public static IReadOnlyList<string> All { get; } = [Access, Cilium, CoreDns, MetricsServer, Ingress, Volumes, NetworkPolicies,
@@ -35,7 +37,10 @@ public static class AddOnManifests
     {
         var known = secrets ?? new Dictionary<string, string>();
         var templates = YamlObjects.Parse(Template(name));
-        return [.. templates.Select(template => Fill(template, placeholder => ValueOf(placeholder, plan, known))!.AsObject())];
+        var objects = templates.Select(template => Fill(template, placeholder => ValueOf(placeholder, plan, known))!.AsObject()).ToList();
+        if (name == Ingress && plan.Spec.GuardsIngress())
+            IngressGuard.AddTo(objects, known.GetValueOrDefault(IngressToken, ""));
+        return objects;
     }
 
     public static bool IsWanted(string name, ClusterPlan plan) => name switch
@@ -103,5 +108,5 @@ public static class AddOnManifests
     private static bool TakesPods(PlannedNode node) => node.Pool.Taints.All(taint => NodeTaint.Parse(taint)?.Effect == "PreferNoSchedule");
 
     /// <summary>An annotation with it restarts pods that read their configuration only once.</summary>
-    private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..16];
+    internal static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..16];
 }

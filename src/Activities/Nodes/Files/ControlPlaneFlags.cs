@@ -20,7 +20,7 @@ internal static class ControlPlaneFlags
         "--allow-privileged=true",
         "--authorization-mode=Node,RBAC",
         $"--authentication-config={ControlPlaneFiles.Authentication}",
-        $"--client-ca-file={NodePaths.KubernetesPki}/ca.crt",
+        $"--client-ca-file={ClientAuthorities(context)}",
         "--enable-admission-plugins=NodeRestriction,DenyServiceExternalIPs",
         $"--admission-control-config-file={ControlPlaneFiles.Admission}",
         $"--audit-policy-file={ControlPlaneFiles.AuditPolicy}",
@@ -42,7 +42,8 @@ internal static class ControlPlaneFlags
         $"--proxy-client-cert-file={NodePaths.KubernetesPki}/front-proxy-client.crt",
         $"--proxy-client-key-file={NodePaths.KubernetesPki}/front-proxy-client.key",
         .. Aggregation,
-        $"--service-account-issuer=https://kubernetes.default.svc.{context.Spec.Kubernetes.ClusterDomain}",
+        .. TokenIssuers.Of(context.Spec).Select(issuer => $"--service-account-issuer={issuer}"),
+        .. TokenKeys(context),
         $"--service-account-key-file={NodePaths.KubernetesPki}/sa.pub",
         $"--service-account-signing-key-file={NodePaths.KubernetesPki}/sa.key",
         "--service-account-extend-token-expiration=false",
@@ -53,6 +54,19 @@ internal static class ControlPlaneFlags
         // The shutdown takes seconds instead of thirty.
         "--shutdown-send-retry-after=true",
     ];
+
+    private static string ClientAuthorities(NodeContext context) =>
+        context.SigningAuthority is null ? $"{NodePaths.KubernetesPki}/ca.crt" : PkiFiles.ClientAuthorities;
+
+    /// <summary>Without the flag, each API server announces its own address.</summary>
+    private static string[] TokenKeys(NodeContext context)
+    {
+        if (!context.Spec.AnnouncesKeysAtEndpoint())
+            return [];
+        var kubernetes = context.Spec.Kubernetes;
+        var host = kubernetes.EndpointName.Length > 0 ? kubernetes.EndpointName : context.ElasticIp;
+        return [$"--service-account-jwks-uri=https://{host}:{kubernetes.ApiPort}/openid/v1/jwks"];
+    }
 
     private static readonly string[] Serving =
     [
@@ -71,8 +85,7 @@ internal static class ControlPlaneFlags
         "--requestheader-username-headers=X-Remote-User",
     ];
 
-    /// <summary>It signs no certificates: the authorities' keys stay in the secret store. flannel or Cilium assigns the pod
-    /// networks.</summary>
+    /// <summary>flannel or Cilium assigns the pod networks.</summary>
     public static IReadOnlyList<string> ControllerManager(NodeContext context) =>
     [
         "--allocate-node-cidrs=false",
@@ -82,6 +95,7 @@ internal static class ControlPlaneFlags
         $"--client-ca-file={NodePaths.KubernetesPki}/ca.crt",
         $"--cluster-cidr={context.Spec.Network.PodCidr}",
         $"--cluster-name={context.Plan.Name}",
+        .. context.SigningAuthority is null ? [] : Signing,
         "--controllers=*",
         $"--kubeconfig={NodePaths.Kubeconfig("controller-manager")}",
         "--leader-elect=true",
@@ -92,6 +106,12 @@ internal static class ControlPlaneFlags
         $"--service-cluster-ip-range={context.Spec.Kubernetes.ServiceCidr}",
         "--terminated-pod-gc-threshold=1000",
         "--use-service-account-credentials=true",
+    ];
+
+    private static readonly string[] Signing =
+    [
+        $"--cluster-signing-cert-file={PkiFiles.Signer}.crt",
+        $"--cluster-signing-key-file={PkiFiles.Signer}.key",
     ];
 
     public static IReadOnlyList<string> Scheduler() =>

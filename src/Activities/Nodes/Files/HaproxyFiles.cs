@@ -3,9 +3,6 @@ namespace Masterplan.Activities.Nodes.Files;
 // Ports 80 and 443 lead to the ingress controller's NodePorts on the node's own address: nftables mode does not serve them on loopback.
 internal static class HaproxyFiles
 {
-    public const int HttpNodePort = 30080;
-    public const int HttpsNodePort = 30443;
-
     private const string Defaults =
         """
         global
@@ -34,19 +31,28 @@ internal static class HaproxyFiles
 
     public static IEnumerable<NodeFile> Render(NodeContext context)
     {
+        var path = $"{NodePaths.Haproxy}/haproxy.cfg";
+        yield return TextFile.Readable($"{NodePaths.Haproxy}/kubernetes-ca.crt", context.Authorities[CertificateAuthorityName.Kubernetes]);
+        yield return context.IngressToken is null ? TextFile.Readable(path, Config(context)) : TextFile.Secret(path, Config(context));
+    }
+
+    private static string Config(NodeContext context)
+    {
         var port = context.Spec.Kubernetes.ApiPort;
         var servers = string.Join('\n', context.Masters.Select(master =>
             $"    server {Word(master.Key)} {Word(master.Value)}:{port} check check-ssl verify required "
                 + $"ca-file {NodePaths.Haproxy}/kubernetes-ca.crt"));
-        yield return TextFile.Readable($"{NodePaths.Haproxy}/kubernetes-ca.crt", context.Authorities[CertificateAuthorityName.Kubernetes]);
-        yield return TextFile.Readable($"{NodePaths.Haproxy}/haproxy.cfg",
-            Defaults + $"""
+        // The token travels in the PROXY header, as the connection's id.
+        var (id, option) = context.IngressToken is { } token
+            ? ($"\n    unique-id-format {Word(token)}", " proxy-v2-options unique-id")
+            : ("", "");
+        return Defaults + $"""
             frontend http
-                bind 0.0.0.0:80
+                bind 0.0.0.0:80{id}
                 default_backend ingress-http
 
             frontend https
-                bind 0.0.0.0:443
+                bind 0.0.0.0:443{id}
                 default_backend ingress-https
 
             frontend kubernetes-local
@@ -55,10 +61,10 @@ internal static class HaproxyFiles
                 default_backend kubernetes
 
             backend ingress-http
-                server node {Word(context.Address)}:{HttpNodePort} send-proxy-v2
+                server node {Word(context.Address)}:{IngressPorts.Http} send-proxy-v2{option}
 
             backend ingress-https
-                server node {Word(context.Address)}:{HttpsNodePort} send-proxy-v2
+                server node {Word(context.Address)}:{IngressPorts.Https} send-proxy-v2{option}
 
             backend kubernetes
                 option httpchk GET /readyz
@@ -70,7 +76,7 @@ internal static class HaproxyFiles
                 default-server inter 2s fall 2 rise 1
             {servers}
 
-            """);
+            """;
     }
 
     private static string Word(string value) => ConfigText.Word(value, "haproxy.cfg");

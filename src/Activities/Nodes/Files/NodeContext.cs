@@ -26,6 +26,12 @@ public sealed record NodeContext(
     /// <summary>By host.</summary>
     public IReadOnlyDictionary<string, RegistryLogin> RegistryLogins { get; init; } = new Dictionary<string, RegistryLogin>();
 
+    /// <summary>Signs approved CertificateSigningRequests. Null on workers, and if the cluster signs none.</summary>
+    public IssuedCertificate? SigningAuthority { get; init; }
+
+    /// <summary>haproxy shows it to the ingress controller. Null on masters, and if the controller asks for none.</summary>
+    public string? IngressToken { get; init; }
+
     public bool IsMaster => Node.Role == NodeRole.Master;
 
     /// <summary>A master uses its own API server, a worker its haproxy.</summary>

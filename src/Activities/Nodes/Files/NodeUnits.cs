@@ -6,6 +6,7 @@ internal static class NodeUnits
     public const string Flanneld = "flanneld.service";
     public const string Containerd = "containerd.service";
     public const string Kubelet = "kubelet.service";
+    public const string MetadataFilter = "masterplan-metadata.service";
 
     public static IReadOnlyList<NodeUnit> Render(NodeContext context, IReadOnlyList<NodeFile> files) =>
     [
@@ -15,6 +16,7 @@ internal static class NodeUnits
             : Array.Empty<NodeUnit>(),
         new(Containerd, TextFile.Readable($"{NodePaths.Units}/{Containerd}.d/10-masterplan.conf",
             ContainerdDropIn(InputsHash.Of(files, NodePaths.ContainerdConfig)))),
+        .. context.Spec.HidesMetadata() ? [Unit(MetadataFilter, MetadataFilterUnit)] : Array.Empty<NodeUnit>(),
         Unit(Kubelet, KubeletUnit(context,
             InputsHash.Of(files, NodePaths.KubeletConfig, NodePaths.Kubeconfig("kubelet"), $"{NodePaths.KubernetesPki}/kubelet.",
                 $"{NodePaths.KubernetesPki}/ca.crt"))),
@@ -100,6 +102,27 @@ internal static class NodeUnits
 
         """;
 
+    // Packets of pods are forwarded; those of the node and of pods on its network are not. In the table filter, the pod network's own
+    // rules could accept a packet first. nft is not used, because it may fail on the tables that kube-proxy's newer nft has written.
+    private const string MetadataFilterUnit =
+        """
+        [Unit]
+        Description=Keep pods from the metadata server
+
+        [Service]
+        Type=oneshot
+        RemainAfterExit=yes
+        ExecStart=/usr/sbin/iptables --wait --table mangle --insert FORWARD --destination 169.254.169.254 --jump DROP
+
+        [Install]
+        WantedBy=multi-user.target
+
+        """;
+
+    /// <summary>No pod starts before the filter is in place.</summary>
+    private static string Filtered(NodeContext context) =>
+        context.Spec.HidesMetadata() ? $"\nRequires={MetadataFilter}\nAfter={MetadataFilter}" : "";
+
     private static string KubeletUnit(NodeContext context, string inputs) =>
         $"""
         # inputs {inputs}
@@ -107,7 +130,7 @@ internal static class NodeUnits
         [Unit]
         Description=kubelet
         Wants=containerd.service network-online.target
-        After=containerd.service network-online.target
+        After=containerd.service network-online.target{Filtered(context)}
         StartLimitIntervalSec=0
 
         [Service]

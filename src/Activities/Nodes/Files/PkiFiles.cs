@@ -2,6 +2,12 @@ namespace Masterplan.Activities.Nodes.Files;
 
 internal static class PkiFiles
 {
+    /// <summary>Without .crt and .key.</summary>
+    public const string Signer = $"{NodePaths.KubernetesPki}/signer-ca";
+
+    /// <summary>Only API servers trust the signer. Kubelets, etcd and Masterplan's server do not.</summary>
+    public const string ClientAuthorities = $"{NodePaths.KubernetesPki}/client-ca.crt";
+
     public static IEnumerable<NodeFile> Render(NodeContext context)
     {
         IEnumerable<NodeFile> files =
@@ -36,6 +42,14 @@ internal static class PkiFiles
         .. Leaf(context, CertificateProfiles.InfraEtcdClient, $"{NodePaths.InfraEtcdPki}/healthcheck-client"),
         TextFile.Readable($"{NodePaths.KubernetesPki}/sa.pub", context.ServiceAccountKeys!.PublicKey),
         TextFile.Secret($"{NodePaths.KubernetesPki}/sa.key", context.ServiceAccountKeys.PrivateKey),
+        .. context.SigningAuthority is { } signer ? Signing(context, signer) : [],
+    ];
+
+    private static IEnumerable<NodeFile> Signing(NodeContext context, IssuedCertificate signer) =>
+    [
+        TextFile.Readable($"{Signer}.crt", signer.Certificate),
+        TextFile.Secret($"{Signer}.key", signer.PrivateKey),
+        TextFile.Readable(ClientAuthorities, context.Authorities[CertificateAuthorityName.Kubernetes] + signer.Certificate),
     ];
 
     private static NodeFile Authority(NodeContext context, CertificateAuthorityName name, string path) =>

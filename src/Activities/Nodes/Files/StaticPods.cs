@@ -40,7 +40,7 @@ public static class StaticPods
         }.Render(InputsHash.Of(files,
         $"{NodePaths.KubernetesPki}/ca.", $"{NodePaths.KubernetesPki}/apiserver", $"{NodePaths.KubernetesPki}/front-proxy",
         $"{NodePaths.KubernetesPki}/sa.", $"{NodePaths.EtcdPki}/ca.", ControlPlaneFiles.Authentication, ControlPlaneFiles.Encryption,
-        ControlPlaneFiles.AuditPolicy, ControlPlaneFiles.Admission));
+        ControlPlaneFiles.AuditPolicy, ControlPlaneFiles.Admission, PkiFiles.ClientAuthorities));
 
     private static StaticPod ControllerManagerPod(NodeContext context,
         IReadOnlyList<NodeFile> files) => new StaticPodTemplate(ControllerManager, Images.Component(ControllerManager, context.Version))
@@ -52,7 +52,7 @@ public static class StaticPods
             Ports = [10257],
             Cpu = "200m",
         }.Render(InputsHash.Of(files, NodePaths.Kubeconfig("controller-manager"), $"{NodePaths.KubernetesPki}/ca.",
-        $"{NodePaths.KubernetesPki}/sa.", $"{NodePaths.KubernetesPki}/front-proxy-ca"));
+        $"{NodePaths.KubernetesPki}/sa.", $"{NodePaths.KubernetesPki}/front-proxy-ca", PkiFiles.Signer));
 
     private static StaticPod SchedulerPod(NodeContext context,
         IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Scheduler, Images.Component(Scheduler, context.Version))

@@ -37,6 +37,23 @@ public sealed class NodeConfigurationRendererTests
         }
     }
 
+    [Theory]
+    [InlineData("[]", "https://kubernetes.default.svc.cluster.local")]
+    [InlineData("['https://b', 'https://a/x']", "https://b https://a/x https://kubernetes.default.svc.cluster.local")]
+    [InlineData("['https://kubernetes.default.svc.cluster.local', 'https://a']", "https://kubernetes.default.svc.cluster.local https://a")]
+    public void The_first_issuer_signs_and_the_built_in_one_stays_valid(string issuers, string flags) =>
+        string.Join(' ', ValuesOf("--service-account-issuer", $"kubernetes: {{serviceAccountIssuers: {issuers}}}")).ShouldBe(flags);
+
+    [Theory]
+    [InlineData("", "https://198.51.100.10:6443/openid/v1/jwks")]
+    [InlineData("kubernetes: {endpointName: api.example.org, apiPort: 8443}", "https://api.example.org:8443/openid/v1/jwks")]
+    public void Token_keys_are_announced_at_the_clusters_endpoint(string spec, string address) =>
+        ValuesOf("--service-account-jwks-uri", spec).ShouldBe([address]);
+
+    private static IEnumerable<string> ValuesOf(string flag, string spec) =>
+        ControlPlaneFlags.ApiServer(TestPlans.Context(TestPlans.Plan(spec), "demo-master-2"))
+            .Where(argument => argument.StartsWith($"{flag}=", StringComparison.Ordinal)).Select(argument => argument[(flag.Length + 1)..]);
+
     [Fact]
     public void Rendering_twice_gives_the_same_bytes()
     {
@@ -55,7 +72,7 @@ public sealed class NodeConfigurationRendererTests
         {
             var text = Encoding.UTF8.GetString(file.Content.Span);
             var isSecret = text.Contains("the key ", StringComparison.Ordinal) || text.Contains("client-key-data", StringComparison.Ordinal)
-                || text.Contains("private service-account", StringComparison.Ordinal) || text.Contains("secretbox", StringComparison.Ordinal) || file.Path.StartsWith(NodePaths.Manifests, StringComparison.Ordinal) || file.Path is NodePaths.KubeletConfig or NodePaths.RegistryLogins;
+                || text.Contains("private service-account", StringComparison.Ordinal) || text.Contains("the-ingress-token", StringComparison.Ordinal) || text.Contains("secretbox", StringComparison.Ordinal) || file.Path.StartsWith(NodePaths.Manifests, StringComparison.Ordinal) || file.Path is NodePaths.KubeletConfig or NodePaths.RegistryLogins;
             file.Mode.ShouldBe(isSecret ? "0600" : "0644", file.Path);
         }
     }
@@ -67,7 +84,7 @@ public sealed class NodeConfigurationRendererTests
         worker.AllFiles.Select(file => file.Path).ShouldAllBe(path =>
             !path.Contains("etcd/", StringComparison.Ordinal) && !path.Contains("sa.", StringComparison.Ordinal) && !path.Contains("apiserver", StringComparison.Ordinal) && !path.Contains("front-proxy", StringComparison.Ordinal) && !path.Contains("encryption", StringComparison.Ordinal));
         worker.StaticPods.Select(pod => pod.Name).ShouldBe(["haproxy", "kube-proxy"]);
-        worker.Units.Select(unit => unit.Name).ShouldBe(["flanneld.service", "containerd.service", "kubelet.service"]);
+        worker.Units.Select(unit => unit.Name).ShouldBe(["flanneld.service", "containerd.service", "masterplan-metadata.service", "kubelet.service"]);
     }
 
     [Theory]
@@ -77,7 +94,7 @@ public sealed class NodeConfigurationRendererTests
     {
         var configuration = Render(node, "network: {plugin: cilium}");
         configuration.AllFiles.ShouldAllBe(file => !file.Path.Contains("flannel", StringComparison.Ordinal) && (units.Length > 0 || !file.Path.Contains("etcd", StringComparison.Ordinal)));
-        configuration.Units.Select(unit => unit.Name).ShouldBe([.. units, "containerd.service", "kubelet.service"]);
+        configuration.Units.Select(unit => unit.Name).ShouldBe([.. units, "containerd.service", "masterplan-metadata.service", "kubelet.service"]);
     }
 
     [Fact]

@@ -8,6 +8,9 @@ namespace Masterplan.StandIns.Ingress;
 /// <param name="Certificates">Certificate and key by secret.</param>
 internal sealed record IngressRoutes(bool SpeaksProxy, IReadOnlyList<IngressBackend> Backends, IReadOnlyDictionary<string, string> Certificates)
 {
+    /// <summary>The id that a PROXY header must have. Null accepts every header.</summary>
+    public string? Token { get; init; }
+
     /// <summary>haproxy's configuration. Pods are told the client's address as by NGINX: X-Real-IP, X-Forwarded-For, X-Forwarded-Proto.</summary>
     public string Render(string certificates)
     {
@@ -44,6 +47,8 @@ internal sealed record IngressRoutes(bool SpeaksProxy, IReadOnlyList<IngressBack
     private string Frontend(string scheme, Func<IngressBackend, bool> isForeign)
     {
         var text = new StringBuilder($"    http-request set-header X-Real-IP %[src]\n    http-request set-header X-Forwarded-Proto {scheme}\n");
+        if (Token is not null)
+            text.Append($"    http-request deny deny_status 403 unless {{ fc_pp_unique_id -m str {Token} }}\n");
         foreach (var foreign in scheme == "http" ? Backends.Where(isForeign) : [])
             text.Append($"    http-request redirect scheme https code 301 if {Host(foreign)}\n");
         foreach (var backend in Backends.Where(backend => !isForeign(backend)).OrderByDescending(backend => backend.Path.Length))

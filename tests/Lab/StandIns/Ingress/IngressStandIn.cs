@@ -18,10 +18,10 @@ internal static class IngressStandIn
         using var api = InCluster.Connect(start);
         using var haproxy = new Haproxy(start.Environment["POD_NAME"]);
         using var readiness = HealthPort.Open("0.0.0.0", ReadinessPort, null, () => haproxy.Runs ? (200, "") : (503, ""));
-        await Loop.RunAsync("ingress", TimeSpan.FromSeconds(1), async _ => await haproxy.ApplyAsync(await RoutesAsync(api, options, stop)), stop);
+        await Loop.RunAsync("ingress", TimeSpan.FromSeconds(1), async _ => await haproxy.ApplyAsync(await RoutesAsync(api, options, start.Environment, stop)), stop);
     }
 
-    private static async Task<IngressRoutes> RoutesAsync(ApiClient api, IngressOptions options, CancellationToken stop)
+    private static async Task<IngressRoutes> RoutesAsync(ApiClient api, IngressOptions options, IReadOnlyDictionary<string, string> environment, CancellationToken stop)
     {
         var settings = await api.GetAsync(options.ConfigMapPath, stop) ?? throw new HttpRequestException($"configmap {options.ConfigMapPath} not found");
         var services = (await ListAsync(api, "/api/v1/services", stop)).ToDictionary(service => (service.Namespace(), service.Name()));
@@ -32,7 +32,10 @@ internal static class IngressStandIn
             if (await api.GetAsync($"/api/v1/namespaces/{scope}/secrets/{name}", stop) is { } secret && secret.Text("type") == "kubernetes.io/tls")
                 certificates[$"{scope}-{name}"] = Decode(secret, "tls.crt") + Decode(secret, "tls.key");
         var backends = ingresses.SelectMany(ingress => IngressBackend.Of(ingress, services, slices)).ToList();
-        return new(settings.Text("data", "proxy-protocol") == "True", backends, certificates);
+        return new(settings.Text("data", "proxy-protocol") == "True", backends, certificates)
+        {
+            Token = await ServerSnippet.TokenAsync(api, settings.Text("data", "server-snippets"), environment, stop),
+        };
     }
 
     private static async Task<List<JsonObject>> ListAsync(ApiClient api, string path, CancellationToken stop) => [.. (await api.GetAsync(path, stop)).Items("items")];

@@ -8,7 +8,7 @@ metadata:
     component: kube-controller-manager
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "767c57b5e7ceb17a587cfaf4e3d8c07e"
+  uid: "f53056ea7358d74c6413a9aca01a6b0f"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -33,6 +33,8 @@ spec:
     - "--client-ca-file=/etc/kubernetes/pki/ca.crt"
     - "--cluster-cidr=10.32.0.0/12"
     - "--cluster-name=demo"
+    - "--cluster-signing-cert-file=/etc/kubernetes/pki/signer-ca.crt"
+    - "--cluster-signing-key-file=/etc/kubernetes/pki/signer-ca.key"
     - "--controllers=*"
     - "--kubeconfig=/etc/kubernetes/controller-manager.conf"
     - "--leader-elect=true"

@@ -8,7 +8,7 @@ metadata:
     component: kube-apiserver
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "0f0294b40bab3760207c6063618878d8"
+  uid: "1693c6dd513f3503670178834564afa7"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -31,7 +31,7 @@ spec:
     - "--allow-privileged=true"
     - "--authorization-mode=Node,RBAC"
     - "--authentication-config=/etc/kubernetes/authentication.yaml"
-    - "--client-ca-file=/etc/kubernetes/pki/ca.crt"
+    - "--client-ca-file=/etc/kubernetes/pki/client-ca.crt"
     - "--enable-admission-plugins=NodeRestriction,DenyServiceExternalIPs"
     - "--admission-control-config-file=/etc/kubernetes/admission.yaml"
     - "--audit-policy-file=/etc/kubernetes/audit-policy.yaml"
@@ -58,6 +58,7 @@ spec:
     - "--requestheader-group-headers=X-Remote-Group"
     - "--requestheader-username-headers=X-Remote-User"
     - "--service-account-issuer=https://kubernetes.default.svc.cluster.local"
+    - "--service-account-jwks-uri=https://198.51.100.10:6443/openid/v1/jwks"
     - "--service-account-key-file=/etc/kubernetes/pki/sa.pub"
     - "--service-account-signing-key-file=/etc/kubernetes/pki/sa.key"
     - "--service-account-extend-token-expiration=false"

@@ -8,7 +8,7 @@ metadata:
     component: kube-controller-manager
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "ebecd74be11f5fb8a52253f8bea970af"
+  uid: "0b8c451c81c94c8d57923a8f33377b57"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -33,6 +33,8 @@ spec:
     - "--client-ca-file=/etc/kubernetes/pki/ca.crt"
     - "--cluster-cidr=10.244.0.0/16"
     - "--cluster-name=demo"
+    - "--cluster-signing-cert-file=/etc/kubernetes/pki/signer-ca.crt"
+    - "--cluster-signing-key-file=/etc/kubernetes/pki/signer-ca.key"
     - "--controllers=*"
     - "--kubeconfig=/etc/kubernetes/controller-manager.conf"
     - "--leader-elect=true"

@@ -8,7 +8,7 @@ metadata:
     component: haproxy
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "15ffef5cae66ffae49aa999e6c2de7ed"
+  uid: "41fef692a5ddb9f6dce5f5d44e211324"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical

@@ -8,7 +8,7 @@ metadata:
     component: haproxy
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "cfad6232214bc59fecd36a33a51e1244"
+  uid: "0ed375d59e0265e4f6ca41c88a36962f"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
