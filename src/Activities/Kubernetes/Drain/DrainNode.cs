@@ -58,6 +58,20 @@ public static class DrainPlan
 
     public static IReadOnlyList<V1Pod> Leaving(IEnumerable<V1Pod> pods) => [.. pods.Where(Leaves)];
 
+    /// <summary>What a drain of these pods destroys for good, one sentence each. The caches of Masterplan's add-ons do not count.</summary>
+    public static IEnumerable<string> Losses(IEnumerable<V1Pod> pods)
+    {
+        foreach (var pod in Leaving(pods).Where(pod => pod.Spec?.ServiceAccountName is not ("exoscale-csi-controller" or "metrics-server")))
+        {
+            var subject = $"Pod '{pod.Namespace()}/{pod.Name()}' on '{pod.Spec?.NodeName}'";
+            if (pod.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true)
+                yield return $"{subject} has no controller, so nothing starts it again.";
+            var scratch = (pod.Spec?.Volumes ?? []).Where(volume => volume.EmptyDir is not null).Select(volume => volume.Name).ToList();
+            if (scratch.Count > 0)
+                yield return $"{subject} loses the data of its emptyDir volumes: {string.Join(", ", scratch)}.";
+        }
+    }
+
     private static bool Leaves(V1Pod pod) =>
         pod.Metadata.Annotations?.ContainsKey(MirrorAnnotation) != true
         && pod.Metadata.OwnerReferences?.Any(owner => owner.Kind == "DaemonSet" && owner.Controller == true) != true
