@@ -81,7 +81,7 @@ internal sealed class Mirror : IAsyncDisposable
     {
         Write(NodeArtifacts.EtcdUrl(spec), Archive(
             [.. NodeArtifacts.EtcdPrograms.Select(program => ($"{NodeArtifacts.EtcdFolder(spec)}/{program}", program == "etcd" ? Encoding.UTF8.GetBytes(EtcdOfDebian) : File.ReadAllBytes($"{image.Etcd}/{program}")))]));
-        Write(NodeArtifacts.CniPluginsUrl(spec), Archive([.. NodeArtifacts.CniPlugins.Select(plugin => ($"./{plugin}", File.ReadAllBytes($"{image.Disk}/usr/lib/cni/{plugin}")))]));
+        Write(NodeArtifacts.CniPluginsUrl(spec), Archive([.. NodeArtifacts.CniPlugins.Select(plugin => ($"./{plugin}", File.ReadAllBytes($"{image.Disk}/usr/lib/stand-ins/cni/{plugin}")))]));
         foreach (var version in versions)
             Write(NodeArtifacts.KubeletUrl(version), StandIns.Program("kubelet", version.ToString()));
         Write(NodeArtifacts.FlanneldUrl(spec), StandIns.Program("flanneld", spec.Network.FlannelVersion));

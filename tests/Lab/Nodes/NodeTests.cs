@@ -24,6 +24,14 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     }
 
     [LabFact]
+    public async Task Node_has_no_programs_and_folders_that_only_debian_has()
+    {
+        const string Programs = "for program in haproxy etcd perl apt-get dpkg service adduser dash; do command -v $program; done; true";
+        (await lab.RunAsync(Name, "sh", "-c", Programs)).Output.ShouldBeEmpty();
+        (await lab.RunAsync(Name, "ls", "-d", "/etc/haproxy", "/usr/lib/cni", "/var/lib/dpkg", "/opt/bin")).Output.ShouldBe("/opt/bin\n");
+    }
+
+    [LabFact]
     public async Task Node_without_a_public_address_is_reached_through_a_master()
     {
         var master = lab.Target("lab-master-2");

@@ -6,7 +6,7 @@ namespace Masterplan.StandIns;
 /// <summary>Runs programs of the node.</summary>
 internal static class Tool
 {
-    public const string Path = "/opt/images:/opt/bin:/usr/local/bin:/usr/sbin:/usr/bin";
+    public const string Path = "/opt/images:/opt/bin:/usr/lib/stand-ins/bin:/usr/sbin:/usr/bin";
 
     public static Task<(int Code, string Output, string Error)> TryAsync(string program, params string[] arguments) => TryAsync(program, arguments, null);
 

@@ -25,7 +25,7 @@ internal sealed class Haproxy(string pod) : IDisposable
         if (Runs)
             await Tool.RunAsync("kill", "-USR2", master!.Id.ToString(CultureInfo.InvariantCulture));
         else
-            master = Process.Start("/usr/sbin/haproxy", ["-W", "-db", "-f", $"{folder}/haproxy.cfg"]);
+            master = Process.Start("/usr/lib/stand-ins/bin/haproxy", ["-W", "-db", "-f", $"{folder}/haproxy.cfg"]);
         applied = wanted;
     }
 

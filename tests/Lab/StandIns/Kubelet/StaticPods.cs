@@ -60,6 +60,6 @@ internal sealed class StaticPods(string folder, string node)
             .FirstOrDefault(path => !Path.Exists(path));
         if (missing is not null)
             throw new InvalidOperationException($"{pod.Unit}: MountVolume.SetUp failed: hostPath type check failed: {missing} does not exist");
-        return pod.StartAsync(pod.Pod.Items("spec", "containers").First().Texts("command"));
+        return pod.StartAsync(pod.Pod.Items("spec", "containers").First().Texts("command").Select(word => word == "/usr/local/bin/etcd" ? "/opt/bin/etcd" : word));
     }
 }
