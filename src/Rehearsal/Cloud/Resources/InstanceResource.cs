@@ -6,6 +6,9 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
 {
     internal const string Kind = "instance";
 
+    /// <summary>An instance can be scaled within its family, and among these.</summary>
+    private static readonly string[] RelatedFamilies = ["standard", "cpu", "memory"];
+
     public IEnumerable<Route> Routes =>
     [
         new("GET instance", List),
@@ -18,6 +21,8 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
             call => Switch(call, "stop", InstanceStates.Running, InstanceStates.Stopping, "Only running instances can be stopped.")),
         new("PUT instance/*:reboot",
             call => Switch(call, "reboot", InstanceStates.Running, InstanceStates.Running, "Only running instances can be rebooted.")),
+        new("PUT instance/*:resize-disk", ResizeDisk, "resize-instance-disk"),
+        new("PUT instance/*:scale", Scale, "scale-instance"),
         new("PUT instance/*:add-protection", call => Protect(call, true)),
         new("PUT instance/*:remove-protection", call => Protect(call, false)),
     ];
@@ -25,6 +30,8 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
     public IEnumerable<Effect> Effects =>
     [
         new("update-instance", Change),
+        new("resize-instance-disk", Change),
+        new("scale-instance", Change),
         new("protect-instance"),
     ];
 
@@ -51,11 +58,49 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
         return queue.Start("update-instance", instance.Id, instance.Name, Durations.Update, Kind, arguments: arguments);
     }
 
+    private JsonObject ResizeDisk(Call call)
+    {
+        var instance = FindStopped(call);
+        var size = call.Body.Number("disk-size", 10, 51200) ?? throw Refusal.Bad("'disk-size' is required");
+        if (size < instance.DiskSize)
+            throw Refusal.Bad("The disk can only grow.");
+        return Start("resize-instance-disk", instance, new InstanceChange(null, null, null) { DiskSize = size });
+    }
+
+    private JsonObject Scale(Call call)
+    {
+        var instance = FindStopped(call);
+        var type = InstanceTypeSpec.Find(call.Body.RequiredId("instance-type")) ?? throw Refusal.NotFound("Instance type");
+        var family = InstanceTypeSpec.Find(instance.TypeId)!.Family;
+        var areRelated = RelatedFamilies.Contains(family) && RelatedFamilies.Contains(type.Family);
+        if (family != type.Family && !areRelated)
+            throw Refusal.Bad("The new instance type must be within the same family.");
+        return Start("scale-instance", instance, new InstanceChange(null, null, null) { TypeId = type.Id });
+    }
+
+    private InstanceRecord FindStopped(Call call)
+    {
+        var instance = Find(call);
+        return instance.State == InstanceStates.Stopped ? instance : throw Refusal.Bad("The instance needs to be stopped.");
+    }
+
+    private JsonObject Start(string command, InstanceRecord instance, InstanceChange change)
+    {
+        var arguments = JsonSerializer.SerializeToElement(change, StateJson.Options);
+        return queue.Start(command, instance.Id, instance.Name, Durations.Update, Kind, arguments: arguments);
+    }
+
     private void Change(OperationRecord operation)
     {
         var instance = state.Instances.Find(operation.Target) ?? throw Refusal.NotFound("Instance");
         var change = operation.Arguments!.Value.Deserialize<InstanceChange>(StateJson.Options)!;
-        state.Instances.Put(instance.Id, instance with { Name = change.Name ?? instance.Name, Labels = change.Labels ?? instance.Labels });
+        state.Instances.Put(instance.Id, instance with
+        {
+            Name = change.Name ?? instance.Name,
+            Labels = change.Labels ?? instance.Labels,
+            DiskSize = change.DiskSize ?? instance.DiskSize,
+            TypeId = change.TypeId ?? instance.TypeId,
+        });
         if (change.UserData is not null)
             state.UserData.Put(instance.Id, change.UserData);
     }
@@ -91,7 +136,12 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
     }
 }
 
-internal sealed record InstanceChange(string? Name, string? UserData, IReadOnlyDictionary<string, string>? Labels);
+internal sealed record InstanceChange(string? Name, string? UserData, IReadOnlyDictionary<string, string>? Labels)
+{
+    public int? DiskSize { get; init; }
+
+    public Guid? TypeId { get; init; }
+}
 
 /// <summary>The API shows more of an instance when it is requested by id.</summary>
 internal static class InstanceShape
