@@ -30,6 +30,13 @@ groups:
         annotations:
           summary: The backup of cluster {{ $labels.cluster }} is overdue by {{ $value }} hours.
           description: The schedule of cluster-backup should have taken one; see the runs of etcd-backup under /runs, or run `masterplan backup NAME`.
+      - alert: MasterplanBackupCopyFailed
+        expr: max by (cluster) (masterplan_backup_copy_failed) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The backups of cluster {{ $labels.cluster }} could not be copied to its bucket.
+          description: "`masterplan status NAME` names the cause. `masterplan backup NAME` repeats the copy."
       - alert: MasterplanEtcdWithoutQuorum
         expr: min by (cluster, etcd) (masterplan_etcd_quorum) == 0
         for: 2m

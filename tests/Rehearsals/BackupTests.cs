@@ -151,8 +151,10 @@ public sealed class BackupTests
         (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(3, 1, $"addOns: {{ coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }}\nbackup: {{ bucket: {bucket}, endpoint: '{server.Address}' }}"))).ShouldSucceed();
         var suspended = (await stage.RunAsync("backup", "demo")).ShouldExitWith(3);
         suspended.Incidents.ShouldHaveSingleItem().ShouldContain("Set MASTERPLAN_BUCKET_KEY and MASTERPLAN_BUCKET_SECRET");
+        (await CopyFailureAsync(stage)).ShouldContain("this host has no key");
         (stage.Environment["MASTERPLAN_BUCKET_KEY"], stage.Environment["MASTERPLAN_BUCKET_SECRET"]) = (S3Server.Key, S3Server.Secret);
         (await stage.RunAsync("runs", "retry", suspended.Run)).ShouldSucceed();
+        (await CopyFailureAsync(stage)).ShouldBeEmpty();
         var taken = (await BackupsAsync(stage)).ShouldHaveSingleItem();
         await ApplyAsync(stage, "kept", "changed");
         // The restore would warn if the bucket's records lacked this key.
@@ -169,6 +171,9 @@ public sealed class BackupTests
         (await stage.RunAsync("teardown", "demo")).ShouldSucceed().Summary["warnings"].ShouldContain($"The backups in bucket '{bucket}' stay.");
         stage.Printed.ShouldAllBe(text => !text.Contains(S3Server.Secret, StringComparison.Ordinal));
     }
+
+    private static async Task<string> CopyFailureAsync(Stage stage) =>
+        (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary.Json.GetProperty("backup").GetProperty("copyFailure").ToString();
 
     private static async Task ApplyAsync(Stage stage, string name, string text) =>
         (await stage.KubectlAsync("apply", "-f", stage.Write($"apiVersion: v1\nkind: ConfigMap\nmetadata: {{ name: {name}, namespace: default }}\ndata: {{ text: {text} }}\n"))).ShouldSucceed();

@@ -23,6 +23,7 @@ public static class ClusterServices
         .AddSingleton<RebootLock>()
         .AddSingleton<EtcdBackups>()
         .AddSingleton<BackupCopies>()
+        .AddSingleton<CopyFailures>()
         .AddSingleton<RunCleanup>()
         .AddSingleton<HostKeys>()
         .AddSingleton(_ => new CertificateFactory(TimeProvider.System))
@@ -39,7 +40,7 @@ public static class ClusterServices
 
     public static IServiceCollection AddNodes(this IServiceCollection services, HttpMessageHandler mirrors) => services
         .AddSingleton<INodeConnector, SshConnector>()
-        .AddSingleton<IArtifactSource>(new UpstreamArtifacts(new HttpClient(mirrors) { Timeout = TimeSpan.FromMinutes(15) }));
+        .AddSingleton<IArtifactSource>(new UpstreamArtifacts(AnswerDeadline.Client("The download server", mirrors, TimeProvider.System)));
 }
 
 /// <summary>Without an address, each zone's own is used. Speed is cloud seconds per real second.</summary>

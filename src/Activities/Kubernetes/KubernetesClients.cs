@@ -40,7 +40,9 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
                 RemoteCertificateValidationCallback = (_, presented, _, errors) => Trusts(trusted, presented, errors),
             },
         };
-        return new(server, new HttpClient(handler) { BaseAddress = new(server), Timeout = TimeSpan.FromSeconds(60) });
+        var http = AnswerDeadline.Client("The API server", handler, TimeProvider.System);
+        http.BaseAddress = new(server);
+        return new(server, http);
     }
 
     private static bool Trusts(X509Certificate2 authority, X509Certificate? presented, SslPolicyErrors errors) =>

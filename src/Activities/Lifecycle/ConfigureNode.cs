@@ -64,8 +64,7 @@ public sealed class ConfigureNode : NodeActivity
         changes = changes with { Files = [.. changes.Files.Except(certificates)] };
         var owner = TurnOf(scope, node.Name);
         var hasBegun = await IsInTurnAsync(scope, node.Name);
-        var holding = await scope.DisruptionLock.TakeAsync(scope.Cluster, owner, $"changing what runs on '{node.Name}'",
-            scope.CancellationToken);
+        var holding = await scope.TakeLockAsync(owner, $"changing what runs on '{node.Name}'");
         if (holding.Owner != owner)
             return Progress.NotYet($"Node '{node.Name}' waits for the disruption lock, which "
                 + $"run '{holding.Owner}' holds for {holding.Purpose}");

@@ -46,7 +46,7 @@ public sealed class IssueCertificate : ClusterActivity
 }
 
 [Activity("Masterplan", "Certificates", "Finds the clusters whose certificates are due for renewal: in the masters' maintenance "
-    + "window, or at any time in the last week. Clusters with an active run are skipped.", DisplayName = "Find ending certificates")]
+    + "window, or at any time in the last week. Skips clusters with a conflicting run.", DisplayName = "Find ending certificates")]
 public sealed class FindEndingCertificates : FindClusters
 {
     /// <summary>With less time left, certificates are renewed outside the window too.</summary>
@@ -55,6 +55,8 @@ public sealed class FindEndingCertificates : FindClusters
     [Input(DisplayName = "Renew before", Description = "A certificate that is valid for less than this is renewed.",
         DefaultValue = "30.00:00:00")]
     public Input<TimeSpan> RenewBefore { get; set; } = new(IssueCertificate.UsualRenewBefore);
+
+    private protected override string Workflow => "certificate-renewal";
 
     protected override Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
         CancellationToken cancellationToken) => Task.FromResult(

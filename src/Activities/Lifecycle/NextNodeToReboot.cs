@@ -3,7 +3,7 @@ using Masterplan.Activities.Kubernetes;
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
-    "Finds the next node that needs a reboot and whose window is open long enough. Finds none while any node of the cluster is not Ready.",
+    "Finds the next node that needs a reboot and whose window is open long enough. Skips and reports nodes that are away.",
     DisplayName = "Next node to reboot")]
 public sealed class NextNodeToReboot : ClusterActivity
 {
@@ -21,22 +21,22 @@ public sealed class NextNodeToReboot : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var known = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
-        var expected = scope.Tempo.ToReal(Expected(known));
-        var left = new List<string>();
-        // Nodes that are still being built do not count.
-        foreach (var node in scope.Plan.AllNodes.Where(node => known.Any(row => row.Name == node.Name && row.ConfiguredAt is not null)))
-        {
-            if (!await NeedsRebootAsync(scope, node.Name))
-                continue;
-            if (!HasRoom(scope, node.Role, expected))
-                left.Add(node.Name);
-            else if (await NotReadyAsync(scope) is { } why)
-                return Progress.NotYet(why);
-            else
-                return Found(scope, node.Name, node.Role);
-        }
+        var busy = (await scope.OtherRunsAsync()).SelectMany(run => run.BusyNodes).Select(node => node.Name).ToList();
+        var nodes = (await NodeSurvey.BuiltAsync(scope)).Where(node => !busy.Contains(node.Name)).ToList();
+        var survey = await SurveyAsync(scope, nodes);
+        if (survey.LookAgain(scope) is { } waiting)
+            return waiting;
 
+        var expected = scope.Tempo.ToReal(Expected(await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken)));
+        var due = nodes.FindAll(node => survey.NeedReboot.Contains(node.Name));
+        var sparedMasters = survey.IsMasterAway(scope.Plan) ? due.RemoveAll(node => node.Role == NodeRole.Master) : 0;
+        if (due.Find(node => HasRoom(scope, node.Role, expected)) is { } next)
+            return Found(scope, next.Name, next.Role);
+
+        survey.ReportAway(scope);
+        if (sparedMasters > 0)
+            scope.Context.AddExecutionLogEntry("Warning", "No master is rebooted while another one is away.");
+        var left = due.ConvertAll(node => node.Name);
         if (left.Count > 0)
             scope.Context.AddExecutionLogEntry("Warning", $"Left for the next window: {string.Join(", ", left)}: a "
                 + $"node takes about {Math.Ceiling(expected.TotalMinutes)} min, and no window is open that long. {Opening(scope)}");
@@ -50,12 +50,6 @@ public sealed class NextNodeToReboot : ClusterActivity
         return Progress.Done;
     }
 
-    internal static async Task<bool> NeedsRebootAsync(ClusterScope scope, string name)
-    {
-        await using var node = await scope.OpenAsync(name);
-        return (await node.InspectAsync([RebootNode.Flag], scope.CancellationToken)).Count > 0;
-    }
-
     private bool HasRoom(ClusterScope scope, NodeRole role, TimeSpan expected) =>
         scope.Context.Get(IgnoreWindows) || MaintenanceWindow.Open(scope.Plan.Spec.Maintenance,
             role, scope.Clock.GetUtcNow())?.HasRoom(scope.Clock.GetUtcNow(), expected) == true;
@@ -64,11 +58,16 @@ public sealed class NextNodeToReboot : ClusterActivity
     private static TimeSpan Expected(IReadOnlyList<NodeRow> nodes) =>
         nodes.Max(row => row.RebootMinutes) is { } minutes ? TimeSpan.FromMinutes(minutes) : Unmeasured;
 
-    private static async Task<string?> NotReadyAsync(ClusterScope scope)
+    /// <summary>A node that is not Ready counts as away: its pods would not end, and nothing would prove its reboot.</summary>
+    private static async Task<NodeSurvey> SurveyAsync(ClusterScope scope, IReadOnlyList<PlannedNode> nodes)
     {
-        var nodes = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
-        return nodes.Unready(scope.Plan.AllNodes.Select(node => node.Name)) is [var (name, why), ..]
-            ? $"No node is rebooted while '{name}' is not Ready: {why}" : null;
+        if (await scope.FindApiServerAsync() is not { } api)
+            return new(scope.Plan.Masters.ToDictionary(master => master.Name, _ => "No API server is ready, so no node is rebooted."), []);
+        var registered = await api.NodesAsync(scope.CancellationToken);
+        var unready = registered.Unready(nodes.Select(node => node.Name))
+            .ToDictionary(node => node.Name, node => $"It is not Ready ({node.Why}).", StringComparer.Ordinal);
+        var survey = await NodeSurvey.TakeAsync(scope, nodes.Where(node => !unready.ContainsKey(node.Name)));
+        return survey with { Away = unready.Concat(survey.Away).ToDictionary(StringComparer.Ordinal) };
     }
 
     private static string Opening(ClusterScope scope)
@@ -141,10 +140,12 @@ public sealed class RebootNode : NodeActivity
 }
 
 [Activity("Masterplan", "Clusters",
-    "Finds the clusters with an open maintenance window and a node that waits for a reboot. Clusters with an active run are skipped.",
+    "Finds the clusters with an open maintenance window and a node that waits for a reboot. Skips clusters with a conflicting run.",
     DisplayName = "Find open windows")]
 public sealed class FindOpenWindows : FindClusters
 {
+    private protected override string Workflow => "os-maintenance";
+
     /// <summary>A run without need would keep people from starting theirs.</summary>
     protected override async Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
         CancellationToken cancellationToken)
@@ -152,18 +153,11 @@ public sealed class FindOpenWindows : FindClusters
         if (Enum.GetValues<NodeRole>().All(role => MaintenanceWindow.Open(plan.Spec.Maintenance, role, now) is null))
             return false;
         var scope = new ClusterScope(context, plan, cancellationToken);
-        foreach (var row in await scope.Registry.NodesAsync(plan.Name, cancellationToken))
+        foreach (var node in await NodeSurvey.BuiltAsync(scope))
         {
-            try
-            {
-                if (row.ConfiguredAt is not null && await NextNodeToReboot.NeedsRebootAsync(scope, row.Name))
-                    return true;
-            }
-            catch (Exception exception) when (Transience.IsTransient(exception))
-            {
-                // The run reports the node that does not answer.
+            // The run reports a node that does not answer. Stopping at the first one keeps a silent cluster from delaying the others.
+            if (await NodeSurvey.TakeAsync(scope, [node]) is { Away.Count: > 0 } or { NeedReboot.Count: > 0 })
                 return true;
-            }
         }
 
         return false;

@@ -94,13 +94,24 @@ public interface INodeConnector
     {
         foreach (var target in targets.SkipLast(1))
         {
+            INode? node = null;
             try
             {
-                return await OpenAsync(target, cancellationToken);
+                node = await OpenAsync(target, cancellationToken);
+                // An open connection does not prove that the node is still running.
+                await node.InspectAsync(["/etc/machine-id"], cancellationToken);
+                var answering = node;
+                node = null;
+                return answering;
             }
             catch (NodeException exception) when (exception.IsTransient)
             {
                 // The next one may answer.
+            }
+            finally
+            {
+                if (node is not null)
+                    await node.DisposeAsync();
             }
         }
 

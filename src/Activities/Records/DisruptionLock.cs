@@ -64,8 +64,7 @@ public sealed class AcquireDisruptionLock : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var holding = await scope.DisruptionLock.TakeAsync(scope.Cluster, scope.Run, scope.Context.Get(Purpose) ?? "",
-            scope.CancellationToken);
+        var holding = await scope.TakeLockAsync(scope.Run, scope.Context.Get(Purpose) ?? "");
         return holding.Owner == scope.Run
             ? Progress.Done
             : Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, for {holding.Purpose}");

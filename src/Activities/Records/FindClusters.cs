@@ -5,6 +5,11 @@ public abstract class FindClusters : DurableActivity
     [Output(DisplayName = "Clusters", Description = "The clusters' names.")]
     public Output<ICollection<string>> Clusters { get; set; } = default!;
 
+    /// <summary>The workflow that is started for each cluster. Without one, every active run excludes its cluster.</summary>
+    private protected virtual string? Workflow => null;
+
+    private protected virtual bool NeedsLock => true;
+
     protected abstract Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
         CancellationToken cancellationToken);
 
@@ -17,9 +22,14 @@ public abstract class FindClusters : DurableActivity
         {
             try
             {
-                if (!await IsDueAsync(context, await registry.PlanAsync(cluster.Name, cancellationToken), now, cancellationToken)
-                    || !await IsFreeAsync(context, cluster.Name, cancellationToken))
+                if (!await IsDueAsync(context, await registry.PlanAsync(cluster.Name, cancellationToken), now, cancellationToken))
                     continue;
+                if (!await IsFreeAsync(context, cluster.Name, cancellationToken))
+                {
+                    context.AddExecutionLogEntry("Warning", $"Cluster '{cluster.Name}' is due, but has to wait for another run.");
+                    continue;
+                }
+
                 // Without its secrets, each firing would leave another suspended run behind.
                 context.GetRequiredService<ClusterSecrets>().CheckReadable(cluster.Name);
                 due.Add(cluster.Name);
@@ -34,12 +44,17 @@ public abstract class FindClusters : DurableActivity
         return Progress.Done;
     }
 
-    private static async Task<bool> IsFreeAsync(ActivityExecutionContext context, string cluster, CancellationToken cancellationToken) =>
-        await context.GetRequiredService<DisruptionLock>().FindAsync(cluster, cancellationToken) is null
-        && !await context.GetRequiredService<IClusterRuns>().IsAnyUnderWayAsync(cluster, cancellationToken);
-}
-
-public interface IClusterRuns
-{
-    Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken);
+    private async Task<bool> IsFreeAsync(ActivityExecutionContext context, string cluster, CancellationToken cancellationToken)
+    {
+        var runs = context.GetRequiredService<IClusterRuns>();
+        var mayStart = Workflow is null
+            ? !await runs.IsAnyUnderWayAsync(cluster, cancellationToken)
+            : await runs.MayStartAsync(Workflow, cluster, cancellationToken);
+        if (!mayStart)
+            return false;
+        if (!NeedsLock || await context.GetRequiredService<DisruptionLock>().FindAsync(cluster, cancellationToken) is not { } holding)
+            return true;
+        // Nobody releases the lock of a run that has ended, so the new run would suspend.
+        return (await runs.ActiveAsync(cluster, cancellationToken)).Any(run => run.Id == holding.Owner.Split('/')[0]);
+    }
 }

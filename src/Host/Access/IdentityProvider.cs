@@ -43,6 +43,7 @@ internal sealed record IdentityProvider(Uri Issuer, string ClientId, string? Cli
         (options.ClientId, options.ClientSecret) = (ClientId, ClientSecret);
         (options.ResponseType, options.ResponseMode, options.CallbackPath) = ("code", "query", CallbackPath);
         options.MapInboundClaims = false;
+        options.BackchannelTimeout = Patience;
         options.Scope.Add("email");
         // The answer comes as a link from another site, with which browsers send cookies that are Lax.
         (options.CorrelationCookie.SameSite, options.CorrelationCookie.SecurePolicy) = (SameSiteMode.Lax, CookieSecurePolicy.SameAsRequest);
@@ -54,6 +55,7 @@ internal sealed record IdentityProvider(Uri Issuer, string ClientId, string? Cli
     {
         (options.Authority, options.Audience, options.RequireHttpsMetadata) = (Issuer.ToString(), ClientId, !Issuer.IsLoopback);
         (options.MapInboundClaims, options.TokenValidationParameters.ClockSkew) = (false, ClockSkew);
+        options.BackchannelTimeout = Patience;
         options.Events = new() { OnMessageReceived = LoadKeysAsync, OnTokenValidated = AcceptAsync, OnChallenge = ReportOutageAsync };
     });
 

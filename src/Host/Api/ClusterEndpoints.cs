@@ -11,10 +11,10 @@ internal static class ClusterEndpoints
 
     public static void MapClusters(this IEndpointRouteBuilder api)
     {
-        api.MapGet("/clusters", ListAsync).Answers<IReadOnlyList<ClusterLine>>("All clusters, each with the run under way.");
+        api.MapGet("/clusters", ListAsync).Answers<IReadOnlyList<ClusterLine>>("All clusters, each with its runs under way.");
         api.MapGet("/clusters/{name}", FindAsync).Answers<ClusterStatus>(
-            "A cluster: nodes, etcd members, security groups, certificates, the disruption lock and the run under way. What was seen of it "
-                + "may be some seconds old, unless the query has fresh=true.", 404);
+            "A cluster: nodes, etcd members, security groups, certificates, the disruption lock and the runs under way. What was seen "
+                + "of it may be some seconds old, unless the query has fresh=true.", 404);
         api.MapPost("/clusters/{name}/plan", PlanAsync).Audited("Plan a cluster", AccessRole.Operator)
             .Answers<BootstrapPreview>("What a bootstrap would make, and how long it must wait at the least. Changes nothing.", 400);
         api.MapPost("/clusters/{name}/artifacts", ArtifactsAsync).Answers<ClusterArtifacts>(
@@ -60,7 +60,7 @@ internal static class ClusterEndpoints
 
     /// <summary>In plain SQL, because the first query of EF Core takes as long as the rest of `masterplan status`.</summary>
     private static async Task<IResult> ListAsync(
-        ISharedStore store, IWorkflowInstances instances, ShippedWorkflows shipped, CancellationToken cancellationToken)
+        ISharedStore store, IServiceProvider services, ShippedWorkflows shipped, CancellationToken cancellationToken)
     {
         var (rows, isIdle) = await store.WriteAsync(session => (
             session.Rows("SELECT Name, Version, CreatedAt, SpecYaml, Resolved FROM Clusters ORDER BY Name", row => new ClusterRow
@@ -75,11 +75,10 @@ internal static class ClusterEndpoints
         if (rows.Count == 0)
             return Results.Ok(Array.Empty<ClusterLine>());
         var offered = Task.Run(shipped.OfferedAsync, cancellationToken);
-        var underWay = isIdle ? [] : (await RunLine.ListAsync(instances,
-            new() { Status = WorkflowStatus.Running, DefinitionIds = ClusterWorkflows.DefinitionIds, Take = int.MaxValue },
-            cancellationToken)).Items;
+        var underWay = isIdle ? [] : await services.GetRequiredService<ActiveRuns>().LinesAsync(null, cancellationToken);
         var runs = underWay.ToLookup(run => run.Cluster ?? "", StringComparer.Ordinal);
-        var clusters = rows.ConvertAll(row => ClusterLine.Of(row) with { Run = runs[row.Name].FirstOrDefault() });
+        var clusters = rows.ConvertAll(row => ClusterLine.Of(row) with { Run = RunLine.Primary(runs[row.Name]),
+            Runs = [.. runs[row.Name]] });
         var updates = await offered;
         return Results.Ok(clusters.ConvertAll(cluster => cluster with { WorkflowUpdates = updates }));
     }
@@ -88,7 +87,12 @@ internal static class ClusterEndpoints
         string name, [Description("true looks at the cluster now.")] string? fresh, ClusterWatch watch, HostSetup host,
         ShippedWorkflows shipped, CancellationToken cancellationToken) =>
         await watch.FindAsync(name, cancellationToken, isFresh: fresh == "true") is { } status
-            ? Results.Ok(status with { Run = status.Run?.At(host), WorkflowUpdates = await shipped.OfferedAsync() }) : Unknown(name);
+            ? Results.Ok(status with
+            {
+                Runs = [.. status.Runs.Select(run => run.At(host))],
+                WorkflowUpdates = await shipped.OfferedAsync(),
+            })
+            : Unknown(name);
 
     private static async Task<IResult> PlanAsync(string name, PlanRequest request, HttpContext context, BootstrapPreviews previews,
         CancellationToken cancellationToken)

@@ -3,6 +3,9 @@ namespace Masterplan.Host.Api;
 /// <summary>A cluster with the run under way.</summary>
 internal sealed record ClusterLine(string Name, string Version, DateTimeOffset CreatedAt, RunLine? Run)
 {
+    /// <summary>All runs under way.</summary>
+    public IReadOnlyList<RunLine> Runs { get; init; } = [];
+
     /// <summary>Why the cluster's spec cannot be read. Null if it can.</summary>
     public string? Problem { get; init; }
 

@@ -22,11 +22,21 @@ internal sealed record RunListQuery
     [FromQuery(Name = "search"), Description("Only runs with this text in their id, workflow, cluster, version, nodes or incidents.")]
     public string? Search { get; init; }
 
+    [FromQuery(Name = "all"), Description("true includes scheduled runs that had nothing to do. So does naming their workflow.")]
+    public string? All { get; init; }
+
     [FromQuery(Name = "page"), Description("The page, counted from 0.")]
     public string? Page { get; init; }
 
     [FromQuery(Name = "pageSize"), Description("Runs a page, 1 to 200; 50 if unset.")]
     public string? PageSize { get; init; }
+
+    public bool IncludesIdle => All switch
+    {
+        null or "" or "false" => false,
+        "true" => true,
+        _ => throw new RequestRefusedException("all", $"'{All}' is neither true nor false."),
+    };
 
     public int Number => Request.Number("page") ?? 0;
 
@@ -36,6 +46,7 @@ internal sealed record RunListQuery
     {
         CorrelationId = Text(Cluster),
         DefinitionId = Text(Definition),
+        Idle = IncludesIdle || Text(Definition) is not null ? null : new(IsIdle: false, ClusterWorkflows.DefinitionIds),
         SearchTerm = Text(Search),
         Skip = (int)Math.Min((long)Number * Size, int.MaxValue),
         Take = Size,

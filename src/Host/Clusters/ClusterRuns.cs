@@ -3,15 +3,16 @@ using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Host.Clusters;
 
-/// <summary>The only way to start a cluster's workflows: checked first, and one at a time for each cluster.</summary>
+/// <summary>The only way to start a cluster's workflows: checked first, and never beside a conflicting run.</summary>
 internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime runtime, IWorkflowInstances instances,
-    WebhookAddress webhooks) : IClusterRuns
+    WebhookAddress webhooks, ActiveRuns active)
 {
     public async Task CheckAsync(string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
         var cluster = input.Text(ClusterWorkflows.Cluster);
-        if (await UnderWayAsync(cluster, cancellationToken) is { } other)
-            throw new AlreadyRunningException(definitionId, cluster, other.Id, other.DefinitionId);
+        var work = await active.ReadAsync(cluster, cancellationToken);
+        if (work.Obstacle(definitionId) is { } other)
+            throw new AlreadyRunningException(definitionId, cluster, other.Id, other.Workflow);
         var checks = new ClusterChecks(services, input, cancellationToken);
         await checks.SameCloudAsync();
         if (definitionId != "cluster-teardown")
@@ -28,6 +29,8 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         }
 
         Refuse(definitionId, faults);
+        if (definitionId == "worker-remove")
+            await RefuseBusyWorkersAsync(input, work, cancellationToken);
         if (!isAdmin)
             await checks.GuardedAsync();
     }
@@ -54,21 +57,15 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         {
             CorrelationId = cluster,
             Name = $"{request.DefinitionId} {cluster} {version}".TrimEnd(),
-            ExclusiveWith = request.DefinitionId == "cluster-teardown" ? [.. ClusterWorkflows.DefinitionIds, ServiceWatch.DefinitionId]
-                : ClusterWorkflows.DefinitionIds,
+            ExclusiveWith = await ExclusiveWithAsync(request.DefinitionId, cluster, cancellationToken),
         };
     }
 
-    public async Task<WorkflowInstance?> UnderWayAsync(string cluster, CancellationToken cancellationToken) =>
-        (await instances.ListAsync(
-            new() { CorrelationId = cluster, DefinitionIds = ClusterWorkflows.DefinitionIds, Status = WorkflowStatus.Running },
-            cancellationToken)).Items is [var run, ..] ? run : null;
-
-    /// <summary>Null if no run is under way, or one of another workflow. Throws if the run has other input.</summary>
+    /// <summary>Null if no run of this workflow is under way. Throws if the run has other input.</summary>
     public async Task<string?> SameAsync(string definitionId, RunInput input, CancellationToken cancellationToken)
     {
         var cluster = input.Text(ClusterWorkflows.Cluster);
-        if (await UnderWayAsync(cluster, cancellationToken) is not { } same || same.DefinitionId != definitionId)
+        if ((await active.ListAsync(cluster, cancellationToken)).FirstOrDefault(run => run.DefinitionId == definitionId) is not { } same)
             return null;
         var asked = RunInput.Of(await instances.GetAsync(same.Id, cancellationToken));
         var workflow = ClusterWorkflows.Find(definitionId)!;
@@ -76,9 +73,6 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
             ? same.Id
             : throw new AlreadyRunningException(definitionId, cluster, same.Id, same.DefinitionId);
     }
-
-    public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken) =>
-        await UnderWayAsync(cluster, cancellationToken) is not null;
 
     /// <summary>The run that an earlier request with this key started.</summary>
     public async Task<string?> RepeatedAsync(string idempotencyKey, RunInput input, CancellationToken cancellationToken)
@@ -91,6 +85,26 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
             throw new ConfigurationException("The header Idempotency-Key", "",
                 $"Its value came before with a request for something else, which started run '{known.Id}'. Send another one.");
         return known.Id;
+    }
+
+    /// <summary>The store checks these in the transaction of the start, so two requests at the same time cannot both pass.</summary>
+    private async Task<IReadOnlyCollection<string>> ExclusiveWithAsync(
+        string definitionId, string cluster, CancellationToken cancellationToken)
+    {
+        var work = await active.ReadAsync(cluster, cancellationToken);
+        var tolerated = work.Runs.Where(run => !RunConflicts.Excludes(definitionId, run, work.Built)).Select(run => run.Workflow);
+        var excluded = RunConflicts.Workflows.Where(other => RunConflicts.Excludes(definitionId, other)).Except(tolerated).ToList();
+        if (definitionId == "cluster-teardown")
+            excluded.Add(ServiceWatch.DefinitionId);
+        return excluded;
+    }
+
+    private async Task RefuseBusyWorkersAsync(RunInput input, ClusterWork work, CancellationToken cancellationToken)
+    {
+        var cluster = input.Text(ClusterWorkflows.Cluster);
+        var leaving = input.LeavingWorkers(await services.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, cancellationToken));
+        if (work.Runs.FirstOrDefault(run => run.BusyNodes.Any(node => leaving.Contains(node.Name))) is { } other)
+            throw new AlreadyRunningException("worker-remove", cluster, other.Id, other.Workflow);
     }
 
     /// <summary>A workflow that ignored the pool, for example, would change another one.</summary>

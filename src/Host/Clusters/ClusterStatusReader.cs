@@ -2,7 +2,7 @@ namespace Masterplan.Host.Clusters;
 
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
-    ClusterRuns runs, ClusterObservations observer, IWorkflowInstances instances, ClusterSecrets secrets, TimeProvider clock)
+    ActiveRuns runs, ClusterObservations observer, CopyFailures copyFailures, ClusterSecrets secrets, TimeProvider clock)
 {
     public async Task<ClusterObservation> LookAsync(string cluster, CancellationToken cancellationToken) =>
         await observer.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
@@ -33,9 +33,12 @@ internal sealed class ClusterStatusReader(
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
             Maintenance = [.. Enum.GetValues<NodeRole>().Select(role => Window(plan, role))],
             CertificateDays = days,
-            Backup = Describe(plan, row.CreatedAt, await backups.NewestAsync(cluster, cancellationToken)),
+            Backup = Describe(plan, row.CreatedAt, await backups.NewestAsync(cluster, cancellationToken)) with
+            {
+                CopyFailure = plan.Spec.Backup.Bucket.Length == 0 ? null : await copyFailures.FindAsync(cluster, cancellationToken),
+            },
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
-            Run = await RunAsync(cluster, cancellationToken),
+            Runs = await runs.LinesAsync(cluster, cancellationToken),
         };
     }
 
@@ -57,13 +60,9 @@ internal sealed class ClusterStatusReader(
             Maintenance = [],
             Backup = new(null, null, 0, 0),
             DisruptionLock = await disruptionLock.FindAsync(row.Name, cancellationToken),
-            Run = await RunAsync(row.Name, cancellationToken),
+            Runs = await runs.LinesAsync(row.Name, cancellationToken),
         };
     }
-
-    private async Task<RunLine?> RunAsync(string cluster, CancellationToken cancellationToken) =>
-        await runs.UnderWayAsync(cluster, cancellationToken) is { } run
-            ? RunLine.Of(run, (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count) : null;
 
     private (int? Days, Exception? Unreadable) ReadCertificateDays(ClusterPlan plan, CancellationToken cancellationToken)
     {
@@ -158,10 +157,18 @@ internal sealed record ClusterStatus
 
     public LockHolding? DisruptionLock { get; init; }
 
-    /// <summary>The run under way.</summary>
-    public RunLine? Run { get; init; }
+    /// <summary>All runs under way.</summary>
+    public IReadOnlyList<RunLine> Runs { get; init; } = [];
 
-    public int OpenIncidents => Run?.Incidents ?? 0;
+    /// <summary>The first of them that is no scheduled backup.</summary>
+    public RunLine? Run
+    {
+        get => RunLine.Primary(Runs);
+        // A server of an earlier release sends only this.
+        init => Runs = Runs.Count == 0 && value is not null ? [value] : Runs;
+    }
+
+    public int OpenIncidents => Runs.Sum(run => run.Incidents);
 }
 
 /// <summary>The role is <c>master</c> or <c>worker</c>. The state is <c>Ready</c>, or the reason why not.</summary>
@@ -182,7 +189,14 @@ internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int Eve
     /// <summary>In hours. The schedule checks again within this time.</summary>
     private const double Tolerance = 2;
 
+    /// <summary>Null unless the last copy to the bucket failed.</summary>
+    public CopyFailure? CopyFailure { get; init; }
+
     public bool IsLate => OverdueHours > Tolerance;
+
+    public string? DescribeCopyFailure() => CopyFailure is { } failure
+        ? $"Copies to the bucket have failed since {failure.Since.UtcDateTime:yyyy-MM-dd HH:mm} UTC: {failure.Message}"
+        : null;
 
     public string Describe() =>
         (TakenAt is { } at ? $"last {at.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)} UTC" : "none yet")

@@ -39,7 +39,7 @@ internal static class ClusterWorkflows
         "Admission webhooks that could block the restore fail open until their backend is ready.",
     ];
 
-    /// <summary>A cluster has at most one run of these under way.</summary>
+    /// <summary><see cref="RunConflicts"/> says which of them run side by side.</summary>
     public static IReadOnlyList<string> DefinitionIds { get; } = [.. All.Select(workflow => workflow.DefinitionId)];
 
     public static ClusterWorkflow? Find(string definitionId) => Array.Find(All, workflow => workflow.DefinitionId == definitionId);
@@ -170,6 +170,10 @@ internal sealed class RunInput(IDictionary<string, object?> values)
         Convert.ToString(Values.TryGetValue(name, out var value) ? value : null, CultureInfo.InvariantCulture) ?? "";
 
     public bool Flag(string name) => bool.TryParse(Text(name), out var flag) && flag;
+
+    /// <summary>For the input of worker-remove.</summary>
+    public IReadOnlyList<string> LeavingWorkers(ClusterPlan plan) =>
+        [.. WorkerRemoval.Surplus(plan, Number(ClusterWorkflows.Workers), Text(ClusterWorkflows.Pool), Text(ClusterWorkflows.Nodes))];
 
     public int? Number(string name) =>
         int.TryParse(Text(name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;

@@ -198,9 +198,13 @@ internal sealed class HostClient : IAsyncDisposable
     private static async Task<HttpResponseMessage> CheckAsync(
         HttpResponseMessage response, string path, CancellationToken cancellationToken)
     {
-        if (response.IsSuccessStatusCode)
+        var isPage = response.Content.Headers.ContentType?.MediaType == "text/html";
+        if (response.IsSuccessStatusCode && !isPage)
             return response;
         using var refused = response;
+        if (isPage && response.StatusCode is not (HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden))
+            throw new CommandException($"The server answered with a web page (status {(int)response.StatusCode}) instead of the API. "
+                + "Check --server, and any proxy on the way.", ExitCodes.Server, isTransient: (int)response.StatusCode >= 500);
         var text = await response.Content.ReadAsStringAsync(cancellationToken);
         var problem = References.Parse(text);
         var detail = problem?["detail"]?.ToString() ?? (text.Length > 0 ? text : response.ReasonPhrase ?? "");

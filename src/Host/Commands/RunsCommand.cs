@@ -13,10 +13,11 @@ internal static class RunsCommand
     };
     private static readonly Option<string> Search = CommonOptions.Of<string>("--search", "TEXT",
         "Only runs with this text in their id, workflow, cluster, version, nodes or incidents.");
+    private static readonly Option<bool> All = CommonOptions.Of<bool>("--all", null, "Also list scheduled runs that had nothing to do.");
 
     public static Command Create()
     {
-        var command = new Command("runs", "List runs, look into one, and steer it.") { Show(), CommonOptions.Server, Search };
+        var command = new Command("runs", "List runs, look into one, and steer it.") { Show(), CommonOptions.Server, Search, All };
         foreach (var action in RunAction.All)
             command.Subcommands.Add(Steer(action));
         return command.Asking(ListAsync);
@@ -57,7 +58,8 @@ internal static class RunsCommand
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
         var search = Uri.EscapeDataString(parsed.GetValue(Search) ?? "");
-        var runs = (await host.GetAsync<RunList>($"api/runs?pageSize={Shown}&search={search}", cancellationToken)).Runs;
+        var all = parsed.GetValue(All) ? "&all=true" : "";
+        var runs = (await host.GetAsync<RunList>($"api/runs?pageSize={Shown}&search={search}{all}", cancellationToken)).Runs;
         parsed.Print(runs, () => Write(runs));
     }
 
@@ -65,7 +67,7 @@ internal static class RunsCommand
     private static async Task<string> ResolveAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
         var typed = Uri.EscapeDataString(parsed.GetValue(Id)!);
-        var found = (await host.GetAsync<RunList>($"api/runs?pageSize={Shown}&search={typed}", cancellationToken)).Runs.Where(
+        var found = (await host.GetAsync<RunList>($"api/runs?pageSize={Shown}&search={typed}&all=true", cancellationToken)).Runs.Where(
             run => run.Id.StartsWith(typed, StringComparison.Ordinal)).ToList();
         return found.Count == 1 ? found[0].Id : typed;
     }
@@ -77,7 +79,8 @@ internal static class RunsCommand
         else
             Output.PrintTable(["ID", "DEFINITION", "CLUSTER", "STATUS", "STARTED", "TOOK"], runs.Select(run => new[]
             {
-                run.Id[..Math.Min(ShortId, run.Id.Length)], run.Definition, run.Cluster ?? "", run.Status, $"{run.StartedAt:MM-dd HH:mm}",
+                run.Id[..Math.Min(ShortId, run.Id.Length)], run.Definition, run.Cluster ?? "", run.StatusText,
+                $"{run.StartedAt:MM-dd HH:mm}",
                 run.FinishedAt is { } finished ? $"{(finished - run.StartedAt).TotalSeconds:0.0} s" : "",
             }));
     }
@@ -88,7 +91,8 @@ internal static class RunDetailText
     public static void Write(RunDetail detail)
     {
         var run = detail.Run;
-        Console.WriteLine(Printable.Line($"run {run.Id}: {run.Definition} of '{run.Cluster}', {run.Status}, started {run.StartedAt:u}"));
+        var subject = run.Cluster is null ? run.Definition : $"{run.Definition} of '{run.Cluster}'";
+        Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}"));
         foreach (var step in detail.Steps)
         {
             var took = step.CompletedAt is { } completed ? $"{(completed - step.StartedAt).TotalSeconds:0.0} s" : "under way";

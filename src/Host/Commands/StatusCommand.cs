@@ -68,8 +68,8 @@ internal static class ClusterStatusText
             Console.WriteLine($"Cluster '{status.Cluster}' is broken. {problem}");
         if (status.Nodes.Count > 0)
             WriteState(status);
-        else if (status.Run is { } run)
-            Console.WriteLine(Describe(run));
+        else
+            WriteRuns(status);
         foreach (var warning in status.Warnings)
             Console.WriteLine($"Warning: {warning}");
         foreach (var line in NewerDefaultsText.Lines(status.Cluster, status.NewerDefaults))
@@ -85,8 +85,7 @@ internal static class ClusterStatusText
                 ? ", no API server answers" : "")}");
         foreach (var machine in status.UnknownMachines)
             Console.WriteLine($"Attention: {machine}");
-        if (status.Run is { } active)
-            Console.WriteLine(Describe(active));
+        WriteRuns(status);
         Output.PrintTable(["NODE", "ROLE", "ADDRESS", "KUBELET", "STATE"],
             status.Nodes.Select(node => new[] { node.Name, node.Role, node.Address ?? "", node.Kubernetes, node.State }));
         foreach (var etcd in status.Etcd)
@@ -96,13 +95,21 @@ internal static class ClusterStatusText
         Console.WriteLine(
             $"Backups: {status.Backup.Describe()}.{(status.Backup.Last is null || status.Backup.IsLate
                 ? $" Take one with: ./masterplan backup {status.Cluster}" : "")}");
+        if (status.Backup.DescribeCopyFailure() is { } failure)
+            Console.WriteLine($"Attention: {failure}");
         if (status.DisruptionLock is { } holding)
             Console.WriteLine($"Disruption lock: held by "
                 + $"run {holding.Owner} "
-                + $"for {holding.Purpose}.{(status.Run is null
+                + $"for {holding.Purpose}.{(status.Runs.Count == 0
                     ? $" To release it, use `masterplan maintenance {status.Cluster} --unlock {holding.Owner.Split('/')[0]}`." : "")}");
-        if (status.Run is null)
+        if (status.Runs.Count == 0)
             Console.WriteLine("No run is active.");
+    }
+
+    private static void WriteRuns(ClusterStatus status)
+    {
+        foreach (var run in status.Runs)
+            Console.WriteLine(Describe(run));
     }
 
     private static string Describe(RunLine run)

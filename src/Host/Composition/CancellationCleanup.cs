@@ -1,17 +1,21 @@
 namespace Masterplan.Host.Composition;
 
-/// <summary>Releases the locks and cordons of a run when it ends. Only root runs hold any.</summary>
+/// <summary>Releases the locks and cordons of a run when it ends.</summary>
 internal sealed class CancellationCleanup(IServiceProvider services, DisruptionLock locks, DataFolder folder) : IWorkflowCancellationHandler
 {
     /// <summary>Resolved on use, because it needs node connections, which a host without a cloud does not have.</summary>
     private RunCleanup Cleanup => services.GetRequiredService<RunCleanup>();
 
+    /// <summary>Child runs share the locks of their parent, except those that a schedule dispatched for a cluster.</summary>
+    private static bool MayHoldLocks(WorkflowInstance instance) =>
+        instance.ParentInstanceId is null || (instance.CorrelationId is not null && RunConflicts.Workflows.Contains(instance.DefinitionId));
+
     public Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken) =>
-        instance.ParentInstanceId is null ? Cleanup.CleanAsync(instance.Id, cancellationToken) : Task.CompletedTask;
+        MayHoldLocks(instance) ? Cleanup.CleanAsync(instance.Id, cancellationToken) : Task.CompletedTask;
 
     public async Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        if (instance.ParentInstanceId is null && await locks.IsHeldByAsync(instance.Id, cancellationToken))
+        if (MayHoldLocks(instance) && await locks.IsHeldByAsync(instance.Id, cancellationToken))
             await Cleanup.CleanAsync(instance.Id, cancellationToken);
         if (instance is { ParentInstanceId: null, DefinitionId: "cluster-teardown", CorrelationId: { } cluster }
             && File.Exists(folder.KubeconfigOf(cluster)))

@@ -28,6 +28,8 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
         _meter.CreateObservableGauge("masterplan.backup.overdue_hours",
             () => Of(cluster => cluster.Nodes.Count == 0 ? null : cluster.Backup.OverdueHours), null,
             "By how many hours the scheduled backup of a cluster is late.");
+        _meter.CreateObservableGauge("masterplan.backup.copy_failed", () => Of(cluster => cluster.Backup.CopyFailure is null ? 0 : 1), null,
+            "1 from a failed copy of a cluster's backups to its bucket until the next successful one.");
         _meter.CreateObservableGauge("masterplan.etcd.quorum", () => OfEtcd(etcd => etcd.HasQuorum ? 1 : 0), null,
             "1 while the etcd cluster has a quorum.");
         _meter.CreateObservableGauge("masterplan.etcd.members_answering", () => OfEtcd(etcd => etcd.Members.Count(one => one.Answers)),

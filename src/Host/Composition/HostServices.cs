@@ -61,7 +61,8 @@ internal static class HostServices
 
     private static IServiceCollection AddRuns(this IServiceCollection services) => services
         .AddSingleton<ClusterRuns>()
-        .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ClusterRuns>())
+        .AddSingleton<ActiveRuns>()
+        .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ActiveRuns>())
         .AddSingleton<ClusterObservations>()
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()

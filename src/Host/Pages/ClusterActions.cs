@@ -2,8 +2,8 @@ using Masterplan.Activities.Nodes.Artifacts;
 
 namespace Masterplan.Host.Pages;
 
-internal sealed record ClusterAction(string Name, string Label, Func<ActionScope, Task<IReadOnlyList<FormField>>> FieldsAsync,
-    Func<ActionScope, Task<ActionPlan>> PlanAsync)
+internal sealed record ClusterAction(string Name, string Label, string Workflow,
+    Func<ActionScope, Task<IReadOnlyList<FormField>>> FieldsAsync, Func<ActionScope, Task<ActionPlan>> PlanAsync)
 {
     public const string Bootstrap = "spec";
 
@@ -13,29 +13,31 @@ internal sealed record ClusterAction(string Name, string Label, Func<ActionScope
 
     public static IReadOnlyList<ClusterAction> All { get; } =
     [
-        new("workers", "Workers", WorkerFieldsAsync, WorkersAsync),
-        new("worker", "Remove worker", Choice("Worker", async scope => Names((await scope.PlanAsync()).Workers)),
+        new("workers", "Workers", "worker-add", WorkerFieldsAsync, WorkersAsync),
+        new("worker", "Remove worker", "worker-remove", Choice("Worker", async scope => Names((await scope.PlanAsync()).Workers)),
             scope => scope.Does("worker-remove", ("Nodes", scope.Form(Value)),
                 $"{scope.Form(Value)} is drained and deleted with everything on it.")),
-        new("upgrade", "Upgrade", Choice("Version", VersionsAsync), UpgradeAsync),
-        new("backup", "Back up", None,
+        new("upgrade", "Upgrade", "cluster-upgrade", Choice("Version", VersionsAsync), UpgradeAsync),
+        new("backup", "Back up", "cluster-backup", None,
             scope => scope.Does("cluster-backup", null, "Both etcd clusters are saved. The cluster is not changed.")),
-        new("restore", "Restore", Choice("Backup", BackupsAsync), scope => scope.Does("cluster-restore", ("Backup", scope.Form(Value)),
+        new("restore", "Restore", "cluster-restore", Choice("Backup", BackupsAsync),
+            scope => scope.Does("cluster-restore", ("Backup", scope.Form(Value)),
             [$"The cluster returns to its state of backup {scope.Form(Value)}. Later changes are lost.",
                 .. ClusterWorkflows.EffectsOfRestore])),
-        new("certificates", "Renew certificates", _ => Of(new(Value, "Also those with more than 30 days left", FieldKind.Check)),
+        new("certificates", "Renew certificates", "certificate-renewal",
+            _ => Of(new(Value, "Also those with more than 30 days left", FieldKind.Check)),
             scope => scope.Does("certificate-renewal", ("All", scope.Form(Value) == "true"),
                 "Masters restart one at a time. Pods continue.")),
-        new("encryption", "Rotate encryption key", None, scope => scope.Does("encryption-key-rotation",
+        new("encryption", "Rotate encryption key", "encryption-key-rotation", None, scope => scope.Does("encryption-key-rotation",
             null, "A new key encrypts every Kubernetes Secret. Masters restart three times, one at a time. Pods continue.")),
-        new("master", "Replace master", Choice("Master", async scope => Names((await scope.PlanAsync()).Masters)), scope =>
-            scope.Does("master-replace", ("Node", scope.Form(Value)),
+        new("master", "Replace master", "master-replace", Choice("Master", async scope => Names((await scope.PlanAsync()).Masters)),
+            scope => scope.Does("master-replace", ("Node", scope.Form(Value)),
                 $"The instance {scope.Form(Value)} is deleted and created again. It gets a new address.",
                 "The cluster works with the other masters meanwhile.")),
-        new("maintenance", "Maintenance now", None, scope => scope.Does("os-maintenance",
+        new("maintenance", "Maintenance now", "os-maintenance", None, scope => scope.Does("os-maintenance",
             ("IgnoreWindows", true), "Nodes that wait for an update of their operating system are drained and rebooted one by one.")),
-        new(Bootstrap, "Change spec", SpecFieldAsync, BootstrapAsync),
-        new("teardown", "Tear down",
+        new(Bootstrap, "Change spec", "cluster-bootstrap", SpecFieldAsync, BootstrapAsync),
+        new("teardown", "Tear down", "cluster-teardown",
             scope => Of(new(Value, $"Type {scope.Cluster} to confirm", FieldKind.Text),
                 new(Volumes, "Delete the volumes and snapshots too, with their data", FieldKind.Check)), TeardownAsync),
     ];

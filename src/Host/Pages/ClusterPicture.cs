@@ -4,18 +4,20 @@ internal static class ClusterPicture
 {
     private const int StepsShown = 6;
 
-    public static Html Draw(ClusterStatus cluster, RunDetail? run, ClaimsPrincipal user)
+    public static Html Draw(
+        ClusterStatus cluster, IReadOnlyList<RunDetail> runs, IReadOnlyList<ClusterAction> actions, ClaimsPrincipal user)
     {
+        var sections = Html.Each(runs, run => Run(run, user));
         if (cluster.Nodes.Count == 0)
-            return DrawBroken(cluster, run, user);
-        var busy = (run?.Steps ?? []).Where(step => step.IsUnderWay).ToLookup(step => step.Node, StringComparer.Ordinal);
+            return DrawBroken(cluster, sections, Actions(cluster, actions, user));
+        var busy = runs.SelectMany(run => run.Steps).Where(step => step.IsUnderWay).ToLookup(step => step.Node, StringComparer.Ordinal);
         return Html.Of($"""
             <article class="cluster" aria-labelledby="cluster-{cluster.Cluster}">
             <header><h2 id="cluster-{cluster.Cluster}">{cluster.Cluster}</h2>{Health(cluster)}{(cluster.IsRehearsal
                 ? Words.State("idle", "rehearsal")
                 : Html.Empty)}<p class="quiet">Kubernetes {cluster.Version} in {cluster.Zone}</p></header>
             {Notices(cluster)}
-            {Run(run, user)}
+            {sections}
             {Html.Each(cluster.UnknownMachines, machine => Html.Of($"<p class=\"error\">{machine}</p>"))}
             <div class="picture">
             <p class="address"><span class="quiet">Elastic IP</span> {cluster.ElasticIp ?? "not reserved yet"}</p>
@@ -24,18 +26,18 @@ internal static class ClusterPicture
             </div>
             {Facts(cluster)}
             {NewerDefaults(cluster)}
-            {Actions(cluster, user)}
+            {Actions(cluster, actions, user)}
             </article>
             """);
     }
 
-    private static Html DrawBroken(ClusterStatus cluster, RunDetail? run, ClaimsPrincipal user) => Html.Of($"""
+    private static Html DrawBroken(ClusterStatus cluster, Html runs, Html actions) => Html.Of($"""
         <article class="cluster" aria-labelledby="cluster-{cluster.Cluster}">
         <header><h2 id="cluster-{cluster.Cluster}">{cluster.Cluster}</h2>{Health(cluster)}
         <p class="quiet">Kubernetes {cluster.Version}</p></header>
         {Notices(cluster)}
-        {Run(run, user)}
-        {Actions(cluster, user)}
+        {runs}
+        {actions}
         </article>
         """);
 
@@ -43,7 +45,8 @@ internal static class ClusterPicture
     {
         var problem = cluster.Problem is null ? Html.Empty : Html.Of($"<p class=\"error\">{Hints.Apply(cluster.Problem)}</p>");
         var warnings = Html.Each(cluster.Warnings, warning => Html.Of($"<p class=\"notice\">{Hints.Apply(warning)}</p>"));
-        return Html.Of($"{problem}{warnings}");
+        var copies = cluster.Backup.DescribeCopyFailure() is { } failure ? Html.Of($"<p class=\"error\">{failure}</p>") : Html.Empty;
+        return Html.Of($"{problem}{copies}{warnings}");
     }
 
     private static Html NewerDefaults(ClusterStatus cluster)
@@ -70,22 +73,28 @@ internal static class ClusterPicture
         return ready == cluster.Nodes.Count ? Words.State("good", text) : Words.State(cluster.Run is null ? "warn" : "busy", text);
     }
 
-    private static Html Actions(
-        ClusterStatus cluster, ClaimsPrincipal user) => !user.IsAtLeast(AccessRole.Operator) ? Html.Empty : Html.Of($"""
-        <div class="actions" role="group" aria-label="Actions for {cluster.Cluster}">
-        {(cluster.Run is null ? Html.Each(ClusterAction.All,
-            action => Html.Of($"<a href=\"/clusters/{cluster.Cluster}/{action.Name}\">{action.Label}</a>"))
-                : Html.Of($"<span class=\"quiet\">More actions are possible when the run has ended.</span>"))}
-        {(user.IsAtLeast(AccessRole.Admin)
-            ? Html.Of($"<a href=\"/api/clusters/{cluster.Cluster}/kubeconfig\" download=\"{cluster.Cluster}.kubeconfig\">Kubeconfig</a>")
-            : Html.Empty)}
-        </div>
-        """);
-
-    private static Html Run(RunDetail? run, ClaimsPrincipal user)
+    private static Html Actions(ClusterStatus cluster, IReadOnlyList<ClusterAction> actions, ClaimsPrincipal user)
     {
-        if (run is null)
+        if (!user.IsAtLeast(AccessRole.Operator))
             return Html.Empty;
+        var links = Html.Each(actions, action => Html.Of($"<a href=\"/clusters/{cluster.Cluster}/{action.Name}\">{action.Label}</a>"));
+        var more = actions.Count < ClusterAction.All.Count
+            ? Html.Of($"<span class=\"quiet\">More actions are possible when the run has ended.</span>")
+            : Html.Empty;
+        var kubeconfig = user.IsAtLeast(AccessRole.Admin)
+            ? Html.Of($"<a href=\"/api/clusters/{cluster.Cluster}/kubeconfig\" download=\"{cluster.Cluster}.kubeconfig\">Kubeconfig</a>")
+            : Html.Empty;
+        return Html.Of($"""
+            <div class="actions" role="group" aria-label="Actions for {cluster.Cluster}">
+            {links}
+            {kubeconfig}
+            {more}
+            </div>
+            """);
+    }
+
+    private static Html Run(RunDetail run, ClaimsPrincipal user)
+    {
         var underWay = run.Steps.Where(step => step.IsUnderWay).ToList();
         var done = run.Steps.Count(step => step.Status == "completed");
         return Html.Of($"""

@@ -2,26 +2,35 @@ using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Pages;
 
-internal sealed class ClustersPage(ClusterWatch watch, IRunHistory history, ChangeLog changes, ShippedWorkflows shipped)
+internal sealed class ClustersPage(ClusterWatch watch, IRunHistory history, ChangeLog changes, ShippedWorkflows shipped, ActiveRuns active)
 {
     public LivePage Page(ClaimsPrincipal user) => new("Clusters", token => RenderAsync(user, token), _ => true);
 
     private async Task<IReadOnlyList<PageSection>> RenderAsync(ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         var clusters = await watch.AllAsync(cancellationToken);
-        var runs = new Dictionary<string, RunDetail>(StringComparer.Ordinal);
+        var pictures = new List<Html>();
         foreach (var cluster in clusters)
-            if (cluster.Run is { } run)
-                runs[cluster.Cluster] = await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken);
+            pictures.Add(await DrawAsync(cluster, user, cancellationToken));
         return
         [
             PageSection.Announcement(string.Join(". ", clusters.Select(Say))),
             await ShippedWorkflowPage.NoticesAsync(shipped),
             new("clusters", Html.Of(
                 $"<h1>Clusters</h1>{(clusters.Count == 0 ? First : Html.Empty)}{(user.IsAtLeast(AccessRole.Operator)
-                    ? Html.Of($"<p><a class=\"button\" href=\"/clusters/new\">New cluster</a></p>") : Html.Empty)}{Html.Each(clusters,
-                        cluster => ClusterPicture.Draw(cluster, runs.GetValueOrDefault(cluster.Cluster), user))}")),
+                    ? Html.Of($"<p><a class=\"button\" href=\"/clusters/new\">New cluster</a></p>") : Html.Empty)}{Html.Each(pictures,
+                        picture => picture)}")),
         ];
+    }
+
+    private async Task<Html> DrawAsync(ClusterStatus cluster, ClaimsPrincipal user, CancellationToken cancellationToken)
+    {
+        var runs = new List<RunDetail>();
+        foreach (var run in cluster.Runs)
+            runs.Add(await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken));
+        var work = runs.Count == 0 ? null : await active.ReadAsync(cluster.Cluster, cancellationToken);
+        var actions = ClusterAction.All.Where(action => work?.Obstacle(action.Workflow) is null).ToList();
+        return ClusterPicture.Draw(cluster, runs, actions, user);
     }
 
     private static string Say(ClusterStatus cluster) => cluster.Problem is not null ? $"{cluster.Cluster}: broken" :

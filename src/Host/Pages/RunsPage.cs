@@ -33,6 +33,8 @@ internal sealed class RunsPage(IWorkflowInstances instances, ShippedWorkflows sh
             status =>
                 Html.Of($"<option value=\"{status}\"{(status == (query.Status ?? "") ? " selected" : "")}>{(status.Length == 0 ? "any"
                     : status.Replace('-', ' '))}</option>"))}</select></label>
+        <label class="check"><input name="all" type="checkbox" value="true"{(query.IncludesIdle ? " checked" : "")}>
+        With scheduled runs that had nothing to do</label>
         <button>Show</button>
         </form>
         <p class="quiet"><a href="/studio/workflows/instances">The same in Studio</a>, with each workflow that a run dispatched.</p>
@@ -66,6 +68,7 @@ internal sealed class RunsPage(IWorkflowInstances instances, ShippedWorkflows sh
     private static Html Link(RunListQuery query, int page, bool isThere, string text) => isThere
         ? Html.Of(
             $"<a href=\"/runs?cluster={Uri.EscapeDataString(query.Cluster ?? "")}&status={Uri.EscapeDataString(
-                query.Status ?? "")}&search={Uri.EscapeDataString(query.Search ?? "")}&page={page}&pageSize={query.Size}\">{text}</a>")
+                query.Status ?? "")}&search={Uri.EscapeDataString(query.Search ?? "")}&all={Uri.EscapeDataString(
+                query.All ?? "")}&page={page}&pageSize={query.Size}\">{text}</a>")
         : Html.Of($"<span class=\"quiet\">{text}</span>");
 }

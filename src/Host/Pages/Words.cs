@@ -23,6 +23,7 @@ internal static class Words
     public static Html RunState(RunLine run) => run switch
     {
         { Incidents: > 0, IsOver: false } => State("bad", "suspended"),
+        { IsIdle: true } => State("idle", run.StatusText),
         { Status: "succeeded" } => State("good", "succeeded"),
         { Status: "failed" } => State("bad", "failed"),
         { Status: "cancelled" } => State("idle", "cancelled"),

@@ -128,8 +128,8 @@ public sealed class ClusterRequestsTests : IAsyncLifetime
             (await events.ReadAllAsync(Token).FirstAsync(happened => happened.ActivityId == "TakeLock", Token)).ShouldNotBeNull();
         }
 
-        var runs = server.Services.GetRequiredService<ClusterRuns>();
-        var dispatched = (await runs.UnderWayAsync("demo", Token)).ShouldNotBeNull();
+        var runs = server.Services.GetRequiredService<ActiveRuns>();
+        var dispatched = (await runs.ListAsync("demo", Token)).ShouldHaveSingleItem();
         dispatched.DefinitionId.ShouldBe("os-maintenance");
         (await runs.IsAnyUnderWayAsync("demo", Token)).ShouldBeTrue();
         (await runs.IsAnyUnderWayAsync("other", Token)).ShouldBeFalse();

@@ -8,7 +8,7 @@ public static class Schedules
 {
     private const int Quarter = 15 * 60;
 
-    /// <summary>In seconds. Runs of other schedules that became due in the meantime must end first, because a cluster has one run at a time.</summary>
+    /// <summary>In seconds. Runs of other schedules that became due in the meantime must end first, because they may conflict with it.</summary>
     private const int Lead = 20;
 
     /// <summary>Puts the calendar of the stage's hosts shortly before the schedule looks.</summary>

@@ -10,13 +10,23 @@ public sealed class BackupEtcd : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        var runs = await scope.ActiveRunsAsync();
+        // These two do not wait for a scheduled backup, which may be retrying because the masters are lost.
+        if (runs.FirstOrDefault(run => run.Id != scope.Run && run.Workflow is "cluster-restore" or "cluster-teardown") is { } other)
+        {
+            scope.Context.AddExecutionLogEntry("Warning", $"No backup was taken, because run '{other.Id}' of '{other.Workflow}' began.");
+            return Progress.Done;
+        }
+
+        // Backups of different workflows run side by side. A fixed file for each leaves no pile of files after crashes.
+        var suffix = runs.FirstOrDefault(run => run.Id == scope.Run && run.IsBackup) is { } own ? $".{own.Workflow}" : "";
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
         var version = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version;
         var isBeforeRestore = scope.Context.Get(BeforeRestore);
         var id = await backups.BeginAsync(scope.Cluster, scope.Run, version, isBeforeRestore, scope.CancellationToken);
         var snapshots = new List<EtcdSnapshot>();
         foreach (var etcd in EtcdCluster.All)
-            snapshots.Add(await TakeAsync(scope, backups, id, etcd));
+            snapshots.Add(await TakeAsync(scope, backups, id, etcd, etcd.SnapshotFile + suffix));
         await backups.CompleteAsync(scope.Cluster, id, snapshots, scope.CancellationToken);
         if (!isBeforeRestore)
             await backups.PruneAsync(scope.Cluster, scope.Plan.Spec.Backup.Keep, scope.CancellationToken);
@@ -27,20 +37,22 @@ public sealed class BackupEtcd : ClusterActivity
     }
 
     /// <summary>Skips a member that is cut off from the others: it may be behind them.</summary>
-    private static async Task<EtcdSnapshot> TakeAsync(ClusterScope scope, EtcdBackups backups, string id, EtcdCluster etcd)
+    private async Task<EtcdSnapshot> TakeAsync(ClusterScope scope, EtcdBackups backups, string id, EtcdCluster etcd, string file)
     {
         var faults = new List<string>();
-        foreach (var master in await scope.MasterAddressesAsync())
+        // Nobody attends a scheduled backup, so one master's lasting fault must not suspend it.
+        var triesAll = scope.Context.Get(MayFail);
+        foreach (var master in (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).MasterAddresses(scope.Plan))
         {
             try
             {
                 await using var node = await scope.OpenAsync(master.Key);
                 var member = new EtcdCtl(node, etcd, [master]);
                 if ((await member.ObserveAsync(scope.CancellationToken)).LinearizableRead)
-                    return await TakeAsync(scope, backups, id, etcd, node, member);
+                    return await TakeAsync(scope, backups, id, etcd, node, member, file);
                 faults.Add($"the member on '{master.Key}' has no quorum");
             }
-            catch (Exception exception) when (exception is NodeException { IsTransient: true } or EtcdException { IsTransient: true })
+            catch (MasterplanException exception) when (exception is NodeException or EtcdException && (exception.IsTransient || triesAll))
             {
                 faults.Add(exception.Message);
             }
@@ -50,9 +62,8 @@ public sealed class BackupEtcd : ClusterActivity
     }
 
     private static async Task<EtcdSnapshot> TakeAsync(ClusterScope scope, EtcdBackups backups, string id, EtcdCluster etcd, INode node,
-        EtcdCtl member)
+        EtcdCtl member, string file)
     {
-        var file = etcd.SnapshotFile;
         await member.SaveSnapshotAsync(file, scope.CancellationToken);
         var status = JsonNode.Parse(
             await node.MustRunAsync(scope.CancellationToken, $"{NodePaths.Binaries}/etcdutl", "snapshot", "status", file, "-w", "json"))!;

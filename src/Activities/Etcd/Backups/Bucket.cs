@@ -10,64 +10,101 @@ public sealed class Bucket : IDisposable
 {
     private readonly BucketAddress _address;
     private readonly BucketKey _key;
+    private readonly BucketConnection _connection;
     private readonly AmazonS3Client _client;
 
     public Bucket(BucketAddress address, BucketKey? key)
     {
         (_address, _key) = (address, key ?? throw new BucketException($"Bucket '{address}' was not opened: this host has no key "
             + $"for it. Set {BucketKey.IdSetting} and {BucketKey.SecretSetting}, restart the host, then retry.", isTransient: false));
+        _connection = new(address);
         _client = new(new BasicAWSCredentials(key.Id, key.Secret), new AmazonS3Config
         {
             ServiceURL = address.Endpoint.ToString(),
             AuthenticationRegion = address.Region,
             ForcePathStyle = true,
+            HttpClientFactory = _connection,
             // Many servers refuse AWS' own checksums.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         });
     }
 
-    public Task<IReadOnlyList<string>> ListAsync(
-        string prefix, CancellationToken cancellationToken) => AskAsync<IReadOnlyList<string>>(async () =>
-        await _client.Paginators.ListObjectsV2(new() { BucketName = _address.Name, Prefix = _address.Folder + prefix }).S3Objects
-            .Select(found => found.Key[_address.Folder.Length..]).ToListAsync(cancellationToken));
+    internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    public Task<byte[]> ReadAsync(string name, CancellationToken cancellationToken) => AskAsync(async () =>
+    public async Task<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken)
     {
-        using var response = await _client.GetObjectAsync(_address.Name, _address.Folder + name, cancellationToken);
+        var names = new List<string>();
+        var request = new ListObjectsV2Request { BucketName = _address.Name, Prefix = _address.Folder + prefix };
+        do
+        {
+            var page = await AskAsync(token => _client.ListObjectsV2Async(request, token), cancellationToken);
+            if (page is { Name: null, IsTruncated: null })
+                throw NotS3();
+            names.AddRange((page.S3Objects ?? []).Select(found => found.Key[_address.Folder.Length..]));
+            request.ContinuationToken = page.NextContinuationToken;
+        }
+        while (request.ContinuationToken is { Length: > 0 });
+        return names;
+    }
+
+    public Task<byte[]> ReadAsync(string name, CancellationToken cancellationToken) => AskAsync(async token =>
+    {
+        using var response = await _client.GetObjectAsync(_address.Name, _address.Folder + name, token);
         using var content = new MemoryStream();
-        await response.ResponseStream.CopyToAsync(content, cancellationToken);
+        await response.ResponseStream.CopyToAsync(content, token);
         return content.ToArray();
-    });
+    }, cancellationToken);
 
     public Task WriteAsync(string name, byte[] content, CancellationToken cancellationToken) =>
-        AskAsync(() => _client.PutObjectAsync(new PutObjectRequest
+        AskAsync(token => _client.PutObjectAsync(new PutObjectRequest
         {
             BucketName = _address.Name, Key = _address.Folder + name, InputStream = new MemoryStream(content), UseChunkEncoding = false,
-        }, cancellationToken));
+        }, token), cancellationToken);
 
     public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
-        AskAsync(() => _client.DeleteObjectAsync(_address.Name, _address.Folder + name, cancellationToken));
+        AskAsync(token => _client.DeleteObjectAsync(_address.Name, _address.Folder + name, token), cancellationToken);
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _client.Dispose();
+        _connection.Dispose();
+    }
 
     public override string ToString() => _address.ToString();
 
-    private async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    /// <summary>The limit includes the SDK's retries and the content, which is a megabyte at most.</summary>
+    private async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
+        using var limit = new CancellationTokenSource(AnswerDeadline.Limit, Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            return await ask();
+            // The SDK reads the content of a list without the token.
+            return await ask(either.Token).WaitAsync(either.Token);
+        }
+        catch (Exception exception) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new BucketException($"Bucket '{_address}' did not answer within {AnswerDeadline.Limit.TotalSeconds:0} s. "
+                + "Check its address, and any firewall or proxy on the way.", isTransient: true, exception);
+        }
+        catch (Exception exception) when (exception is AmazonUnmarshallingException or System.Xml.XmlException)
+        {
+            throw NotS3(exception);
         }
         catch (AmazonServiceException exception)
         {
             throw Explain(exception);
         }
-        catch (Exception exception) when (exception is HttpRequestException or IOException)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or AmazonClientException)
         {
             throw new BucketException($"Bucket '{_address}' could not be reached: {exception.Message}", isTransient: true, exception);
         }
     }
+
+    private BucketException NotS3(Exception? cause = null) => new(
+        $"Bucket '{_address}' answered with something other than the S3 protocol. Check its address, and any proxy on the way.",
+        isTransient: cause is AmazonServiceException { StatusCode: var status } && Transience.IsTransient(status), cause);
 
     private BucketException Explain(AmazonServiceException fault) => fault.StatusCode switch
     {

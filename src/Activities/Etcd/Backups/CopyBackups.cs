@@ -9,6 +9,7 @@ public sealed class CopyBackups : ClusterActivity
     {
         if (BucketAddress.Of(scope.Plan.Spec, scope.Context.GetRequiredService<IClouds>().IsRehearsal) is not { } address)
             return Progress.Done;
+        var failures = scope.Context.GetRequiredService<CopyFailures>();
         try
         {
             using var bucket = new Bucket(address, scope.Context.GetService<BucketKey>());
@@ -16,9 +17,13 @@ public sealed class CopyBackups : ClusterActivity
                 .UpdateAsync(bucket, scope.Cluster, scope.Plan.Spec.Backup.Keep, scope.CancellationToken);
             scope.Context.JournalData["Bucket"] = $"{address}";
             scope.Context.JournalData["Copied"] = string.Join(", ", copied);
+            await failures.ClearAsync(scope.Cluster, scope.CancellationToken);
         }
-        catch (BucketException exception) when (!exception.IsTransient && scope.Context.Get(MayFail))
+        catch (MasterplanException exception)
         {
+            await failures.RecordAsync(scope.Cluster, exception.Message, scope.CancellationToken);
+            if (exception is not BucketException { IsTransient: false } || !scope.Context.Get(MayFail))
+                throw;
             scope.Context.AddExecutionLogEntry("Warning", exception.Message);
         }
 
@@ -53,19 +58,25 @@ public sealed class ChooseBackup : ClusterActivity
 }
 
 [Activity("Masterplan", "etcd", "Finds the clusters whose last backup is "
-    + "older than their spec allows. Unfinished clusters and clusters with an active run are skipped.", DisplayName = "Find due backups")]
+    + "older than their spec allows. Skips unfinished clusters, and those with a conflicting run.", DisplayName = "Find due backups")]
 public sealed class FindDueBackups : FindClusters
 {
+    private protected override string Workflow => "etcd-backup";
+
+    private protected override bool NeedsLock => false;
+
     protected override async Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
         CancellationToken cancellationToken)
     {
         if (plan.Spec.Backup.EveryHours == 0)
             return false;
-        var built = (await context.GetRequiredService<ClusterRegistry>().NodesAsync(plan.Name, cancellationToken))
-            .Where(node => node.ConfiguredAt is not null).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-        if (!plan.Masters.All(master => built.Contains(master.Name)))
-            return false;
         var last = await context.GetRequiredService<EtcdBackups>().NewestAsync(plan.Name, cancellationToken);
-        return last is null || last.TakenAt.AddHours(plan.Spec.Backup.EveryHours) <= now;
+        if (last?.TakenAt.AddHours(plan.Spec.Backup.EveryHours) > now)
+            return false;
+        var nodes = await context.GetRequiredService<ClusterRegistry>().NodesAsync(plan.Name, cancellationToken);
+        var built = plan.Masters.Count(master => nodes.Any(node => node.Name == master.Name && node.ConfiguredAt is not null));
+        // A cluster that gets another master, or a replacement, has data already.
+        var hasData = last is not null || nodes.Any(node => node.EtcdJoins is not null);
+        return built == plan.Masters.Count || (built > 0 && hasData);
     }
 }

@@ -107,8 +107,9 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         foreach (var row in rows)
         {
             secrets.DeleteAll(FolderOf(row.Cluster, row.Id));
-            database.Backups.Remove(row);
-            await database.SaveChangesAsync(cancellationToken);
+            // Another backup may have removed it meanwhile.
+            await database.Backups.Where(one => one.Cluster == row.Cluster && one.Id == row.Id).ExecuteDeleteAsync(cancellationToken);
+            database.Entry(row).State = EntityState.Detached;
         }
     }
 

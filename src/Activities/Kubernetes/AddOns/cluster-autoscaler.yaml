@@ -3,7 +3,7 @@
 # - its role has no rights on objects that it does not use, and those to its lock and status in kube-system only
 # - it restarts when its certificate or the server's address has changed, which it reads at its start
 # - nodes with pods of kube-system may go, as in every other removal of workers
-# - it removes nodes together if it can, and repeats a refused request after a minute, because a cluster has one run at a time
+# - it removes nodes together if it can, and repeats a refused request after a minute, because removals exclude each other
 # - it keeps each pool at its minimum at least
 apiVersion: v1
 kind: ServiceAccount

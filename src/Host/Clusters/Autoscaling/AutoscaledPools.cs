@@ -5,17 +5,19 @@ namespace Masterplan.Host.Clusters.Autoscaling;
 
 /// <summary>What a cluster's autoscaler may see and change: its worker pools with limits. Every change is a run.</summary>
 internal sealed class AutoscaledPools(
-    ClusterRegistry registry, ResourceLedger ledger, ClusterRuns runs, IWorkflowInstances instances, IClouds clouds, AuditLog audit)
+    ClusterRegistry registry, ResourceLedger ledger, ClusterRuns runs, ActiveRuns active, IWorkflowInstances instances, IClouds clouds,
+    AuditLog audit)
 {
     public Task<ClusterPlan> PlanAsync(string cluster, CancellationToken cancellationToken) =>
         registry.PlanAsync(cluster, cancellationToken);
 
     public async Task<IReadOnlyList<AutoscaledPool>> ListAsync(ClusterPlan plan, CancellationToken cancellationToken)
     {
-        var run = await runs.UnderWayAsync(plan.Name, cancellationToken);
+        var work = await active.ReadAsync(plan.Name, cancellationToken);
+        var run = work.Runs.FirstOrDefault(run => run.Workflow is "worker-add" or "worker-remove");
         var whole = run is null ? null : await instances.GetAsync(run.Id, cancellationToken);
         return [.. plan.Spec.PoolsOfWorkers().Where(pool => pool.Pool.Autoscale.IsOn())
-            .Select(pool => AutoscaledPool.Of(plan, pool.Name, pool.Pool, whole))];
+            .Select(pool => AutoscaledPool.Of(plan, pool.Name, pool.Pool, whole, work))];
     }
 
     public async Task<AutoscaledPool> FindAsync(ClusterPlan plan, string name, CancellationToken cancellationToken) =>
@@ -119,14 +121,28 @@ internal sealed class AutoscaledPools(
 internal sealed record AutoscaledPool(
     ClusterPlan Plan, string Name, WorkersSpec Spec, int Target, IReadOnlyList<string> Nodes, IReadOnlyList<string> Leaving)
 {
-    public bool IsBusy { get; private init; }
+    private bool MayGrow { get; init; }
 
-    /// <summary>While a run is under way, the limits allow no change. Otherwise, the autoscaler would drain nodes before it is
+    private bool MayShrink { get; init; }
+
+    /// <summary>The limits allow no change that another run excludes. Otherwise, the autoscaler would drain nodes before it is
     /// refused.</summary>
-    public (int Min, int Max) Limits => IsBusy ? (Target, Target) : (Spec.Autoscale.Min, Spec.Autoscale.Max);
+    public (int Min, int Max) Limits
+    {
+        get
+        {
+            var max = MayGrow ? Spec.Autoscale.Max : Target;
+            var min = MayShrink ? Spec.Autoscale.Min : Target;
+            return MayGrow ? (min, Math.Max(min, max)) : (Math.Min(min, max), max);
+        }
+    }
 
-    public static AutoscaledPool Of(ClusterPlan plan, string name, WorkersSpec spec, WorkflowInstance? run) =>
-        Planned(plan, name, spec, run) with { IsBusy = run is not null };
+    public static AutoscaledPool Of(ClusterPlan plan, string name, WorkersSpec spec, WorkflowInstance? run, ClusterWork work) =>
+        Planned(plan, name, spec, run) with
+        {
+            MayGrow = work.Obstacle("worker-add") is null,
+            MayShrink = work.Obstacle("worker-remove") is null,
+        };
 
     private static AutoscaledPool Planned(ClusterPlan plan, string name, WorkersSpec spec, WorkflowInstance? run)
     {

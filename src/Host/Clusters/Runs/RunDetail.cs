@@ -32,8 +32,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             .ToLookup(entry => entry.ActivityInstanceId, entry => entry.Message ?? "", StringComparer.Ordinal);
         var due = tree.Due.Where(bookmark => bookmark.ActivityInstanceId is not null)
             .ToLookup(bookmark => bookmark.ActivityInstanceId!, bookmark => bookmark.DueAt, StringComparer.Ordinal);
+        var line = RunLine.Of(tree.Instances[0], tree.Incidents.Count(incident => incident.ResolvedAt is null));
         return new(
-            RunLine.Of(tree.Instances[0], tree.Incidents.Count(incident => incident.ResolvedAt is null)),
+            line with { IsIdle = tree.Instances is [var only] && RunLine.MayBeIdle(only) },
             [.. tree.Executions.Where(execution => RunStep.IsStep(execution.ActivityType))
                 .Select(execution => Step(execution, nodes[execution.InstanceId], [.. attempts[execution.Id]], due[execution.Id].Min()))],
             tree.Incidents,

@@ -11,6 +11,12 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     public const string Suspended = "suspended";
     private const string UnderWay = "under way";
 
+    /// <summary>A scheduled run that found no cluster to work on.</summary>
+    public bool IsIdle { get; init; }
+
+    [JsonIgnore]
+    public string StatusText => IsIdle ? "nothing to do" : Status;
+
     [JsonIgnore]
     public bool IsOver => FinishedAt is not null;
 
@@ -27,6 +33,13 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         incidents,
         run.CreatedAt,
         run.FinishedAt);
+
+    /// <summary>The run that stands for a cluster where only one is named.</summary>
+    public static RunLine? Primary(IEnumerable<RunLine> runs) => runs.FirstOrDefault(run => run.Definition != RunConflicts.ScheduledBackup);
+
+    /// <summary>Whether the run is idle if it has dispatched no other run.</summary>
+    public static bool MayBeIdle(WorkflowInstance run) =>
+        run is { CorrelationId: null, SubStatus: WorkflowSubStatus.Finished } && ClusterWorkflows.DefinitionIds.Contains(run.DefinitionId);
 
     public static string StatusOf(WorkflowInstance run, int incidents = 0) => run.SubStatus switch
     {
@@ -51,7 +64,18 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
             return new([], runs.TotalCount);
         var open = (await instances.OpenIncidentsAsync(cancellationToken))
             .ToLookup(incident => incident.RootInstanceId, StringComparer.Ordinal);
-        return new([.. runs.Items.Select(run => Of(run, open[run.Id].Count()))], runs.TotalCount);
+        var idle = await IdleAsync(instances, runs.Items, cancellationToken);
+        return new([.. runs.Items.Select(run => Of(run, open[run.Id].Count()) with { IsIdle = idle.Contains(run.Id) })], runs.TotalCount);
+    }
+
+    private static async Task<HashSet<string>> IdleAsync(
+        IWorkflowInstances instances, IEnumerable<WorkflowInstance> runs, CancellationToken cancellationToken)
+    {
+        var candidates = runs.Where(MayBeIdle).Select(run => run.Id).ToList();
+        if (candidates.Count == 0)
+            return [];
+        var filter = new InstanceFilter { Ids = candidates, Idle = new(true, ClusterWorkflows.DefinitionIds), Take = candidates.Count };
+        return [.. (await instances.ListAsync(filter, cancellationToken)).Items.Select(run => run.Id)];
     }
 }
 
@@ -77,7 +101,7 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
     ];
 }
 
-internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflowRuntime runtime, WorkflowAccess access)
+internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflowRuntime runtime, WorkflowAccess access, ActiveRuns active)
 {
     /// <summary>Returns the run as it was before.</summary>
     public async Task<RunLine> ActAsync(RunAction action, string id, ClaimsPrincipal user, CancellationToken cancellationToken)
@@ -88,9 +112,26 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
             throw new RunStateException(id, $"Run '{id}' cannot be asked to {action.Name}: it {How(run)}.");
         if (action.Name == "skip")
             await access.CheckSkipAsync(user, id, cancellationToken);
-        foreach (var one in action.IncludesAlike ? await AlikeAsync(id, cancellationToken) : [id])
+        var all = action.IncludesAlike ? await AlikeAsync(id, cancellationToken) : [id];
+        if (action.Name is not ("pause" or "cancel"))
+            await RefuseConflictsAsync(all, cancellationToken);
+        foreach (var one in all)
             await action.ActAsync(runtime, one, cancellationToken);
         return run;
+    }
+
+    private async Task RefuseConflictsAsync(IEnumerable<string> ids, CancellationToken cancellationToken)
+    {
+        var ofClusters = await active.ListAsync(null, cancellationToken);
+        foreach (var id in ids)
+        {
+            var root = (await instances.GetAsync(id, cancellationToken)).RootInstanceId;
+            foreach (var run in ofClusters.Where(run => run.Id == id || run.RootInstanceId == id || run.Id == root))
+            {
+                if ((await active.ReadAsync(run.CorrelationId!, cancellationToken)).ObstacleToContinue(run.Id) is { } other)
+                    throw new AlreadyRunningException(run.DefinitionId, run.CorrelationId, other.Id, other.Workflow);
+            }
+        }
     }
 
     private async Task<IEnumerable<string>> AlikeAsync(string id, CancellationToken cancellationToken)

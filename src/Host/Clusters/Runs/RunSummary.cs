@@ -93,6 +93,8 @@ internal sealed record RunSummary(
         "succeeded" when Definition == "cluster-teardown" =>
             $"Cluster '{Cluster}' is gone; neither the ledger nor the cloud lists anything of it.",
         "succeeded" when Definition == RunWebhooks.DefinitionId => "The webhook was notified.",
+        "succeeded" when Definition is "os-maintenance" or "certificate-renewal" && Warnings.Count > 0 =>
+            $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}",
         "succeeded" when Definition == "os-maintenance" && Changes == 0 =>
             "No node was rebooted. Either none waits for it, or the rest waits for the next window: "
             + $"`./masterplan runs show {Run}{There}`.",

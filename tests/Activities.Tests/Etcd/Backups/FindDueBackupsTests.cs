@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
 using Masterplan.Runtime.Authoring;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -44,6 +45,15 @@ public sealed class FindDueBackupsTests
         await host.Registry.RememberAsync("demo", "demo-master-2", row => row.ConfiguredAt = host.Clock.GetUtcNow(), Token);
         host.Runs.UnderWay.Add("demo");
         (await FoundAsync(host)).ShouldBe("[]");
+    }
+
+    [Fact]
+    public async Task A_cluster_that_replaces_a_master_under_the_lock_is_due()
+    {
+        await using var host = await StartAsync();
+        await host.Registry.RememberAsync("demo", "demo-master-2", row => row.ForgetMachine(isMember: true), Token);
+        await host.Services.GetRequiredService<DisruptionLock>().TakeAsync("demo", "other", "a replacement", Token);
+        (await FoundAsync(host)).ShouldBe(One);
     }
 
     private static async Task<TestHost> StartAsync(string spec = "")

@@ -1,0 +1,48 @@
+namespace Masterplan.Activities.Lifecycle;
+
+[Activity("Masterplan", "Certificates",
+    "Lists the nodes that can get new certificates now. Skips and reports nodes that are away, or that another run is changing.",
+    DisplayName = "Choose nodes to renew")]
+public sealed class ChooseNodesToRenew : ClusterActivity
+{
+    [Output(DisplayName = "Masters", Description = "The masters' names; none if one of them was skipped.")]
+    public Output<ICollection<string>> Masters { get; set; } = default!;
+
+    [Output(DisplayName = "Workers", Description = "The workers' names.")]
+    public Output<ICollection<string>> Workers { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var busy = await BusyAsync(scope);
+        var free = (await NodeSurvey.BuiltAsync(scope)).Where(node => !busy.Contains(node.Name)).ToList();
+        var survey = await NodeSurvey.TakeAsync(scope, free);
+        if (survey.LookAgain(scope) is { } waiting)
+            return waiting;
+
+        var chosen = free.Where(node => !survey.Away.ContainsKey(node.Name)).ToLookup(node => node.Role, node => node.Name);
+        var hasAllMasters = chosen[NodeRole.Master].Count() == scope.Plan.Masters.Count;
+        if (!hasAllMasters && !chosen.Contains(NodeRole.Worker))
+            return Progress.NotYet($"No node can be renewed now. `masterplan status {scope.Cluster}` shows its nodes and runs");
+
+        survey.ReportAway(scope);
+        foreach (var node in busy)
+            scope.Context.AddExecutionLogEntry("Warning", $"Node '{node.Key}' was skipped, because run '{node.First()}' is changing it.");
+        if (!hasAllMasters)
+            scope.Context.AddExecutionLogEntry("Warning", "No master was renewed, because a restart is safe only with all of them. "
+                + "Bring the skipped master back or replace it, then renew again.");
+        scope.Context.Set(Masters, hasAllMasters ? chosen[NodeRole.Master].ToList() : []);
+        scope.Context.Set(Workers, chosen[NodeRole.Worker].ToList());
+        return Progress.Done;
+    }
+
+    /// <summary>Runs by node. A reboot changes no files, whereas a renewal would take a half-upgraded node back.</summary>
+    private static async Task<ILookup<string, string>> BusyAsync(ClusterScope scope)
+    {
+        var busy =
+            from run in await scope.OtherRunsAsync()
+            from node in run.BusyNodes
+            where node.Workflow != "node-reboot"
+            select (Node: node.Name, Run: run.Id);
+        return busy.ToLookup(pair => pair.Node, pair => pair.Run, StringComparer.Ordinal);
+    }
+}

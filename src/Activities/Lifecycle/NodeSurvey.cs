@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+
+namespace Masterplan.Activities.Lifecycle;
+
+/// <summary>Nodes that are away, each with the reason, and nodes that wait for a reboot.</summary>
+internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IReadOnlyCollection<string> NeedReboot)
+{
+    private const string LooksProperty = "Looks";
+    private const int Looks = 3;
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+
+    /// <summary>Nodes that are still being built do not count.</summary>
+    public static async Task<IReadOnlyList<PlannedNode>> BuiltAsync(ClusterScope scope)
+    {
+        var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
+        var built = rows.Where(row => row.ConfiguredAt is not null).Select(row => row.Name).ToHashSet(StringComparer.Ordinal);
+        return [.. scope.Plan.AllNodes.Where(node => built.Contains(node.Name))];
+    }
+
+    public static async Task<NodeSurvey> TakeAsync(ClusterScope scope, IEnumerable<PlannedNode> nodes)
+    {
+        var away = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var needReboot = new ConcurrentBag<string>();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = scope.CancellationToken };
+        await Parallel.ForEachAsync(nodes, options, async (planned, cancellationToken) =>
+        {
+            try
+            {
+                await using var node = await scope.OpenAsync(planned.Name);
+                if ((await node.InspectAsync([RebootNode.Flag], cancellationToken)).Count > 0)
+                    needReboot.Add(planned.Name);
+            }
+            catch (NodeException exception) when (exception.IsTransient)
+            {
+                away[planned.Name] = exception.Message;
+            }
+        });
+        return new(away, needReboot);
+    }
+
+    /// <summary>Null if no node is away, or if the step has looked often enough.</summary>
+    public Progress? LookAgain(ClusterScope scope)
+    {
+        var looks = int.Parse(scope.Context.GetProperty<string>(LooksProperty) ?? "1", CultureInfo.InvariantCulture);
+        if (Away.Count == 0 || looks >= Looks)
+            return null;
+        scope.Context.SetProperty(LooksProperty, $"{looks + 1}");
+        var names = string.Join(", ", Away.Keys.Order(StringComparer.Ordinal));
+        return Progress.NotYet($"Nodes that are away: {names}", Pause);
+    }
+
+    public bool IsMasterAway(ClusterPlan plan) => plan.Masters.Any(master => Away.ContainsKey(master.Name));
+
+    public void ReportAway(ClusterScope scope)
+    {
+        foreach (var (node, why) in Away.OrderBy(pair => pair.Key, StringComparer.Ordinal))
+            scope.Context.AddExecutionLogEntry("Warning", $"Node '{node}' is away and was skipped: {why}");
+    }
+}

@@ -1,0 +1,55 @@
+namespace Masterplan.Activities.Records;
+
+public interface IClusterRuns
+{
+    Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken);
+
+    /// <summary>Whether a run of this workflow may start beside the cluster's active runs.</summary>
+    async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken) =>
+        !await IsAnyUnderWayAsync(cluster, cancellationToken);
+
+    /// <summary>The cluster's unfinished runs, oldest first. Empty on an engine that cannot describe them.</summary>
+    Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<ActiveRun>>([]);
+}
+
+public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOnlyList<BusyNode> BusyNodes)
+{
+    public bool IsBackup => Workflow is "cluster-backup" or "etcd-backup";
+}
+
+/// <summary>A node on which a child run of this workflow has begun and not ended.</summary>
+public sealed record BusyNode(string Name, string Workflow);
+
+public enum RunPace
+{
+    Working,
+
+    /// <summary>The run may continue at any moment, but takes the disruption lock again before it disrupts a master.</summary>
+    Waiting,
+
+    /// <summary>Suspended or paused.</summary>
+    Halted,
+}
+
+internal static class OtherRuns
+{
+    public static Task<IReadOnlyList<ActiveRun>> ActiveRunsAsync(this ClusterScope scope) =>
+        scope.Context.GetRequiredService<IClusterRuns>().ActiveAsync(scope.Cluster, scope.CancellationToken);
+
+    public static async Task<IReadOnlyList<ActiveRun>> OtherRunsAsync(this ClusterScope scope) =>
+        [.. (await scope.ActiveRunsAsync()).Where(run => run.Id != scope.Run)];
+
+    /// <summary>Takes the disruption lock, also from another run that waits or is halted. A master's turn is never taken away.</summary>
+    public static async Task<LockHolding> TakeLockAsync(this ClusterScope scope, string owner, string purpose)
+    {
+        var holding = await scope.DisruptionLock.TakeAsync(scope.Cluster, owner, purpose, scope.CancellationToken);
+        if (holding.Owner == scope.Run || holding.Owner.Contains('/', StringComparison.Ordinal))
+            return holding;
+        var holder = (await scope.OtherRunsAsync()).FirstOrDefault(run => run.Id == holding.Owner);
+        if (holder is null or { Pace: RunPace.Working })
+            return holding;
+        await scope.DisruptionLock.ReleaseAsync(scope.Cluster, holding.Owner, scope.CancellationToken);
+        return await scope.DisruptionLock.TakeAsync(scope.Cluster, owner, purpose, scope.CancellationToken);
+    }
+}

@@ -1,0 +1,107 @@
+namespace Masterplan.Host.Clusters;
+
+/// <summary>The unfinished runs of clusters, and what may start beside them.</summary>
+internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances instances, ClusterRegistry registry, TimeProvider clock)
+    : IClusterRuns
+{
+    /// <summary>A run waits if none of its steps has begun for this long, in the cloud's time.</summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
+
+    /// <summary>Oldest first, with the runs that schedules dispatched. Without a cluster, those of all clusters.</summary>
+    public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken)
+    {
+        var filter = new InstanceFilter
+        {
+            CorrelationId = cluster, DefinitionIds = RunConflicts.Workflows, Status = WorkflowStatus.Running, Ascending = true,
+            Take = int.MaxValue,
+        };
+        return [.. (await instances.ListAsync(filter, cancellationToken)).Items.Where(run => run.CorrelationId is not null)];
+    }
+
+    /// <summary>Oldest first, and backups last.</summary>
+    public async Task<IReadOnlyList<RunLine>> LinesAsync(string? cluster, CancellationToken cancellationToken)
+    {
+        var lines = new List<RunLine>();
+        foreach (var run in await ListAsync(cluster, cancellationToken))
+            lines.Add(RunLine.Of(run, (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count));
+        return [.. lines.OrderBy(line => line.Definition is "cluster-backup" or RunConflicts.ScheduledBackup)];
+    }
+
+    public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken) =>
+        (await ListAsync(cluster, cancellationToken)).Any(run => run.DefinitionId != RunConflicts.ScheduledBackup);
+
+    public async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken) =>
+        (await ReadAsync(cluster, cancellationToken)).Obstacle(workflow) is null;
+
+    public async Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
+        (await ReadAsync(cluster, cancellationToken)).Runs;
+
+    public async Task<ClusterWork> ReadAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var active = await ListAsync(cluster, cancellationToken);
+        var plan = active.Count == 0 ? null : await FindPlanAsync(cluster, cancellationToken);
+        var masters = plan?.Masters.Select(master => master.Name).ToList() ?? [];
+        var runs = new List<ActiveRun>();
+        foreach (var run in active)
+            runs.Add(await DescribeAsync(run, masters, cancellationToken));
+        if (plan is null)
+            return new(runs, masters, new(HasMasters: false, HasWorkers: false));
+
+        var nodes = await registry.NodesAsync(cluster, cancellationToken);
+        var built = nodes.Where(node => node.ConfiguredAt is not null).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        return new(runs, masters, new(built.IsSupersetOf(masters), plan.Workers.All(worker => built.Contains(worker.Name))))
+        {
+            RenewsEveryNode = runs.Exists(run => run.BusyNodes.Count > 0) && await RenewsEveryNodeAsync(cancellationToken),
+        };
+    }
+
+    private async Task<bool> RenewsEveryNodeAsync(CancellationToken cancellationToken)
+    {
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var published = await definitions.FindAsync(RunConflicts.Renewal, VersionOptions.Published, cancellationToken);
+        return published?.Document.ToJsonString().Contains($"Masterplan.{nameof(ChooseNodesToRenew)}", StringComparison.Ordinal) != true;
+    }
+
+    private async Task<ClusterPlan?> FindPlanAsync(string cluster, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await registry.PlanAsync(cluster, cancellationToken);
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+        {
+            // The cluster is new or broken.
+            return null;
+        }
+    }
+
+    private async Task<ActiveRun> DescribeAsync(WorkflowInstance run, List<string> masters, CancellationToken cancellationToken)
+    {
+        List<WorkflowInstance> tree = [run, .. await instances.DescendantsAsync(run.Id, cancellationToken)];
+        var unfinished = tree.FindAll(member => member.FinishedAt is null);
+        // The runtime names a child run after its input "Node".
+        var busy = unfinished.Skip(1).Where(child => child.Name is not null).Select(child => new BusyNode(child.Name!, child.DefinitionId));
+        var described = new ActiveRun(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
+        if (unfinished.Exists(member => member.IsPaused || member.IncidentCount > 0))
+            return described with { Pace = RunPace.Halted };
+        // A defragmentation, and a step on a master, continue without taking the disruption lock again.
+        if (described.IsBackup || described.BusyNodes.Any(node => masters.Contains(node.Name)))
+            return described;
+        return await IsQuietAsync(tree, cancellationToken) ? described with { Pace = RunPace.Waiting } : described;
+    }
+
+    private async Task<bool> IsQuietAsync(List<WorkflowInstance> tree, CancellationToken cancellationToken)
+    {
+        var since = clock.GetUtcNow() - (services.GetService<Tempo>() ?? new()).ToReal(Quiet);
+        if (tree.Exists(member => (member.FinishedAt ?? member.CreatedAt) > since))
+            return false;
+        foreach (var member in tree.Where(member => member.FinishedAt is null))
+        {
+            var steps = await instances.ExecutionsAsync(member.Id, isCompleted: false, cancellationToken: cancellationToken);
+            if (steps.Count == 0 || steps.Any(step => step.StartedAt > since))
+                return false;
+        }
+
+        return true;
+    }
+}
