@@ -36,6 +36,8 @@ internal static class ClusterEndpoints
         known.MapGet("/certificates", CertificatesAsync)
             .Answers<IReadOnlyList<CertificateLine>>("The certificates of a cluster, the first to end first.", 404);
         known.MapGet("/backups", BackupsAsync).Answers<IReadOnlyList<EtcdBackup>>("The backups of a cluster, newest first.", 404);
+        known.MapGet("/losses", LossesQuery.AnswerAsync).Demand(AccessRole.Operator)
+            .Answers<IReadOnlyList<string>>("What a run would destroy. Checks the input as a start does. Changes nothing.", 400, 404, 409);
         known.MapGet("/volumes", VolumesAsync)
             .Answers<IReadOnlyList<ClusterVolume>>("The volumes and snapshots that a cluster has in the cloud.", 404);
         known.MapDelete("/locks/{holder}", UnlockAsync).Audited("Release a lock", AccessRole.Operator)
@@ -131,7 +133,7 @@ internal static class ClusterEndpoints
         CancellationToken cancellationToken) =>
         Results.Ok(certificates.List(await registry.PlanAsync(name, cancellationToken)).Select(CertificateLine.Of));
 
-    private static async Task<IResult> BackupsAsync(string name, EtcdBackups backups, CancellationToken cancellationToken) =>
+    private static async Task<IResult> BackupsAsync(string name, BackupHistory backups, CancellationToken cancellationToken) =>
         Results.Ok(await backups.ListAsync(name, cancellationToken));
 
     private static async Task<IResult> FetchAsync(string name, FetchRequest request, HttpContext context, BackupCopies copies)

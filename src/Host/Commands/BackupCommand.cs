@@ -49,10 +49,10 @@ internal static class BackupCommand
         if (backups.Count == 0)
             Console.WriteLine($"Cluster '{cluster}' has no backup yet; `masterplan backup {cluster}` takes one.");
         else
-            Output.PrintTable(["BACKUP", "TAKEN", "KUBERNETES", "KEYS", "BYTES", ""], backups.Select(backup => new[]
+            Output.PrintTable(["BACKUP", "TAKEN", "KUBERNETES", "KEYS", "BYTES", "REASON"], backups.Select(backup => new[]
             {
                 backup.Id, $"{backup.TakenAt:yyyy-MM-dd HH:mm:ss}", backup.Version, $"{backup.Snapshots.Sum(snapshot => snapshot.Keys)}",
-                $"{backup.Snapshots.Sum(snapshot => snapshot.Size)}", backup.IsBeforeRestore ? "before a restore" : "",
+                $"{backup.Snapshots.Sum(snapshot => snapshot.Size)}", backup.Reason ?? (backup.IsBeforeRestore ? "before a restore" : ""),
             }));
     }
 }

@@ -33,22 +33,23 @@ internal static class ClusterCommands
         parsed => [("Workers", parsed.GetValue(More)), ("Pool", parsed.GetValue(Pool))]);
 
     public static Command WorkerRemove() => Starting("worker-remove", "Remove workers down to a total number, or certain ones.",
-        [Fewer, Pool, Nodes], "worker-remove", parsed => [("Workers", parsed.GetValue(Fewer)), ("Pool", parsed.GetValue(Pool)),
+        [Fewer, Pool, Nodes, CommonOptions.Yes], "worker-remove",
+        parsed => [("Workers", parsed.GetValue(Fewer)), ("Pool", parsed.GetValue(Pool)),
             ("Nodes", string.Join(',', parsed.GetValue(Nodes) ?? []))]);
 
     public static Command Upgrade() => Starting("upgrade", "Upgrade a cluster to a Kubernetes version.", [To, Check], "cluster-upgrade",
         parsed => [("Version", parsed.GetValue(To))], (parsed, token) => parsed.GetValue(Check) ? CheckAsync(parsed, token) : null);
 
-    public static Command MasterReplace() => Starting("master-replace", "Replace the machine of a master, lost or not.", [Master],
-        "master-replace", parsed => [("Node", parsed.GetValue(Master))]);
+    public static Command MasterReplace() => Starting("master-replace", "Replace the machine of a master, lost or not.",
+        [Master, CommonOptions.Yes], "master-replace", parsed => [("Node", parsed.GetValue(Master))]);
 
     public static Command Maintenance() => Starting("maintenance",
         "Reboot the nodes that wait for it, one at a time, inside the maintenance windows.", [Now, Unlock], "os-maintenance",
         parsed => [("IgnoreWindows", parsed.GetValue(Now))],
         (parsed, token) => parsed.GetValue(Unlock) is { } holder ? UnlockAsync(parsed, holder, token) : null);
 
-    public static Command Restore() => Starting("restore", "Restore a cluster from a backup, lost masters included.", [Backup],
-        "cluster-restore", parsed => [("Backup", parsed.GetValue(Backup))]);
+    public static Command Restore() => Starting("restore", "Restore a cluster from a backup, lost masters included.",
+        [Backup, CommonOptions.Yes], "cluster-restore", parsed => [("Backup", parsed.GetValue(Backup))]);
 
     public static Command Teardown() => Starting("teardown", "Delete everything that a cluster holds, and prove that nothing is left.",
         [DeleteVolumes, CommonOptions.Yes], "cluster-teardown",

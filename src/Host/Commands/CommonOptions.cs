@@ -26,7 +26,7 @@ internal static class CommonOptions
         "Work on Exoscale with this account of the exo command line (exoscale.toml).", isRecursive: true);
 
     public static Option<bool> Yes { get; } =
-        Of<bool>("--yes", null, "Do not ask before a cluster is ordered or changed on Exoscale, or volumes are deleted there.");
+        Of<bool>("--yes", null, "Do not ask before something is destroyed, or ordered on Exoscale.");
 
     public static Option<string?> Webhook { get; } =
         Of<string?>("--webhook", "URL", "Notify this http or https address when the run ends or needs attention.");

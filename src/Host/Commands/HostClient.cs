@@ -218,7 +218,8 @@ internal sealed class HostClient : IAsyncDisposable
                 + $"key is too low for this ({path}): operators start and steer runs, administrators read kubeconfigs.", ExitCodes.Server),
             _ when problem?[Problems.ExitCode] is { } code =>
                 new CommandException(detail, code.GetValue<int>(), isTransient: response.StatusCode == HttpStatusCode.ServiceUnavailable),
-            HttpStatusCode.BadRequest or HttpStatusCode.NotFound => new CommandException(detail, ExitCodes.BadInput),
+            HttpStatusCode.BadRequest => new CommandException(detail, ExitCodes.BadInput),
+            HttpStatusCode.NotFound => new CommandException(detail, ExitCodes.BadInput) { IsUnknownRoute = true },
             var other => new CommandException($"The server answered {(int)other}: {detail}", ExitCodes.Server,
                 isTransient: (int)other >= 500),
         };
@@ -229,4 +230,7 @@ internal sealed class CommandException(string message, int exitCode, bool isTran
     : MasterplanException(message, isTransient, inner)
 {
     public override int ExitCode { get; } = exitCode;
+
+    /// <summary>The host may be of an earlier release.</summary>
+    public bool IsUnknownRoute { get; init; }
 }

@@ -1,6 +1,5 @@
 using System.Net.ServerSentEvents;
 using System.Threading.Channels;
-using Spectre.Console;
 
 namespace Masterplan.Host.Commands;
 
@@ -18,9 +17,7 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         var input = more.Prepend((ClusterWorkflows.Cluster, parsed.GetValue(CommonOptions.Cluster))).ToDictionary();
         if (parsed.GetValue(CommonOptions.Webhook) is { } webhook)
             input[ClusterWorkflows.Webhook] = webhook;
-        if (definitionId == "cluster-restore")
-            await Console.Error.WriteLineAsync($"During a restore: {string.Join(' ', ClusterWorkflows.EffectsOfRestore)}");
-        if (await session.IsDeclinedAsync(definitionId, input, cancellationToken))
+        if (!await new Confirmation(host, parsed, definitionId, input).IsGivenAsync(cancellationToken))
             return ExitCodes.Cancelled;
         var answer = await host.PostAsync<JsonObject>($"workflows/{definitionId}?rejoin=true",
             input.ToDictionary(pair => RunInputReader.Path(pair.Key), pair => pair.Value), cancellationToken);
@@ -56,48 +53,6 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         view.End(summary);
         await host.FinishAsync(cancellationToken);
         return summary.ExitCode;
-    }
-
-    /// <summary>Asks before a new cluster costs money, before data is deleted, and after warnings about a changed spec.</summary>
-    private async Task<bool> IsDeclinedAsync(string definitionId, Dictionary<string, object?> input, CancellationToken cancellationToken)
-    {
-        var (cluster, deletesVolumes) = (parsed.GetValue(CommonOptions.Cluster),
-            input.GetValueOrDefault(ClusterWorkflows.DeleteVolumes) is true);
-        var isWarned = input.GetValueOrDefault(ClusterWorkflows.Spec) is string { Length: > 0 } spec
-            && await IsKnownAsync(cluster, cancellationToken) && await WarnAsync(spec, cancellationToken);
-        if ((definitionId != "cluster-bootstrap" && !deletesVolumes) || parsed.GetValue(CommonOptions.Yes) || IsJson
-            || Console.IsInputRedirected || (await host.GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal == true)
-            return false;
-        var question = deletesVolumes ? await AboutVolumesAsync(cancellationToken)
-            : isWarned ? "Continue?" : await IsKnownAsync(cluster, cancellationToken) ? ""
-            : $"Cluster '{cluster}' is new. Its machines are ordered on Exoscale and cost money. Continue?";
-        return question.Length > 0
-            && !await AnsiConsole.ConfirmAsync(Markup.Escape(Printable.File(question)), defaultValue: false, cancellationToken);
-    }
-
-    private async Task<bool> IsKnownAsync(string? cluster, CancellationToken cancellationToken) =>
-        (await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken)).Any(known => known.Name == cluster);
-
-    private async Task<bool> WarnAsync(string spec, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var preview = await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), new { spec }, cancellationToken);
-            foreach (var warning in preview.Warnings)
-                await Console.Error.WriteLineAsync($"Warning: {warning}");
-            return preview is { Warnings.Count: > 0, Changes.Count: > 0 };
-        }
-        catch (CommandException exception) when (exception.ExitCode == ExitCodes.BadInput)
-        {
-            // A new run is refused for the same reason. A run under way can still be rejoined.
-            return false;
-        }
-    }
-
-    private async Task<string> AboutVolumesAsync(CancellationToken cancellationToken)
-    {
-        var volumes = await host.GetAsync<IReadOnlyList<ClusterVolume>>(parsed.ClusterPath("/volumes"), cancellationToken);
-        return volumes.Count == 0 ? "" : $"{string.Join("\n", volumes)}\nThese are deleted with their data. Continue?";
     }
 }
 

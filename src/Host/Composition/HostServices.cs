@@ -67,6 +67,8 @@ internal static class HostServices
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()
         .AddSingleton<ClusterWatch>()
+        .AddSingleton<BackupHistory>()
+        .AddSingleton<RunLosses>()
         .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()
         .AddSingleton<ClusterLocks>()

@@ -58,7 +58,12 @@ internal static class ActionPages
             var runs = context.RequestServices.GetRequiredService<ClusterRuns>();
             await runs.CheckAsync(plan.DefinitionId, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
             if (form[Confirmed] != "yes")
+            {
+                var losses = await scope.Services.GetRequiredService<RunLosses>().ReadAsync(plan.DefinitionId, plan.Input, scope.Stop);
+                plan = plan with { Lines = [.. losses, .. plan.Lines] };
                 return Show(context, Plan(path == New ? "Create" : action.Label, scope, plan, path));
+            }
+
             var run = await runs.StartAsync(new StartRequest(plan.DefinitionId) { Input = plan.Input.Values }, context.RequestAborted);
             context.Concerns(name, run);
             context.Response.Headers.Location = $"/runs/{run}";
@@ -131,6 +136,12 @@ internal static class ActionPages
     private static Html Alert(IReadOnlyList<string> faults) => faults.Count == 0 ? Html.Empty
         : Html.Of($"<ul class=\"error\" role=\"alert\">{Html.Each(faults, fault => Html.Of($"<li>{fault}</li>"))}</ul>");
 
+    private static Html Option(FormField field, string value)
+    {
+        var selected = value == field.Value ? " selected" : "";
+        return Html.Of($"<option value=\"{value}\"{selected}>{field.Labels.GetValueOrDefault(value, value)}</option>");
+    }
+
     private static Html Field(FormField field) => field.Kind switch
     {
         FieldKind.Number => Html.Of($"""
@@ -141,7 +152,7 @@ internal static class ActionPages
         FieldKind.Choice when field.Options.Count == 0 => Html.Of($"<p>There is nothing to choose from.</p>"),
         FieldKind.Choice => Html.Of(
             $"<label>{field.Label} <select name=\"{field.Name}\">{Html.Each(field.Options,
-                option => Html.Of($"<option>{option}</option>"))}</select></label>"),
+                option => Option(field, option))}</select></label>"),
         FieldKind.Spec => Html.Of(
             $"<label>{field.Label} <textarea name=\"{field.Name}\" rows=\"16\" spellcheck=\"false\">{field.Value}</textarea></label>"),
         _ => Html.Of($"<label>{field.Label} <input name=\"{field.Name}\" required autocomplete=\"off\" autofocus></label>"),

@@ -15,15 +15,12 @@ internal sealed record ClusterAction(string Name, string Label, string Workflow,
     [
         new("workers", "Workers", "worker-add", WorkerFieldsAsync, WorkersAsync),
         new("worker", "Remove worker", "worker-remove", Choice("Worker", async scope => Names((await scope.PlanAsync()).Workers)),
-            scope => scope.Does("worker-remove", ("Nodes", scope.Form(Value)),
-                $"{scope.Form(Value)} is drained and deleted with everything on it.")),
+            scope => scope.Does("worker-remove", ("Nodes", scope.Form(Value)))),
         new("upgrade", "Upgrade", "cluster-upgrade", Choice("Version", VersionsAsync), UpgradeAsync),
         new("backup", "Back up", "cluster-backup", None,
             scope => scope.Does("cluster-backup", null, "Both etcd clusters are saved. The cluster is not changed.")),
-        new("restore", "Restore", "cluster-restore", Choice("Backup", BackupsAsync),
-            scope => scope.Does("cluster-restore", ("Backup", scope.Form(Value)),
-            [$"The cluster returns to its state of backup {scope.Form(Value)}. Later changes are lost.",
-                .. ClusterWorkflows.EffectsOfRestore])),
+        new("restore", "Restore", "cluster-restore", BackupFieldAsync,
+            scope => scope.Does("cluster-restore", ("Backup", scope.Form(Value)))),
         new("certificates", "Renew certificates", "certificate-renewal",
             _ => Of(new(Value, "Also those with more than 30 days left", FieldKind.Check)),
             scope => scope.Does("certificate-renewal", ("All", scope.Form(Value) == "true"),
@@ -31,9 +28,7 @@ internal sealed record ClusterAction(string Name, string Label, string Workflow,
         new("encryption", "Rotate encryption key", "encryption-key-rotation", None, scope => scope.Does("encryption-key-rotation",
             null, "A new key encrypts every Kubernetes Secret. Masters restart three times, one at a time. Pods continue.")),
         new("master", "Replace master", "master-replace", Choice("Master", async scope => Names((await scope.PlanAsync()).Masters)),
-            scope => scope.Does("master-replace", ("Node", scope.Form(Value)),
-                $"The instance {scope.Form(Value)} is deleted and created again. It gets a new address.",
-                "The cluster works with the other masters meanwhile.")),
+            scope => scope.Does("master-replace", ("Node", scope.Form(Value)))),
         new("maintenance", "Maintenance now", "os-maintenance", None, scope => scope.Does("os-maintenance",
             ("IgnoreWindows", true), "Nodes that wait for an update of their operating system are drained and rebooted one by one.")),
         new(Bootstrap, "Change spec", "cluster-bootstrap", SpecFieldAsync, BootstrapAsync),
@@ -79,12 +74,11 @@ internal sealed record ClusterAction(string Name, string Label, string Workflow,
         if (!int.TryParse(scope.Form(Value), out var total) || total == held.Count)
             throw new ConfigurationException($"The workers of cluster '{scope.Cluster}'", Value,
                 $"Enter another number than {held.Count}.");
-        var isMore = total > held.Count;
-        return await scope.Does(
-            isMore ? "worker-add" : "worker-remove", ("Workers", total),
-            isMore ? total == held.Count + 1 ? "1 worker is created and joins the cluster."
-                : $"{total - held.Count} workers are created and join the cluster."
-                : $"{string.Join(", ", held.Skip(total).Select(worker => worker.Name))} are drained and deleted with everything on them.");
+        if (total < held.Count)
+            return await scope.Does("worker-remove", ("Workers", total));
+        var added = total - held.Count;
+        return await scope.Does("worker-add", ("Workers", total),
+            added == 1 ? "1 worker is created and joins the cluster." : $"{added} workers are created and join the cluster.");
     }
 
     private static async Task<ActionPlan> UpgradeAsync(ActionScope scope)
@@ -118,23 +112,25 @@ internal sealed record ClusterAction(string Name, string Label, string Workflow,
         return plan;
     }
 
-    private static async Task<ActionPlan> TeardownAsync(ActionScope scope)
+    private static Task<ActionPlan> TeardownAsync(ActionScope scope)
     {
         if (scope.Form(Value) != scope.Cluster)
             throw new ConfigurationException($"The teardown of cluster '{scope.Cluster}'", Value,
                 $"Type the cluster's name, {scope.Cluster}.");
-        var (plan, deletes) = (await scope.PlanAsync(), scope.Form(Volumes) == "true");
-        var volumes = await ClusterVolumes.ListAsync(scope.Services.GetRequiredService<IClouds>().Zone(plan.Spec.Zone), plan, scope.Stop);
-        return await scope.Does(
-            "cluster-teardown", (ClusterWorkflows.DeleteVolumes, deletes),
-            [
-                "Every instance is deleted with its disk, and so are the cluster's addresses, keys and backups. This cannot be undone.",
-                .. volumes.Select(volume => $"The {volume} {(deletes ? "is deleted with its data" : "stays, and costs money")}."),
-            ]);
+        return scope.Does("cluster-teardown", (ClusterWorkflows.DeleteVolumes, scope.Form(Volumes) == "true"));
     }
 
-    private static async Task<IReadOnlyList<string>> BackupsAsync(ActionScope scope) =>
-        [.. (await scope.Services.GetRequiredService<EtcdBackups>().ListAsync(scope.Cluster, scope.Stop)).Select(backup => backup.Id)];
+    /// <summary>Preselects the default of the command, which is never the safety copy of a restore.</summary>
+    private static async Task<IReadOnlyList<FormField>> BackupFieldAsync(ActionScope scope)
+    {
+        var backups = await scope.Services.GetRequiredService<BackupHistory>().ListAsync(scope.Cluster, scope.Stop);
+        var newest = await scope.Services.GetRequiredService<EtcdBackups>().NewestAsync(scope.Cluster, scope.Stop);
+        var options = backups.Select(backup => backup.Id).ToList();
+        if (newest is null && options.Count > 0)
+            options.Insert(0, "");
+        var labels = backups.ToDictionary(backup => backup.Id, BackupHistory.Describe, StringComparer.Ordinal);
+        return [new(Value, "Backup", FieldKind.Choice) { Value = newest?.Id ?? "", Options = options, Labels = labels }];
+    }
 
     private static async Task<IReadOnlyList<string>> VersionsAsync(ActionScope scope)
     {
@@ -191,4 +187,7 @@ internal sealed record FormField(string Name, string Label, FieldKind Kind)
     public string Value { get; init; } = "";
 
     public IReadOnlyList<string> Options { get; init; } = [];
+
+    /// <summary>The texts of options that do not show their value.</summary>
+    public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 }

@@ -121,6 +121,9 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
 public sealed record EtcdBackup(string Cluster, string Id, string Run, DateTimeOffset TakenAt, string Version, bool IsBeforeRestore,
     IReadOnlyList<EtcdSnapshot> Snapshots)
 {
+    /// <summary>Why it was taken, such as "scheduled". Null if its run is not known.</summary>
+    public string? Reason { get; init; }
+
     public EtcdSnapshot Of(EtcdCluster etcd) => Snapshots.Single(snapshot => snapshot.Etcd == etcd.Id);
 }
 

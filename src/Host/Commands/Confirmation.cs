@@ -1,0 +1,113 @@
+namespace Masterplan.Host.Commands;
+
+/// <summary>Asks in a terminal before a run destroys something or costs money.</summary>
+internal sealed class Confirmation(HostClient host, ParseResult parsed, string workflow, IReadOnlyDictionary<string, object?> input)
+{
+    private string Cluster => parsed.GetValue(CommonOptions.Cluster)!;
+
+    private bool MayAsk => !parsed.GetValue(CommonOptions.Yes) && !parsed.GetValue(CommonOptions.Json) && Question.HasTerminal;
+
+    public async Task<bool> IsGivenAsync(CancellationToken cancellationToken)
+    {
+        if (workflow == "cluster-bootstrap")
+            return await OfBootstrapAsync(cancellationToken) is not { } question || await question.AskAsync(cancellationToken);
+        if (RunLosses.Workflows.Contains(workflow) && MayAsk && !IsUnderWay(await FindClusterAsync(cancellationToken)))
+            return await AcceptsLossesAsync(cancellationToken);
+        if (workflow == "cluster-restore")
+            await Console.Error.WriteLineAsync($"During a restore: {string.Join(' ', ClusterWorkflows.EffectsOfRestore)}");
+        return true;
+    }
+
+    /// <summary>Null if there is nothing to ask. The warnings about a changed spec are printed in any case.</summary>
+    private async Task<Question?> OfBootstrapAsync(CancellationToken cancellationToken)
+    {
+        var spec = input.GetValueOrDefault(ClusterWorkflows.Spec) as string ?? "";
+        if (!MayAsk && spec.Length == 0)
+            return null;
+        var known = await FindClusterAsync(cancellationToken);
+        var preview = known is null || spec.Length == 0 ? null : await PreviewAsync(spec, cancellationToken);
+        foreach (var warning in preview?.Warnings ?? [])
+            await Console.Error.WriteLineAsync($"Warning: {warning}");
+        if (!MayAsk || IsUnderWay(known))
+            return null;
+
+        if ((await host.GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal == true)
+            return null;
+        if (known is null)
+            return new([$"Cluster '{Cluster}' is new. Its machines are ordered on Exoscale and cost money."]);
+        return preview is { Warnings.Count: > 0, Changes.Count: > 0 } ? new([]) : null;
+    }
+
+    /// <summary>Asks again if more would be lost by the time of the answer. A newer backup may have been taken, for example.</summary>
+    private async Task<bool> AcceptsLossesAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> accepted = [];
+        while (await LossesAsync(cancellationToken) is var losses && losses.Except(accepted).Any())
+        {
+            var question = new Question(losses) { Name = workflow == "cluster-teardown" ? Cluster : null };
+            if (!await question.AskAsync(cancellationToken))
+                return false;
+            accepted = [.. accepted, .. losses];
+        }
+
+        return true;
+    }
+
+    /// <summary>The command rejoins that run, or is refused.</summary>
+    private bool IsUnderWay(ClusterLine? cluster) =>
+        cluster is not null && cluster.Runs.Append(cluster.Run).Any(run => run?.Definition == workflow);
+
+    private async Task<ClusterLine?> FindClusterAsync(CancellationToken cancellationToken) =>
+        (await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken)).FirstOrDefault(known => known.Name == Cluster);
+
+    private async Task<IReadOnlyList<string>> LossesAsync(CancellationToken cancellationToken)
+    {
+        var fields = input.Where(pair => pair.Key is not (ClusterWorkflows.Cluster or ClusterWorkflows.Webhook) && pair.Value is not null)
+            .Select(pair => KeyValuePair.Create(RunInputReader.Path(pair.Key), pair.Value!.ToString()));
+        var query = QueryString.Create(fields).Add("workflow", workflow);
+        try
+        {
+            return await host.GetAsync<IReadOnlyList<string>>(parsed.ClusterPath($"/losses{query}"), cancellationToken);
+        }
+        catch (CommandException exception) when (exception.IsUnknownRoute)
+        {
+            return [$"'{workflow}' deletes data of cluster '{Cluster}'. The server is too old to list them."];
+        }
+    }
+
+    private async Task<BootstrapPreview?> PreviewAsync(string spec, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), new { spec }, cancellationToken);
+        }
+        catch (CommandException exception) when (exception.ExitCode == ExitCodes.BadInput)
+        {
+            // A new run is refused for the same reason. A run under way can still be rejoined.
+            return null;
+        }
+    }
+}
+
+/// <summary>Shows its lines, and takes "yes" for an answer, or only the name if it has one.</summary>
+internal sealed record Question(IReadOnlyList<string> Lines)
+{
+    public static bool HasTerminal => !Console.IsInputRedirected && !(Console.IsErrorRedirected && Console.IsOutputRedirected);
+
+    public string? Name { get; init; }
+
+    public async Task<bool> AskAsync(CancellationToken cancellationToken)
+    {
+        var terminal = Console.IsErrorRedirected ? Console.Out : Console.Error;
+        foreach (var line in Lines)
+            await terminal.WriteLineAsync(Printable.Line(line));
+        await terminal.WriteAsync(Name is null ? "Continue? [y/N] " : $"Type '{Name}' to continue: ");
+        await terminal.FlushAsync(cancellationToken);
+        // Reading the console cannot be cancelled.
+        var answer = (await Task.Run(Console.ReadLine, CancellationToken.None).WaitAsync(cancellationToken))?.Trim() ?? "";
+        var isAccepted = Name is null ? answer.ToLowerInvariant() is "y" or "yes" : answer == Name;
+        if (!isAccepted)
+            await terminal.WriteLineAsync("Nothing was started.");
+        return isAccepted;
+    }
+}
