@@ -64,7 +64,7 @@ internal static class ClusterEndpoints
     private static async Task<IResult> ListAsync(
         ISharedStore store, IServiceProvider services, ShippedWorkflows shipped, CancellationToken cancellationToken)
     {
-        var (rows, isIdle) = await store.WriteAsync(session => (
+        var (rows, addresses, isIdle) = await store.WriteAsync(session => (
             session.Rows("SELECT Name, Version, CreatedAt, SpecYaml, Resolved FROM Clusters ORDER BY Name", row => new ClusterRow
             {
                 Name = row.GetString(0),
@@ -73,14 +73,20 @@ internal static class ClusterEndpoints
                 SpecYaml = row.GetString(3),
                 Resolved = row.IsDBNull(4) ? null : row.GetString(4),
             }),
+            session.Rows("SELECT Cluster, MAX(Address) FROM Ledger WHERE Address IS NOT NULL GROUP BY Cluster",
+                row => (Cluster: row.GetString(0), Address: row.GetString(1))).ToDictionary(StringComparer.Ordinal),
             session.Scalar("SELECT 1 FROM Instances WHERE Status=@p0 LIMIT 1", WorkflowStatus.Running) is null));
         if (rows.Count == 0)
             return Results.Ok(Array.Empty<ClusterLine>());
         var offered = Task.Run(shipped.OfferedAsync, cancellationToken);
         var underWay = isIdle ? [] : await services.GetRequiredService<ActiveRuns>().LinesAsync(null, cancellationToken);
         var runs = underWay.ToLookup(run => run.Cluster ?? "", StringComparer.Ordinal);
-        var clusters = rows.ConvertAll(row => ClusterLine.Of(row) with { Run = RunLine.Primary(runs[row.Name]),
-            Runs = [.. runs[row.Name]] });
+        var clusters = rows.ConvertAll(row => ClusterLine.Of(row) with
+        {
+            Cloud = CloudName.OfAddress(addresses.GetValueOrDefault(row.Name)) ?? runs[row.Name].FirstOrDefault()?.Cloud,
+            Run = RunLine.Primary(runs[row.Name]),
+            Runs = [.. runs[row.Name]],
+        });
         var updates = await offered;
         return Results.Ok(clusters.ConvertAll(cluster => cluster with { WorkflowUpdates = updates }));
     }

@@ -3,6 +3,9 @@ namespace Masterplan.Host.Api;
 /// <summary>A cluster with the run under way.</summary>
 internal sealed record ClusterLine(string Name, string Version, DateTimeOffset CreatedAt, RunLine? Run)
 {
+    /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
+    public string? Cloud { get; init; }
+
     /// <summary>All runs under way.</summary>
     public IReadOnlyList<RunLine> Runs { get; init; } = [];
 

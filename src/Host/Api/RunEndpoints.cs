@@ -24,17 +24,18 @@ internal static class RunEndpoints
     }
 
     private static async Task<IResult> ListAsync([AsParameters] RunListQuery query, IWorkflowInstances instances, HostSetup host,
-        CancellationToken cancellationToken)
+        RunClouds clouds, CancellationToken cancellationToken)
     {
         var runs = await RunLine.ListAsync(instances, query.Filter, cancellationToken);
-        return Results.Ok(new RunList([.. runs.Items.Select(run => run.At(host))], query.Number, query.Size, runs.TotalCount));
+        var lines = await clouds.CompleteAsync(runs.Items, cancellationToken);
+        return Results.Ok(new RunList([.. lines.Select(run => run.At(host))], query.Number, query.Size, runs.TotalCount));
     }
 
     private static async Task<RunDetail> FindAsync(string id, IRunHistory history, ChangeLog changes, HostSetup host,
-        CancellationToken cancellationToken)
+        RunClouds clouds, CancellationToken cancellationToken)
     {
         var detail = await RunDetail.ReadAsync(history, changes, id, cancellationToken);
-        return detail with { Run = detail.Run.At(host) };
+        return detail with { Run = await clouds.CompleteAsync(detail.Run.At(host), cancellationToken) };
     }
 
     private static async Task<IResult> ActAsync(RunAction action, string id, HttpContext context, RunSteering steering,

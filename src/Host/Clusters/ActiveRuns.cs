@@ -24,7 +24,8 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         var lines = new List<RunLine>();
         foreach (var run in await ListAsync(cluster, cancellationToken))
             lines.Add(RunLine.Of(run, (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count));
-        return [.. lines.OrderBy(line => line.Definition is "cluster-backup" or RunConflicts.ScheduledBackup)];
+        var complete = await services.GetRequiredService<RunClouds>().CompleteAsync(lines, cancellationToken);
+        return [.. complete.OrderBy(line => line.Definition is "cluster-backup" or RunConflicts.ScheduledBackup)];
     }
 
     public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken) =>

@@ -53,10 +53,11 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         var version = request.DefinitionId != "cluster-bootstrap" ? input.Text(ClusterWorkflows.Version)
             : (await services.GetRequiredService<ClusterRegistry>().FindAsync(cluster, cancellationToken))?.Version
                 ?? ClusterSpecReader.Read(input.Text(ClusterWorkflows.Spec), cluster).Kubernetes.Version;
+        var cloud = CloudName.Of(services.GetRequiredService<HostSetup>().Cloud?.IsRehearsal);
         return request with
         {
             CorrelationId = cluster,
-            Name = $"{request.DefinitionId} {cluster} {version}".TrimEnd(),
+            Name = $"{request.DefinitionId} {cluster} {version}".TrimEnd() + CloudName.Suffix(cloud),
             ExclusiveWith = await ExclusiveWithAsync(request.DefinitionId, cluster, cancellationToken),
         };
     }

@@ -23,6 +23,7 @@ internal sealed class ClusterStatusReader(
             Warnings = stored.Warnings(),
             NewerDefaults = stored.NewerDefaults(),
             Version = row.Version,
+            Cloud = CloudName.OfLedger(held),
             Zone = plan.Spec.Zone,
             ApiServer = look.ApiServer,
             ElasticIp = held.FirstOrDefault(
@@ -53,6 +54,7 @@ internal sealed class ClusterStatusReader(
             HasUnreadableSecret = fault is SecretException,
             Warnings = stored.Warnings(),
             Version = row.Version,
+            Cloud = CloudName.OfLedger(await ledger.ListAsync(row.Name, cancellationToken)),
             Zone = stored.LastKnown?.Zone ?? "",
             Nodes = [],
             Etcd = [],
@@ -114,6 +116,9 @@ internal sealed record ClusterStatus
     public required string Cluster { get; init; }
 
     public required string Version { get; init; }
+
+    /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
+    public string? Cloud { get => field ?? Run?.Cloud; init; }
 
     public required string Zone { get; init; }
 

@@ -9,8 +9,8 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     private static readonly TimeSpan Refresh = TimeSpan.FromMilliseconds(200);
     private readonly DateTimeOffset _began = steps.Now;
 
-    public override void Begin(bool resumed) =>
-        AnsiConsole.MarkupLineInterpolated($"[bold]run {Printable.Line(steps.Run)}[/] {(resumed ? "continues" : "started")}");
+    public override void Begin(bool resumed, string? cloud) => AnsiConsole.MarkupLineInterpolated(
+        $"[bold]run {Printable.Line(steps.Run)}[/] {(resumed ? "continues" : "started")}{CloudName.Suffix(cloud)}");
 
     public override Task ShowAsync(
         IAsyncEnumerable<RunEvent> events) => AnsiConsole.Live(Picture()).AutoClear(true).StartAsync(async live =>
@@ -33,7 +33,8 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
             WriteLabelled($"[yellow]warning[/]", warning);
         var status = Markup.Escape(Printable.Line(summary.Status));
         var colour = summary.Status == "succeeded" ? "green" : "yellow";
-        AnsiConsole.MarkupLine($"[{colour}]run {status}[/]: {summary.Changes} changes in {summary.Seconds:0.0} s");
+        var cloud = Markup.Escape(Printable.Line(CloudName.Suffix(summary.Cloud)));
+        AnsiConsole.MarkupLine($"[{colour}]run {status}[/]: {summary.Changes} changes in {summary.Seconds:0.0} s{cloud}");
         if (summary.WebhookNote.Length > 0)
             Console.WriteLine(summary.WebhookNote);
         Console.WriteLine(summary.Next);

@@ -13,7 +13,7 @@ internal abstract class ProgressView
             : new PlainView(steps);
     }
 
-    public abstract void Begin(bool resumed);
+    public abstract void Begin(bool resumed, string? cloud);
 
     public abstract Task ShowAsync(IAsyncEnumerable<RunEvent> events);
 
@@ -22,7 +22,8 @@ internal abstract class ProgressView
 
 internal sealed class PlainView(StepTracker steps) : ProgressView
 {
-    public override void Begin(bool resumed) => Console.WriteLine($"run {steps.Run} {(resumed ? "continues" : "started")}");
+    public override void Begin(bool resumed, string? cloud) =>
+        Console.WriteLine($"run {steps.Run} {(resumed ? "continues" : "started")}{CloudName.Suffix(cloud)}");
 
     public override async Task ShowAsync(IAsyncEnumerable<RunEvent> events)
     {
@@ -37,7 +38,8 @@ internal sealed class PlainView(StepTracker steps) : ProgressView
             Console.WriteLine($"incident at '{incident.DisplayName}': {incident.Message}");
         foreach (var warning in summary.Warnings)
             Console.WriteLine($"warning: {warning}");
-        Console.WriteLine($"run {summary.Run} {summary.Status}: {summary.Changes} changes in {summary.Seconds:0.0} s");
+        var cloud = CloudName.Suffix(summary.Cloud);
+        Console.WriteLine($"run {summary.Run} {summary.Status}: {summary.Changes} changes in {summary.Seconds:0.0} s{cloud}");
         if (summary.WebhookNote.Length > 0)
             Console.WriteLine(summary.WebhookNote);
         Console.WriteLine(summary.Next);
@@ -57,7 +59,8 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
     private static readonly JsonSerializerOptions Options =
         new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public override void Begin(bool resumed) => Write(new { @event = resumed ? "run-resumed" : "run-started", run = steps.Run });
+    public override void Begin(bool resumed, string? cloud) =>
+        Write(new { @event = resumed ? "run-resumed" : "run-started", run = steps.Run, cloud });
 
     public override async Task ShowAsync(IAsyncEnumerable<RunEvent> events)
     {
@@ -88,6 +91,7 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
         run = summary.Run,
         definition = summary.Definition,
         cluster = summary.Cluster,
+        cloud = summary.Cloud,
         status = summary.Status,
         changes = summary.Changes,
         seconds = summary.Seconds,

@@ -45,12 +45,13 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         var events = reader.Start(cancellationToken);
         var view = ProgressView.Create(new StepTracker(reader.NodeOf, run, TimeProvider.System), IsJson,
             await ExpectedAsync(run, cancellationToken));
-        view.Begin(resumed);
+        var cloud = CloudName.Of((await host.GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal);
+        view.Begin(resumed, cloud);
         await view.ShowAsync(events);
         cancellationToken.ThrowIfCancellationRequested();
         var summary = await host.GetAsync<RunSummary>($"api/runs/{run}/summary", cancellationToken);
         summary = summary with { Server = host.Server, Seconds = Math.Round(TimeProvider.System.GetElapsedTime(_started).TotalSeconds, 3) };
-        view.End(summary);
+        view.End(summary with { Cloud = summary.Cloud ?? cloud });
         await host.FinishAsync(cancellationToken);
         return summary.ExitCode;
     }

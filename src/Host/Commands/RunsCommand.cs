@@ -77,11 +77,12 @@ internal static class RunsCommand
         if (runs.Count == 0)
             Console.WriteLine("No such runs. `masterplan bootstrap NAME` starts one.");
         else
-            Output.PrintTable(["ID", "DEFINITION", "CLUSTER", "STATUS", "STARTED", "TOOK"], runs.Select(run => new[]
+            Output.PrintTable(["ID", "DEFINITION", "CLUSTER", "STATUS", "STARTED", "TOOK", "CLOUD"], runs.Select(run => new[]
             {
                 run.Id[..Math.Min(ShortId, run.Id.Length)], run.Definition, run.Cluster ?? "", run.StatusText,
                 $"{run.StartedAt:MM-dd HH:mm}",
                 run.FinishedAt is { } finished ? $"{(finished - run.StartedAt).TotalSeconds:0.0} s" : "",
+                CloudName.Label(run.Cloud),
             }));
     }
 }
@@ -92,7 +93,8 @@ internal static class RunDetailText
     {
         var run = detail.Run;
         var subject = run.Cluster is null ? run.Definition : $"{run.Definition} of '{run.Cluster}'";
-        Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}"));
+        var cloud = CloudName.Suffix(run.Cloud);
+        Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}{cloud}"));
         foreach (var step in detail.Steps)
         {
             var took = step.CompletedAt is { } completed ? $"{(completed - step.StartedAt).TotalSeconds:0.0} s" : "under way";

@@ -29,7 +29,7 @@ internal static class StatusCommand
         var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken);
         var updates = clusters is [var first, ..] ? first.WorkflowUpdates : await WorkflowsCommand.UpdatesAsync(host, cancellationToken);
         var listed = clusters.Select(cluster =>
-            new ListedCluster(cluster.Name, cluster.Version, cluster.CreatedAt, cluster.Problem, cluster.Notices, updates));
+            new ListedCluster(cluster.Name, cluster.Version, cluster.CreatedAt, cluster.Problem, cluster.Notices, updates, cluster.Cloud));
         var isJson = parsed.GetValue(CommonOptions.Json);
         if (isJson)
             Console.WriteLine(JsonSerializer.Serialize(listed, JsonSerializerOptions.Web));
@@ -44,8 +44,8 @@ internal static class StatusCommand
 
     private static void Write(IReadOnlyList<ClusterLine> clusters)
     {
-        Output.PrintTable(["CLUSTER", "VERSION", "SINCE"],
-            clusters.Select(cluster => new[] { cluster.Name, cluster.Version, $"{cluster.CreatedAt:yyyy-MM-dd HH:mm}" }));
+        Output.PrintTable(["CLUSTER", "VERSION", "SINCE", "CLOUD"], clusters.Select(cluster =>
+            new[] { cluster.Name, cluster.Version, $"{cluster.CreatedAt:yyyy-MM-dd HH:mm}", CloudName.Label(cluster.Cloud) }));
         foreach (var cluster in clusters)
         {
             if (cluster.Problem is { } problem)
@@ -58,7 +58,7 @@ internal static class StatusCommand
 
 internal sealed record ListedCluster(
     string Name, string Version, DateTimeOffset CreatedAt, string? Problem, IReadOnlyList<string> Notices,
-    IReadOnlyList<string> WorkflowUpdates);
+    IReadOnlyList<string> WorkflowUpdates, string? Cloud);
 
 internal static class ClusterStatusText
 {
@@ -79,7 +79,7 @@ internal static class ClusterStatusText
 
     private static void WriteState(ClusterStatus status)
     {
-        Console.WriteLine($"Cluster '{status.Cluster}'{(status.IsRehearsal ? " (rehearsal)" : "")}, "
+        Console.WriteLine($"Cluster '{status.Cluster}'{CloudName.Suffix(status.IsRehearsal ? CloudChoice.Rehearsal : status.Cloud)}, "
             + $"Kubernetes {status.Version}, "
             + $"API {(status.ElasticIp is null ? "has no address yet" : $"at {status.ElasticIp}")}{(status.ApiServer is null
                 ? ", no API server answers" : "")}");

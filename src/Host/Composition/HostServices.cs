@@ -69,6 +69,7 @@ internal static class HostServices
         .AddSingleton<ClusterWatch>()
         .AddSingleton<BackupHistory>()
         .AddSingleton<RunLosses>()
+        .AddSingleton<RunClouds>()
         .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()
         .AddSingleton<ClusterLocks>()

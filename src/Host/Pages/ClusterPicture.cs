@@ -13,9 +13,8 @@ internal static class ClusterPicture
         var busy = runs.SelectMany(run => run.Steps).Where(step => step.IsUnderWay).ToLookup(step => step.Node, StringComparer.Ordinal);
         return Html.Of($"""
             <article class="cluster" aria-labelledby="cluster-{cluster.Cluster}">
-            <header><h2 id="cluster-{cluster.Cluster}">{cluster.Cluster}</h2>{Health(cluster)}{(cluster.IsRehearsal
-                ? Words.State("idle", "rehearsal")
-                : Html.Empty)}<p class="quiet">Kubernetes {cluster.Version} in {cluster.Zone}</p></header>
+            <header><h2 id="cluster-{cluster.Cluster}">{cluster.Cluster}</h2>{Health(cluster)}{Words.Cloud(cluster.Cloud)}
+            <p class="quiet">Kubernetes {cluster.Version} in {cluster.Zone}</p></header>
             {Notices(cluster)}
             {sections}
             {Html.Each(cluster.UnknownMachines, machine => Html.Of($"<p class=\"error\">{machine}</p>"))}
@@ -33,7 +32,7 @@ internal static class ClusterPicture
 
     private static Html DrawBroken(ClusterStatus cluster, Html runs, Html actions) => Html.Of($"""
         <article class="cluster" aria-labelledby="cluster-{cluster.Cluster}">
-        <header><h2 id="cluster-{cluster.Cluster}">{cluster.Cluster}</h2>{Health(cluster)}
+        <header><h2 id="cluster-{cluster.Cluster}">{cluster.Cluster}</h2>{Health(cluster)}{Words.Cloud(cluster.Cloud)}
         <p class="quiet">Kubernetes {cluster.Version}</p></header>
         {Notices(cluster)}
         {runs}

@@ -1,6 +1,6 @@
 namespace Masterplan.Host.Pages;
 
-internal sealed class RunPage(IWorkflowInstances instances, IRunHistory history, ChangeLog changes, TimeProvider clock)
+internal sealed class RunPage(IWorkflowInstances instances, IRunHistory history, ChangeLog changes, RunClouds clouds, TimeProvider clock)
 {
     public async Task<LivePage?> FindAsync(string id, bool mayAct, CancellationToken cancellationToken) =>
         await instances.FindAsync(id, cancellationToken) is { } run
@@ -19,7 +19,7 @@ internal sealed class RunPage(IWorkflowInstances instances, IRunHistory history,
         [
             PageSection.Announcement($"{detail.Run.Definition} {detail.Run.Status}, {Words.Count(done, "step", "steps")} "
                 + $"done{(detail.Open.Any() ? $", {Words.Count(detail.Open.Count(), "open incident", "open incidents")}" : "")}"),
-            new("head", Head(detail.Run, done, detail.Changes.Count)),
+            new("head", Head(await clouds.CompleteAsync(detail.Run, cancellationToken), done, detail.Changes.Count)),
             new("blocked", Blocked(detail)),
             new("missed", detail.Missed is null ? Html.Empty : Html.Of($"<p class=\"error\">{detail.Missed}</p>")),
             new("warnings", Html.Each(detail.Warnings, warning => Html.Of($"<p class=\"notice\">{warning}</p>"))),
@@ -43,7 +43,8 @@ internal sealed class RunPage(IWorkflowInstances instances, IRunHistory history,
         <p>{Words.RunState(run)} <span class="quiet">started
         {Words.Time(run.StartedAt)}{(run.FinishedAt is { } finished ? Html.Of($", took {Words.Took(finished - run.StartedAt)}")
             : Html.Empty)}; {Words.Count(done, "step", "steps")} done, {Words.Count(changed, "change", "changes")} made</span></p>
-        <p class="quiet">Run <code>{run.Id}</code> · <a href="/studio/workflows/instances/{run.Id}/view">Follow it in Studio</a></p>
+        <p class="quiet">Run <code>{run.Id}</code>{CloudName.Suffix(run.Cloud)} ·
+        <a href="/studio/workflows/instances/{run.Id}/view">Follow it in Studio</a></p>
         """);
 
     /// <summary>Asks twice before an action that cannot be undone.</summary>

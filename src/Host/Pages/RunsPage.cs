@@ -2,7 +2,7 @@ using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Pages;
 
-internal sealed class RunsPage(IWorkflowInstances instances, ShippedWorkflows shipped, TimeProvider clock)
+internal sealed class RunsPage(IWorkflowInstances instances, ShippedWorkflows shipped, RunClouds clouds, TimeProvider clock)
 {
     private static readonly string[] Statuses = ["", "under-way", "suspended", "paused", "succeeded", "failed", "cancelled"];
 
@@ -12,6 +12,7 @@ internal sealed class RunsPage(IWorkflowInstances instances, ShippedWorkflows sh
     private async Task<IReadOnlyList<PageSection>> RenderAsync(RunListQuery query, CancellationToken cancellationToken)
     {
         var runs = await RunLine.ListAsync(instances, query.Filter, cancellationToken);
+        var lines = await clouds.CompleteAsync(runs.Items, cancellationToken);
         return
         [
             PageSection.Announcement(Words.Count((int)runs.TotalCount, "run", "runs")),
@@ -19,7 +20,7 @@ internal sealed class RunsPage(IWorkflowInstances instances, ShippedWorkflows sh
             new("filter", Filter(query)),
             new("runs",
                 Html.Of(
-                    $"{(runs.Items.Count == 0 ? Html.Of($"<p>No such runs.</p>") : Table(runs.Items))}{Pager(query, runs.TotalCount)}")),
+                    $"{(runs.Items.Count == 0 ? Html.Of($"<p>No such runs.</p>") : Table(lines))}{Pager(query, runs.TotalCount)}")),
         ];
     }
 
@@ -48,7 +49,8 @@ internal sealed class RunsPage(IWorkflowInstances instances, ShippedWorkflows sh
 
     private Html Row(RunLine run) => Html.Of($"""
         <tr><td><a href="/runs/{run.Id}">{run.Definition}</a>
-        <span class="quiet">{run.Id}</span><td data-label="Cluster">{run.Cluster}<td data-label="State">{Words.RunState(run)}
+        <span class="quiet">{run.Id}</span><td data-label="Cluster">{run.Cluster}
+        <span class="quiet">{CloudName.Label(run.Cloud)}</span><td data-label="State">{Words.RunState(run)}
         <td data-label="Started">{Words.Time(run.StartedAt)}<td
         data-label="Took">{(run.FinishedAt is { } finished ? Words.Took(finished - run.StartedAt)
             : $"{Words.Took(clock.GetUtcNow() - run.StartedAt)} so far")}</tr>

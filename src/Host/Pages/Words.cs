@@ -20,6 +20,8 @@ internal static class Words
 
     public static Html State(string kind, string text) => Html.Of($"<span class=\"state {kind}\">{text}</span>");
 
+    public static Html Cloud(string? cloud) => cloud is null ? Html.Empty : State("idle", CloudName.Label(cloud));
+
     public static Html RunState(RunLine run) => run switch
     {
         { Incidents: > 0, IsOver: false } => State("bad", "suspended"),

@@ -11,6 +11,9 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     public const string Suspended = "suspended";
     private const string UnderWay = "under way";
 
+    /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
+    public string? Cloud { get; init; }
+
     /// <summary>A scheduled run that found no cluster to work on.</summary>
     public bool IsIdle { get; init; }
 
@@ -32,7 +35,10 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         StatusOf(run, incidents),
         incidents,
         run.CreatedAt,
-        run.FinishedAt);
+        run.FinishedAt)
+    {
+        Cloud = CloudName.OfRunName(run.Name),
+    };
 
     /// <summary>The run that stands for a cluster where only one is named.</summary>
     public static RunLine? Primary(IEnumerable<RunLine> runs) => runs.FirstOrDefault(run => run.Definition != RunConflicts.ScheduledBackup);

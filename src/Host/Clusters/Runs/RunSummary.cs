@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Latencies;
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances instances, IRunHistory history, ChangeLog changes,
-    ClusterRegistry registry, WebhookRuns webhooks, DataFolder folder)
+    ClusterRegistry registry, WebhookRuns webhooks, DataFolder folder, RunClouds clouds)
 {
     public async Task<RunSummary> ReadAsync(string id, CancellationToken cancellationToken)
     {
@@ -12,6 +12,7 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
         return new(id, run.DefinitionId, RunLine.ClusterOf(run) ?? "", run.FinishedAt is null ? RunLine.Suspended : detail.Run.Status,
             detail.Changes.Count, 0, await ChainAsync(run, cancellationToken), [.. detail.Open])
         {
+            Cloud = (await clouds.CompleteAsync(detail.Run, cancellationToken)).Cloud,
             Blocked = detail.Blocked,
             Missed = detail.Missed,
             Warnings = detail.Warnings,
@@ -49,6 +50,9 @@ internal sealed record RunSummary(
     string Run, string Definition, string Cluster, string Status, int Changes, double Seconds, double WaitChainSeconds,
     IReadOnlyList<Incident> Incidents)
 {
+    /// <summary><c>rehearsal</c> or <c>exoscale</c>.</summary>
+    public string? Cloud { get; init; }
+
     public WebhookState? Webhook { get; init; }
 
     public string? Blocked { get; init; }
