@@ -105,6 +105,8 @@ public sealed class BackupTests
             stage.Note(await running.EndAsync()).ShouldExitWith(14);
         }
 
+        // The cancel has started the control plane again.
+        await stage.ShouldHaveAllMembersAsync();
         (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary["disruptionLock"].ShouldBe("");
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
         (await TextAsync(stage, "later")).ShouldBe("kept");

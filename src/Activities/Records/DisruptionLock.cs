@@ -77,6 +77,7 @@ public sealed class ReleaseDisruptionLock : ClusterActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, scope.CancellationToken);
+        SafePoint.Reach(scope.Context);
         return Progress.Done;
     }
 }

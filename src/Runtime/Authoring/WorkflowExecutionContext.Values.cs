@@ -25,9 +25,9 @@ public sealed partial class WorkflowExecutionContext
         return merged;
     }
 
-    internal T? GetProperty<T>(string key) => PropertyData.TryGetValue(key, out var value) ? Values.To<T>(value) : default;
+    public T? GetProperty<T>(string key) => PropertyData.TryGetValue(key, out var value) ? Values.To<T>(value) : default;
 
-    internal void SetProperty<T>(string key, T value)
+    public void SetProperty<T>(string key, T value)
     {
         _havePropertiesChanged = true;
         PropertyData[key] = value;

@@ -27,6 +27,8 @@ internal sealed class InstanceExecution(
     {
         if (slot.TakeSignal())
             _items = new Queue<WorkItemRow>(await services.Store.WorkItemsAsync(Instance.Id));
+        if (workflow.CancellationToken.IsCancellationRequested && DeferredCancel.IsWaiting(workflow))
+            return await ReloadAsync();
         try
         {
             if (stopping.IsCancellationRequested || !await TakeStepAsync())
@@ -70,14 +72,19 @@ internal sealed class InstanceExecution(
     {
         _items = new Queue<WorkItemRow>(await services.Store.WorkItemsAsync(Instance.Id));
         var cancel = _items.FirstOrDefault(item => item.Kind == WorkItemKind.Cancel);
-        if (cancel is null)
-        {
-            await services.Store.ReleaseAsync(Instance);
-            return false;
-        }
-
+        if (cancel is null || DeferredCancel.Applies(workflow, cancel))
+            return await ReloadAsync();
         await ApplyAsync(cancel);
         return await CommitAsync();
+    }
+
+    /// <summary>The run continues from its last checkpoint, with a token that is not cancelled.</summary>
+    private async Task<bool> ReloadAsync()
+    {
+        await services.Store.ReleaseAsync(Instance);
+        if (!stopping.IsCancellationRequested)
+            slot.Signal();
+        return false;
     }
 
     private async Task ApplyAsync(WorkItemRow item)
@@ -99,7 +106,11 @@ internal sealed class InstanceExecution(
                 foreach (var context in Faulted(item.TargetId))
                     await SkipAsync(context);
                 break;
+            case WorkItemKind.Cancel when DeferredCancel.Applies(workflow, item):
+                DeferredCancel.Defer(workflow, item);
+                break;
             case WorkItemKind.Cancel:
+                DeferredCancel.WarnIfHeld(workflow);
                 await RunRelease.CancelAsync(workflow, services.Store.Engine);
                 break;
             case WorkItemKind.Pause:
@@ -153,6 +164,7 @@ internal sealed class InstanceExecution(
 
     private async Task<bool> CommitAsync()
     {
+        DeferredCancel.PassOn(workflow);
         if (workflow.FinishReason == FinishReason.Finished)
             await CheckResultAsync();
         if (workflow.FinishReason is FinishReason.Finished or FinishReason.Faulted)

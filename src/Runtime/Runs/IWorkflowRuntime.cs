@@ -23,7 +23,10 @@ public interface IWorkflowRuntime
     /// </summary>
     Task SkipAsync(string instanceId, string? incidentId = null, CancellationToken cancellationToken = default);
 
-    /// <summary>Also cancels dispatched runs. Does nothing if the run has finished.</summary>
+    /// <summary>
+    /// Also cancels dispatched runs. Does nothing if the run has finished. While one of them has the workflow property <c>CancelHold</c>,
+    /// they continue until it ends the hold, unless an incident is open.
+    /// </summary>
     Task CancelAsync(string instanceId, CancellationToken cancellationToken = default);
 
     /// <summary>Running activities finish, and no others start, also in dispatched runs.</summary>

@@ -11,9 +11,10 @@ internal sealed partial class WorkflowRuntime
     public async Task CancelAsync(string instanceId, CancellationToken cancellationToken = default)
     {
         var tree = await UnfinishedTreeAsync(instanceId, cancellationToken);
-        await PutAsync(tree.ConvertAll(row => Item(row.Id, WorkItemKind.Cancel)));
-        foreach (var row in tree)
-            queue.Interrupt(row.Id);
+        var cancels = await CancelsAsync(instanceId, tree, cancellationToken);
+        await PutAsync(cancels);
+        foreach (var cancel in cancels.Where(item => item.Kind == WorkItemKind.Cancel))
+            queue.Interrupt(cancel.InstanceId);
     }
 
     public Task PauseAsync(string instanceId, CancellationToken cancellationToken = default) =>
@@ -32,6 +33,24 @@ internal sealed partial class WorkflowRuntime
             return false;
         await PutAsync([Item(instance, WorkItemKind.ResumeBookmark, bookmarkId, input is null ? null : RuntimeJson.Serialize(input))]);
         return true;
+    }
+
+    /// <summary>A run that holds cancels back needs its children to reach its safe point, so only that run gets the request.</summary>
+    private async Task<List<WorkItemRow>> CancelsAsync(string instanceId, List<InstanceRow> tree, CancellationToken cancellationToken)
+    {
+        if (tree.Exists(row => row.IncidentCount > 0))
+            return tree.ConvertAll(row => Item(row.Id, WorkItemKind.Cancel, payload: DeferredCancel.AtOnce));
+        var members = tree.ConvertAll(row => row.Id);
+        var parent = tree.Find(row => row.Id == instanceId && row.ParentActivityInstanceId is not null)?.ParentInstanceId;
+        await using var context = store.Read();
+        var properties = await context.Parts.AsNoTracking()
+            .Where(part => part.Key == PartKeys.Properties && (members.Contains(part.InstanceId) || part.InstanceId == parent))
+            .Where(part => context.Instances.Any(row => row.Id == part.InstanceId && row.Status == WorkflowStatus.Running))
+            .ToListAsync(cancellationToken);
+        if (properties.Find(DeferredCancel.IsHeld)?.InstanceId is not { } holder)
+            return tree.ConvertAll(row => Item(row.Id, WorkItemKind.Cancel));
+        var resumes = tree.Where(row => row.IsPaused).Select(row => Item(row.Id, WorkItemKind.Resume));
+        return [.. resumes, Item(holder, WorkItemKind.Cancel, target: holder == parent ? parent : instanceId)];
     }
 
     private async Task ResolveAsync(WorkItemKind kind, string instanceId, string? incidentId, CancellationToken cancellationToken)

@@ -10,6 +10,8 @@ public sealed class StopControlPlane : NodeActivity
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        if (RestoreEtcd.HoldCancel(scope) is { } holding)
+            return holding;
         await using var node = await scope.OpenAsync(name);
         if (await RestoreEtcd.StopAsync(scope, node) is { } stopping)
             return stopping;

@@ -112,6 +112,9 @@ internal sealed record RunSummary(
             + $"retry {Run}{There}   (or skip, or cancel; details: `./masterplan runs show {Run}{There}`)",
         "failed" when Missed is not null =>
             $"{Missed} If it was changed in Studio, open it there, choose \"Back to the shipped version\", and repeat the command.",
+        "cancelled" when Definition == "cluster-restore" && Changes > 0 =>
+            "The restore was cancelled, and its locks were released. "
+            + $"Bring the cluster to its spec with: ./masterplan bootstrap {Cluster}{There}",
         "cancelled" => "The run was cancelled, and its locks were released. The same command starts a new run.",
         _ => $"See what happened with: ./masterplan runs show {Run}{There}",
     };

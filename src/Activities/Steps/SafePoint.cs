@@ -1,0 +1,29 @@
+namespace Masterplan.Activities.Steps;
+
+/// <summary>Makes a cancel wait while the run must not end. Our runtime reads these workflow properties. An Elsa server does not.</summary>
+internal static class SafePoint
+{
+    private const string Hold = "CancelHold";
+    private const string Requested = "CancelRequested";
+
+    /// <summary>Null once the hold is stored. Until then, the step must return the wait and change nothing.</summary>
+    public static Progress? Leave(ActivityExecutionContext context, string reason, string waiting)
+    {
+        if (Has(context, Hold))
+            return null;
+        context.WorkflowExecutionContext.SetProperty(Hold, reason);
+        return Progress.NotYet(waiting, TimeSpan.Zero);
+    }
+
+    public static bool IsAwaited(ActivityExecutionContext context) => Has(context, Requested);
+
+    /// <summary>A waiting cancel takes effect after the current attempt.</summary>
+    public static void Reach(ActivityExecutionContext context)
+    {
+        if (Has(context, Hold))
+            context.WorkflowExecutionContext.SetProperty(Hold, "");
+    }
+
+    private static bool Has(ActivityExecutionContext context, string property) =>
+        context.WorkflowExecutionContext.GetProperty<string>(property) is { Length: > 0 };
+}
