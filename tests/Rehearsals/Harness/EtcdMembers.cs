@@ -18,7 +18,7 @@ public static class EtcdMembers
         await using var door = await stage.DoorAsync("demo-master-1");
         foreach (var cluster in EtcdCluster.All)
         {
-            // A bootstrap waits for a quorum: the last member may be starting still.
+            // A workflow of an earlier release waits only for a quorum.
             var etcd = new EtcdCtl(door, cluster, masters);
             EtcdObservation seen;
             while (!EtcdVerdict.Judge(seen = await etcd.ObserveAsync(limit.Token), masters.Count).AllHealthy)

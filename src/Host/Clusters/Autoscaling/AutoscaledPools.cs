@@ -97,7 +97,8 @@ internal sealed class AutoscaledPools(
         params (string Name, object? Value)[] more)
     {
         var cluster = pool.Plan.Name;
-        var input = RunInput.Of(cluster, more);
+        // A lost master is a warning in these runs. Suspended, they would stop all scaling.
+        var input = RunInput.Of(cluster, [.. more, ("Unattended", true)]);
         // Two equal requests at the same time want one run.
         if (await runs.SameAsync(definitionId, input, cancellationToken) is not null)
             return;

@@ -1,0 +1,21 @@
+using Masterplan.Activities.Etcd;
+
+namespace Masterplan.Activities.Kubernetes;
+
+[Activity("Masterplan", "Kubernetes", "Waits until every member of both etcd clusters is healthy, and every API server is ready.",
+    DisplayName = "Wait for control plane")]
+public sealed class WaitForControlPlane : ClusterActivity
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var faults = (await EtcdObserver.FaultsAsync(scope)).ToList();
+        foreach (var master in scope.Plan.Masters)
+        {
+            var api = await scope.ApiServerAsync(master.Name);
+            if (!await api.IsReadyAsync(scope.CancellationToken))
+                faults.Add($"the API server of '{master.Name}' is not ready");
+        }
+
+        return faults.Count == 0 ? Progress.Done : Progress.NotYet($"The control plane is not healthy: {string.Join("; ", faults)}");
+    }
+}
