@@ -32,7 +32,11 @@ internal sealed class FakeKubernetes : HttpMessageHandler, IKubernetesClients
         Status = new() { Conditions = [new() { Type = "Ready", Status = ready ? "True" : "Unknown" }] },
     };
 
-    public void AddPod(string name) => Pods.Add(new() { Metadata = new() { Name = name, NamespaceProperty = "default" }, Status = new() { Phase = "Running" } });
+    public void AddPod(string name) => Pods.Add(new()
+    {
+        Metadata = new() { Name = name, NamespaceProperty = "default", Uid = $"{Guid.NewGuid()}", OwnerReferences = [new() { Kind = "StatefulSet", Controller = true }] },
+        Status = new() { Phase = "Running" },
+    });
 
     public KubernetesApi At(string cluster, string address, int port) => new($"https://{address}:{port}", new HttpClient(this, disposeHandler: false) { BaseAddress = new($"https://{address}:{port}") });
 

@@ -22,8 +22,13 @@ public sealed class DrainNode : NodeActivity
     }
 }
 
+/// <summary>Evicts only the pods that it finds at its start. A pod that tolerates the cordon would return without end.</summary>
 internal static class NodeDrain
 {
+    private const string FoundProperty = "FoundPods";
+    private const string ReportedProperty = "StayingReported";
+    private const int MostNamed = 3;
+
     public static async Task<V1Node> RegisteredAsync(ClusterScope scope, KubernetesApi api, string name) =>
         await api.NodeAsync(name, scope.CancellationToken)
         ?? throw new KubernetesException($"Node '{name}' is not registered with cluster '{scope.Cluster}'. "
@@ -34,9 +39,17 @@ internal static class NodeDrain
     {
         await Cordon.AddAsync(scope, api, node);
         var name = node.Metadata.Name;
-        var leaving = DrainPlan.Leaving(await api.PodsOnAsync(name, scope.CancellationToken));
+        var pods = DrainPlan.Leaving(await api.PodsOnAsync(name, scope.CancellationToken));
+        if (Begin(scope.Context, name, pods) is { } announcing)
+            return announcing;
+        var found = JsonSerializer.Deserialize<HashSet<string>>(scope.Context.GetProperty<string>(FoundProperty)!)!;
+        var leaving = pods.Where(pod => found.Contains(Identity(pod))).ToList();
         if (leaving.Count == 0)
+        {
+            ReportStaying(scope.Context, name, pods);
             return null;
+        }
+
         string? refusal = null;
         foreach (var pod in leaving.Where(pod => pod.Metadata.DeletionTimestamp is null))
         {
@@ -48,8 +61,36 @@ internal static class NodeDrain
 
         if (refusal is null && forGood && !node.IsReady())
             return null;
-        return Progress.NotYet(refusal is null ? $"{leaving.Count} pods are leaving '{name}'" : $"Draining '{name}': {refusal}");
+        if (refusal is not null)
+            return Progress.NotYet($"Draining '{name}': {refusal}");
+        var named = string.Join(", ", leaving.Take(MostNamed).Select(pod => $"'{pod.Namespace()}/{pod.Name()}'"));
+        return Progress.NotYet($"{leaving.Count} pods are leaving '{name}': {named}{(leaving.Count > MostNamed ? ", …" : "")}");
     }
+
+    /// <summary>Notes the pods once. With losses, it returns a wait, so that the warnings are stored before the first eviction.</summary>
+    private static Progress? Begin(ActivityExecutionContext context, string node, IReadOnlyList<V1Pod> pods)
+    {
+        if (context.GetProperty<string>(FoundProperty) is not null)
+            return null;
+        context.SetProperty(FoundProperty, JsonSerializer.Serialize(pods.Select(Identity)));
+        var losses = DrainPlan.Losses(pods).ToList();
+        foreach (var loss in losses)
+            context.AddExecutionLogEntry("Warning", loss);
+        return losses.Count == 0 ? null : Progress.NotYet($"The drain of '{node}' begins. {string.Join(' ', losses)}", TimeSpan.Zero);
+    }
+
+    private static void ReportStaying(ActivityExecutionContext context, string node, IReadOnlyList<V1Pod> pods)
+    {
+        if (pods.Count == 0 || context.GetProperty<bool>(ReportedProperty))
+            return;
+        context.SetProperty(ReportedProperty, true);
+        foreach (var pod in pods)
+            context.AddExecutionLogEntry("Warning", $"Pod '{pod.Namespace()}/{pod.Name()}' stays on '{node}', where it started "
+                + "during the drain. It tolerates the cordon or names the node.");
+    }
+
+    /// <summary>The pod of a StatefulSet returns with the same name.</summary>
+    private static string Identity(V1Pod pod) => $"{pod.Namespace()}/{pod.Name()}/{pod.Uid()}";
 }
 
 public static class DrainPlan

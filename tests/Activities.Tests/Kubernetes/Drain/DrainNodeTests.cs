@@ -54,6 +54,41 @@ public sealed class DrainNodeTests
             [$"Draining '{Node}': pod 'default/database' may not leave: Cannot evict pod as it would violate the pod's disruption budget. The disruption budget keep-database needs 1 healthy pods and has 1 currently."]);
     }
 
+    [Fact]
+    public async Task A_pod_that_returns_under_its_name_is_evicted_once_and_reported()
+    {
+        await using var host = await StartAsync();
+        host.Kubernetes.Node = FakeKubernetes.NewNode(Node);
+        host.Kubernetes.AddPod("agent-0");
+        host.Kubernetes.OnEvict = pod =>
+        {
+            host.Kubernetes.Pods.Remove(pod);
+            host.Kubernetes.AddPod("agent-0");
+            return null;
+        };
+        var run = await DrainAsync(host);
+        run.SubStatus.ShouldBe(WorkflowSubStatus.Finished);
+        host.Kubernetes.Calls.ShouldBe([$"cordon {Node}", "evict agent-0"]);
+        (await WarningsAsync(host, run.Id)).ShouldHaveSingleItem().ShouldStartWith($"Pod 'default/agent-0' stays on '{Node}'");
+    }
+
+    [Fact]
+    public async Task Losses_are_stored_as_warnings_before_the_first_eviction()
+    {
+        await using var host = await StartAsync();
+        host.Kubernetes.Node = FakeKubernetes.NewNode(Node, ready: false);
+        host.Kubernetes.AddPod("notebook");
+        host.Kubernetes.Pods[0].Metadata.OwnerReferences = null;
+        var run = await DrainAsync(host, forGood: true);
+        (await WarningsAsync(host, run.Id)).ShouldHaveSingleItem().ShouldContain("has no controller");
+        var events = (await host.Instances.JournalAsync(run.Id, cancellationToken: Token)).Items.Select(entry => entry.EventName);
+        events.Where(name => name is "Warning" or "Resumed").ShouldBe(["Warning", "Resumed"]);
+        host.Kubernetes.Calls.ShouldBe([$"cordon {Node}", "evict notebook"]);
+    }
+
+    private static async Task<IEnumerable<string>> WarningsAsync(TestHost host, string run) =>
+        (await host.Instances.JournalAsync(run, cancellationToken: Token)).Items.Where(entry => entry.EventName == "Warning").Select(entry => entry.Message!);
+
     private static async Task<TestHost> StartAsync()
     {
         var host = await TestHost.StartAsync();
