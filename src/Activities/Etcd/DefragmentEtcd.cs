@@ -63,12 +63,12 @@ public static class Defragmentation
             && observation.Members.All(member => member.Status is { } status && status.Size < EtcdHealth.NearlyFull);
 
     /// <summary>Defragmentation is the cure for a full etcd cluster, so that alarm must not prevent it.</summary>
-    private static EtcdObservation WithoutSpaceAlarms(EtcdObservation observation) => observation with
+    internal static EtcdObservation WithoutSpaceAlarms(EtcdObservation observation) => observation with
     {
         Alarms = [.. observation.Alarms.Where(alarm => !IsNoSpace(alarm))],
         Members = [.. observation.Members.Select(member => member.Status is { } status
             ? member with { Status = status with { Errors = [.. status.Errors.Where(error => !IsNoSpace(error))] } } : member)],
     };
 
-    private static bool IsNoSpace(string alarm) => alarm.Contains(NoSpace, StringComparison.Ordinal);
+    internal static bool IsNoSpace(string alarm) => alarm.Contains(NoSpace, StringComparison.Ordinal);
 }

@@ -40,6 +40,17 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
     public Task SaveSnapshotAsync(string path, CancellationToken cancellationToken = default) =>
         MustRunAsync(["snapshot", "save", path], cancellationToken, limit: NodeLimits.Download);
 
+    /// <summary>Returns when the asked member has dropped the history. False if that was ordered before.</summary>
+    internal async Task<bool> CompactAsync(long revision, CancellationToken cancellationToken)
+    {
+        string[] arguments = ["compact", revision.ToString(CultureInfo.InvariantCulture), "--physical", "--command-timeout=5m"];
+        var result = await RunAsync(arguments, cancellationToken, limit: NodeLimits.Download);
+        // etcdctl has one exit code for all errors.
+        if (result.Succeeded || result.Error.Contains("required revision has been compacted", StringComparison.Ordinal))
+            return result.Succeeded;
+        throw Failure(arguments, result);
+    }
+
     public Task DefragmentAsync(CancellationToken cancellationToken = default) =>
         MustRunAsync(["defrag", "--command-timeout=5m"], cancellationToken, limit: NodeLimits.Download);
 
@@ -102,11 +113,11 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
         TimeSpan? limit = null)
     {
         var result = await RunAsync(arguments, cancellationToken, input, limit);
-        return result.Succeeded
-            ? result.Output
-            : throw new EtcdException($"'etcdctl {string.Join(' ', arguments.Take(2))}' "
-                + $"against {cluster.Id}-etcd, asked on '{node.Name}', failed: {result.Error.Trim()}", isTransient: true);
+        return result.Succeeded ? result.Output : throw Failure(arguments, result);
     }
+
+    private EtcdException Failure(string[] arguments, CommandResult result) => new($"'etcdctl {string.Join(' ', arguments.Take(2))}' "
+        + $"against {cluster.Id}-etcd, asked on '{node.Name}', failed: {result.Error.Trim()}", isTransient: true);
 
     private Task<CommandResult> RunAsync(string[] arguments, CancellationToken cancellationToken, string? input = null,
         TimeSpan? limit = null) => node.RunAsync(
@@ -142,7 +153,10 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
         status["version"]?.GetValue<string>() ?? "",
         [.. (status["errors"] as JsonArray ?? []).Select(error => error?.ToString() ?? "")],
         Long(status["dbSize"]),
-        Long(status["dbSizeInUse"]));
+        Long(status["dbSizeInUse"]))
+    {
+        Revision = Long(status["header"]?["revision"]),
+    };
 
     private static string Quoted(string text) => JsonSerializer.Serialize(text, AsItIs);
 

@@ -48,7 +48,7 @@ public sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary,
 
     public static string NearlyFullText(string cluster) =>
         $"{cluster}-etcd is nearly full and will refuse changes. Delete objects that nobody needs. "
-            + "Ten minutes later, run `masterplan backup NAME`, which returns the space.";
+            + "Then run `masterplan compact NAME`, which returns the space.";
 }
 
 /// <summary>The rule of the majority is kubeadm's.</summary>
@@ -95,6 +95,8 @@ public static class EtcdVerdict
         var parts = new List<string> { $"{healthy} of {total} members are healthy" };
         parts.AddRange(faults.Where(member => member.Fault is not null).Select(member => $"'{member.Name}' {member.Fault}"));
         parts.AddRange(observation.Alarms.Select(alarm => $"alarm {alarm}"));
+        if (observation.Alarms.Any(Defragmentation.IsNoSpace))
+            parts.Add("it is full, and refuses changes until you run `masterplan compact NAME`");
         if (!observation.LinearizableRead)
             parts.Add("no linearizable read works");
         return string.Join("; ", parts);
@@ -105,7 +107,10 @@ public static class EtcdVerdict
 public sealed record EtcdMemberStatus(
     string ClusterId, string MemberId, string Leader, long RaftTerm, long RaftIndex, long RaftAppliedIndex, string Version,
     IReadOnlyList<string> Errors,
-    long Size = 0, long SizeInUse = 0);
+    long Size = 0, long SizeInUse = 0)
+{
+    public long Revision { get; init; }
+}
 
 public sealed record EtcdObservation(IReadOnlyList<EtcdMember> Members, bool LinearizableRead, IReadOnlyList<string> Alarms);
 

@@ -26,6 +26,7 @@ internal static class ClusterWorkflows
         new("certificate-renewal", [Cluster], checks => checks.KnownAsync()) { ServesAll = true },
         new("encryption-key-rotation", [Cluster], checks => checks.KnownAsync()),
         new("cluster-backup", [Cluster], checks => checks.KnownAsync()) { ServesAll = true },
+        new("etcd-compaction", [Cluster], checks => checks.KnownAsync()),
         new("cluster-restore", [Cluster, Backup], checks => checks.RestoreAsync()),
         new("cluster-teardown", [Cluster], checks => checks.KnownAsync()) { Later = [DeleteVolumes] },
     ];

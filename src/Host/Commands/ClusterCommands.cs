@@ -48,6 +48,9 @@ internal static class ClusterCommands
         parsed => [("IgnoreWindows", parsed.GetValue(Now))],
         (parsed, token) => parsed.GetValue(Unlock) is { } holder ? UnlockAsync(parsed, holder, token) : null);
 
+    public static Command Compact() => Starting("compact", "Return the unused space of etcd, and let a full etcd accept changes again.",
+        [], "etcd-compaction", _ => []);
+
     public static Command Restore() => Starting("restore", "Restore a cluster from a backup, lost masters included.",
         [Backup, CommonOptions.Yes], "cluster-restore", parsed => [("Backup", parsed.GetValue(Backup))]);
 

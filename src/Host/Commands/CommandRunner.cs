@@ -83,6 +83,7 @@ internal static class RootCommandFactory
             CertificatesCommand.Create(),
             BackupCommand.Create(),
             ClusterCommands.Restore(),
+            ClusterCommands.Compact(),
             ClusterCommands.Teardown(),
             StatusCommand.Create(),
             PlanCommand.Create(),

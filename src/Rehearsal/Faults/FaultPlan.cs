@@ -61,6 +61,7 @@ public static class FaultNames
     public const string DeadNode = "dead-node";
     public const string ConnectionReset = "connection-reset";
     public const string EtcdPortBusy = "etcd-port-busy";
+    public const string EtcdFull = "etcd-full";
     public const string SlowApiServer = "slow-apiserver";
     public const string PdbBlocks = "pdb-blocks";
     public const string Quota = "quota";
@@ -73,6 +74,6 @@ public static class FaultNames
     public static IReadOnlyList<string> All { get; } =
     [
         Api5xx, Api429, LostResponse, OperationFailure, SlowBoot, DeadNode, ConnectionReset, EtcdPortBusy, SlowApiServer, PdbBlocks,
-        Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot,
+        Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot, EtcdFull,
     ];
 }

@@ -40,7 +40,7 @@ public sealed class EtcdVerdictTests
     {
         var health = EtcdVerdict.Judge(Observe("one two three") with { Alarms = ["memberID:1 alarm:NOSPACE"] }, 3);
         (health.HasQuorum, health.AllHealthy).ShouldBe((false, false));
-        health.Summary.ShouldBe("3 of 3 members are healthy; alarm memberID:1 alarm:NOSPACE");
+        health.Summary.ShouldBe("3 of 3 members are healthy; alarm memberID:1 alarm:NOSPACE; it is full, and refuses changes until you run `masterplan compact NAME`");
     }
 
     [Fact]

@@ -15,6 +15,7 @@ public static class ApiServerProgram
             TokenSigner = options.TokenSigner,
             Issuer = options.Issuer,
             Stopping = stop,
+            IsStorageFull = () => etcd.Cluster!.Space.IsFull,
         };
         context.Listen("0.0.0.0", options.Port, server);
         await using var listener = await ApiListener.OpenAsync(server, context.Machine.Address, options.Port, stop);

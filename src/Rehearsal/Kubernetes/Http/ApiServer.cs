@@ -26,6 +26,9 @@ public sealed class ApiServer(ApiCluster cluster, string machine, string version
 
     public CancellationToken Stopping { get; init; }
 
+    /// <summary>A full etcd accepts only reads and deletions. The server stays ready.</summary>
+    public Func<bool> IsStorageFull { get; init; } = () => false;
+
     /// <summary>Without etcd, nearly every request fails.</summary>
     public bool HasStorage => hasStorage();
 

@@ -26,6 +26,8 @@ public sealed class RequestHandler(ApiServer server)
                 await ServePath(context, path);
             else if (!server.HasStorage)
                 throw new ApiException(500, "InternalError", "etcdserver: request timed out");
+            else if (info.Verb is "create" or "update" or "patch" && server.IsStorageFull())
+                throw new ApiException(500, "InternalError", EtcdSpace.Exceeded);
             else if (AdmissionWebhooks.Failing(server.Cluster, access) is { } webhook)
                 throw new ApiException(500, "InternalError",
                     $"Internal error occurred: failed calling webhook \"{webhook}\": failed to call webhook: no backend answers");

@@ -6,7 +6,7 @@ namespace Masterplan.Rehearsal.Nodes.Commands;
 /// <summary>Answers as etcdctl 3.6 does, to the commands that activities use.</summary>
 public sealed class EtcdctlCommand(SimulatedMachine machine)
 {
-    private static readonly string[] Switches = ["prefix", "print-value-only", "no-password", "learner"];
+    private static readonly string[] Switches = ["prefix", "print-value-only", "no-password", "learner", "physical"];
     private static readonly string[] Options = ["endpoints", "cacert", "cert", "key", "command-timeout", "w", "peer-urls"];
 
     private readonly Dictionary<string, string> _options = new(StringComparer.Ordinal);
@@ -61,17 +61,29 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
         if (!EtcdAccess.Of(member.Cluster!.Keys).Permits(_user, _words is ["get" or "put", var used, ..] ? used : null, _words[0] != "get"))
             return Fail(1, "Error: etcdserver: permission denied");
         var data = new EtcdctlData(member, _options.GetValueOrDefault("w") == "json");
+        var space = member.Cluster.Space;
         return _words switch
         {
+            ["put" or "txn", ..] when space.IsFull => Fail(1, $"Error: {EtcdSpace.Exceeded}"),
             ["auth" or "user" or "role", ..] => new EtcdctlAccess(member, _options).Run([.. _words]),
             ["get", var key] => data.Get(key),
             ["put", var key, var value] => data.Put(key, value),
             ["txn"] => data.Transact(_input ?? ""),
-            ["alarm", "list"] => Ok(),
+            ["alarm", "list"] => Ok(space.Alarm is { } alarm ? $"{alarm}\n" : ""),
+            ["alarm", "disarm"] => Done(space.Disarm, ""),
+            ["compact", var revision] =>
+                space.Compact(long.Parse(revision)) is { } refusal ? Fail(1, $"Error: {refusal}") : Ok($"compacted revision {revision}\n"),
+            ["defrag"] => Done(() => space.Defragment(member.Id), "Finished defragmenting etcd member\n"),
             ["snapshot", "save", var file] => Snapshot(member, file),
             ["member", .. var rest] => new EtcdctlMembers(member, _options).Run([.. rest]),
             _ => Fail(1, $"Error: unknown command \"{string.Join(' ', _words)}\" for \"etcdctl\""),
         };
+    }
+
+    private static CommandResult Done(Action change, string output)
+    {
+        change();
+        return Ok(output);
     }
 
     private static CommandResult Unavailable(string fault) => Fail(1,

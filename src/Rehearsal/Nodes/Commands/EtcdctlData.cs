@@ -18,16 +18,17 @@ public sealed partial class EtcdctlData(EtcdMember member, bool isJson)
     public static JsonObject Status(EtcdMember member)
     {
         var cluster = member.Cluster!;
+        var error = cluster.Space.Alarm ?? (member.Serves ? null : "etcdserver: no leader");
         return Json.Of(
             ("header", Header(member)),
             ("version", member.Version),
-            ("dbSize", Math.Max(20480, cluster.Keys.Size)),
+            ("dbSize", cluster.Space.SizeOf(member.Id)),
             ("leader", member.Serves ? cluster.Leader?.Id ?? 0 : 0),
             ("raftIndex", cluster.Keys.Revision + 5),
             ("raftTerm", cluster.Register.Term),
             ("raftAppliedIndex", cluster.Keys.Revision + 5),
-            ("dbSizeInUse", Math.Max(16384, cluster.Keys.Size / 2)),
-            ("errors", member.Serves ? null : new JsonArray("etcdserver: no leader")));
+            ("dbSizeInUse", cluster.Space.InUse),
+            ("errors", error is null ? null : new JsonArray(error)));
     }
 
     public CommandResult Get(string key)

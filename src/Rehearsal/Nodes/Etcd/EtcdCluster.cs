@@ -19,6 +19,7 @@ public sealed class EtcdCluster
         var file = Path.Combine(_folder, "members.json");
         Register = File.Exists(file) ? JsonSerializer.Deserialize<Membership>(File.ReadAllText(file))! : new Membership();
         Keys = new Keyspace(_folder);
+        Space = new EtcdSpace(world, this);
     }
 
     public Guid Id { get; }
@@ -28,6 +29,8 @@ public sealed class EtcdCluster
     public Membership Register { get; private set; }
 
     public Keyspace Keys { get; }
+
+    public EtcdSpace Space { get; }
 
     public EtcdMember? Leader { get; private set; }
 
@@ -128,6 +131,13 @@ public sealed class EtcdCluster
 
         public List<Slot> Members { get; set; } = [];
 
+        /// <summary>Bytes of old revisions, on every member.</summary>
+        public long History { get; set; }
+
+        public long Compacted { get; set; }
+
+        public bool HasAlarm { get; set; }
+
         [JsonIgnore]
         public IEnumerable<Slot> Voters => Members.Where(member => !member.IsLearner);
     }
@@ -143,5 +153,8 @@ public sealed class EtcdCluster
         public bool Joined { get; set; }
 
         public bool IsLearner { get; set; }
+
+        /// <summary>Bytes that a defragmentation returns.</summary>
+        public long Unused { get; set; }
     }
 }
