@@ -1,3 +1,4 @@
+using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Rehearsals;
@@ -31,6 +32,35 @@ public sealed class UpgradeCheckTests
         spec: { minAvailable: 1, selector: { matchLabels: { app: web } } }
         """;
 
+    private const string Notebook = """
+        apiVersion: v1
+        kind: Pod
+        metadata: { name: notebook, namespace: default }
+        spec:
+          containers: [{ name: notebook, image: busybox }]
+          volumes: [{ name: work, emptyDir: {} }]
+        """;
+
+    [Fact]
+    public async Task Losses_are_listed_without_failing_the_check_and_a_node_that_cannot_be_reached_fails_it()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.KubectlAsync("apply", "-f", stage.Write(Notebook))).ShouldSucceed();
+        (await stage.KubectlAsync("wait", "--for=condition=Ready", "pod/notebook", "--timeout=30s")).ShouldSucceed();
+        var losses = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1", "--check")).ShouldSucceed().Lines;
+        losses.Select(line => line["loss"]).ShouldBe([
+            "Pod 'default/notebook' on 'demo-worker-1' has no controller, so nothing starts it again.",
+            "Pod 'default/notebook' on 'demo-worker-1' loses the data of its emptyDir volumes: work."]);
+
+        using var cloud = stage.Cloud();
+        var worker = (await cloud.Instances.ListAsync()).Single(instance => instance.Name == "demo-worker-1");
+        var waiter = new OperationWaiter(cloud.Operations, TimeProvider.System, stage.Rehearsal.Speed);
+        await waiter.WaitAsync(await cloud.Instances.StopAsync(worker.Id), "The stop", TimeSpan.FromHours(1));
+        var findings = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1", "--check")).ShouldExitWith(2).Lines;
+        findings.ShouldContain(line => line["finding"].StartsWith("Node 'demo-worker-1' cannot be reached", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task What_would_break_is_listed_with_its_owner_and_nothing_is_changed()
     {
@@ -46,6 +76,7 @@ public sealed class UpgradeCheckTests
         findings.ShouldContain("refuses every request");
         findings.ShouldContain("(of policies)");
         findings.ShouldContain("default/web");
+        findings.ShouldContain("may not leave");
         findings.ShouldContain("infra-etcd is not healthy");
         (await stage.RunAsync("runs")).Lines.Count.ShouldBe(runs);
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.39.0", "--check")).ShouldExitWith(2).Errors.ShouldContain("v1.39.0");

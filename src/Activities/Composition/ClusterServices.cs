@@ -25,6 +25,7 @@ public static class ClusterServices
         .AddSingleton<BackupCopies>()
         .AddSingleton<CopyFailures>()
         .AddSingleton<RunCleanup>()
+        .AddSingleton<UpgradeReview>()
         .AddSingleton<HostKeys>()
         .AddSingleton(_ => new CertificateFactory(TimeProvider.System))
         .AddSingleton<ClusterSecrets>()

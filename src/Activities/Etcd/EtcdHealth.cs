@@ -12,17 +12,21 @@ internal static class EtcdObserver
     }
 
     // `held` is the node that the step has open already: opening it again would wait forever. `except` is a member that is being replaced.
-    public static async Task<EtcdHealth> ObserveAsync(ClusterScope scope, EtcdCluster cluster, INode? held = null, string? except = null)
+    public static async Task<EtcdHealth> ObserveAsync(ClusterScope scope, EtcdCluster cluster, INode? held = null, string? except = null) =>
+        await ObserveAsync(cluster, await scope.MasterAddressesAsync(), name => scope.OpenAsync(name), held, except,
+            scope.CancellationToken);
+
+    public static async Task<EtcdHealth> ObserveAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
+        Func<string, Task<INode>> open, INode? held, string? except, CancellationToken cancellationToken)
     {
-        var masters = await scope.MasterAddressesAsync();
         EtcdHealth? best = null;
         NodeException? unreachable = null;
         foreach (var master in masters)
         {
             try
             {
-                await using var opened = master.Key == held?.Name ? null : await scope.OpenAsync(master.Key);
-                var health = EtcdVerdict.Judge(await new EtcdCtl(opened ?? held!, cluster, masters).ObserveAsync(scope.CancellationToken),
+                await using var opened = master.Key == held?.Name ? null : await open(master.Key);
+                var health = EtcdVerdict.Judge(await new EtcdCtl(opened ?? held!, cluster, masters).ObserveAsync(cancellationToken),
                     masters.Count, except);
                 if (health.HasQuorum)
                     return health;

@@ -1,12 +1,7 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using k8s.Models;
-
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
-    "Checks whether an upgrade may start: version skew, Ready nodes, healthy etcd members, and pods that may leave their nodes.",
+    "Checks whether an upgrade may start: version skew, Ready nodes, a healthy control plane, and pods that may leave their nodes.",
     DisplayName = "Check upgrade")]
 public sealed class UpgradePreflight : ClusterActivity
 {
@@ -16,57 +11,15 @@ public sealed class UpgradePreflight : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var api = await scope.AnyApiServerAsync();
-        var nodes = await api.NodesAsync(scope.CancellationToken);
-        await CheckVersionsAsync(scope, nodes);
-        var reasons = nodes.Unready(scope.Plan.AllNodes.Select(node => node.Name))
-            .Select(node => $"node '{node.Name}' is not Ready ({node.Why})").ToList();
-        var findings = new List<string>();
-        foreach (var etcd in EtcdCluster.All)
-        {
-            var health = await EtcdObserver.ObserveAsync(scope, etcd);
-            if (!health.AllHealthy)
-                reasons.Add($"{etcd.Id}-etcd: {health.Summary}");
-            if (health.IsNearlyFull)
-                findings.Add(EtcdHealth.NearlyFullText(etcd.Id));
-        }
-
-        if (reasons.Count == 0)
-            reasons.AddRange(await RefusedEvictionsAsync(scope, api));
-        if (reasons.Count > 0)
-            return Progress.NotYet($"The upgrade may not start: {string.Join("; ", reasons)}");
-        var all = await Task.WhenAll(scope.Plan.Masters.Select(master => scope.ApiServerAsync(master.Name)));
-        findings.AddRange(await UpgradeFindings.ReadAsync(api, all, KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "").Minor,
-            scope.CancellationToken));
-        foreach (var finding in findings)
-            scope.Context.AddExecutionLogEntry("Warning", finding);
-        return Progress.Done;
-    }
-
-    private async Task CheckVersionsAsync(ClusterScope scope, IReadOnlyList<V1Node> nodes)
-    {
-        var row = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
-        var kubelets = nodes.Where(node => KubernetesVersion.TryParse(node.KubeletVersion(), out _))
-            .ToDictionary(node => node.Metadata.Name, node => KubernetesVersion.Parse(node.KubeletVersion()), StringComparer.Ordinal);
         var target = scope.Context.Get(TargetVersion) ?? "";
-        var faults = UpgradeRules.Check(KubernetesVersion.Parse(row!.Version), target, kubelets).ToList();
-        if (faults.Count > 0)
-            throw new ConfigurationException($"The upgrade of cluster '{scope.Cluster}' to {target}", faults);
-    }
-
-    private static async Task<IReadOnlyList<string>> RefusedEvictionsAsync(ClusterScope scope, KubernetesApi api)
-    {
-        var refused = new List<string>();
-        foreach (var node in scope.Plan.AllNodes)
-        {
-            foreach (var pod in DrainPlan.Leaving(await api.PodsOnAsync(node.Name, scope.CancellationToken)))
-            {
-                if (await api.EvictAsync(pod, dryRun: true, scope.CancellationToken) is { } why)
-                    refused.Add($"pod '{pod.Namespace()}/{pod.Name()}' may not leave '{node.Name}': {why}");
-            }
-        }
-
-        return refused;
+        var report = await scope.Context.GetRequiredService<UpgradeReview>().ReadAsync(scope.Plan, target, scope.CancellationToken);
+        if (report.VersionFaults.Count > 0)
+            throw new ConfigurationException($"The upgrade of cluster '{scope.Cluster}' to {target}", report.VersionFaults);
+        if (report.Obstacles.Count > 0)
+            return Progress.NotYet($"The upgrade may not start: {string.Join(' ', report.Obstacles)}");
+        foreach (var warning in report.Warnings.Concat(report.Losses))
+            scope.Context.AddExecutionLogEntry("Warning", warning);
+        return Progress.Done;
     }
 }
 

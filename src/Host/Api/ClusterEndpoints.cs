@@ -21,6 +21,8 @@ internal static class ClusterEndpoints
             "The binaries and images that a cluster's nodes download. The cluster may not exist yet. Changes nothing.", 400);
         api.MapGet("/clusters/{name}/upgrade-check", CheckUpgradeAsync).Demand(AccessRole.Operator)
             .Answers<IReadOnlyList<string>>("What to fix before an upgrade to a version. Changes nothing.", 400);
+        api.MapGet("/clusters/{name}/upgrade-outlook", UpgradeOutlookAsync).Demand(AccessRole.Operator)
+            .Answers<UpgradeOutlook>("What to fix before an upgrade to a version, and what its drains destroy. Changes nothing.", 400);
         api.MapPost("/clusters/{name}/registries/{host}", LogIn).Audited("Log in to a registry").Does(
             "Stores a password for a registry or mirror. Nodes get it with the next bootstrap. The cluster may not exist yet.", 400);
         api.MapDelete("/clusters/{name}/registries/{host}", LogOut).Audited("Log out of a registry")
@@ -133,7 +135,10 @@ internal static class ClusterEndpoints
 
     private static async Task<IResult> CheckUpgradeAsync(string name, [Description("The version to reach, as v1.37.1.")] string? version,
         UpgradeCheck check, CancellationToken cancellationToken) =>
-        Results.Ok(await check.ReadAsync(name, version ?? "", cancellationToken));
+        Results.Ok((await check.ReadAsync(name, version ?? "", cancellationToken)).Findings);
+
+    private static Task<UpgradeOutlook> UpgradeOutlookAsync(string name, [Description("The version to reach, as v1.37.1.")] string? version,
+        UpgradeCheck check, CancellationToken cancellationToken) => check.ReadAsync(name, version ?? "", cancellationToken);
 
     private static async Task<IResult> CertificatesAsync(string name, ClusterRegistry registry, CertificateInventory certificates,
         CancellationToken cancellationToken) =>

@@ -1,32 +1,20 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Nodes.Files;
-
 namespace Masterplan.Host.Clusters;
 
-internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry registry, ResourceLedger ledger,
-    ClusterObservations observations, IKubernetesClients kubernetes)
+/// <summary>Shows what the run's preflight would see.</summary>
+internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry registry, DisruptionLock disruptionLock)
 {
-    public async Task<IReadOnlyList<string>> ReadAsync(string cluster, string version, CancellationToken cancellationToken)
+    public async Task<UpgradeOutlook> ReadAsync(string cluster, string version, CancellationToken cancellationToken)
     {
         await new ClusterChecks(services, RunInput.Of(cluster, (ClusterWorkflows.Version, version)), cancellationToken).UpgradeAsync();
         var plan = await registry.PlanAsync(cluster, cancellationToken);
-        var held = await ledger.ListAsync(cluster, cancellationToken);
-        var seen = await observations.LookAsync(plan, held, cancellationToken);
-        if (seen.ApiServer is null)
-            return [$"No API server answers. Run `masterplan bootstrap {cluster}` first."];
-        var api = kubernetes.At(cluster, new Uri(seen.ApiServer).Host, plan.Spec.Kubernetes.ApiPort);
-        var all = held.AddressesOf(plan.Masters).Select(master => kubernetes.At(cluster, master.Value, plan.Spec.Kubernetes.ApiPort));
-        return
-        [
-            .. plan.AllNodes.Where(node => seen.Nodes.GetValueOrDefault(node.Name)?.IsReady() != true)
-                .Select(node => $"Node '{node.Name}' is not Ready."),
-            .. from etcd in EtcdCluster.All
-               let view = seen.Etcd.FirstOrDefault(view => view.Id == etcd.Id)
-               where view?.AllHealthy != true
-               select $"{etcd.Id}-etcd is not healthy: {view?.Summary ?? "no master answered in time"}. "
-                   + $"Run `masterplan bootstrap {cluster}` to start stopped members, or `master-replace` for a lost master.",
-            .. seen.Etcd.Where(etcd => etcd.IsNearlyFull).Select(etcd => EtcdHealth.NearlyFullText(etcd.Id)),
-            .. await UpgradeFindings.ReadAsync(api, all, KubernetesVersion.Parse(version).Minor, cancellationToken),
-        ];
+        // Resolved on use, because a host that only reads has no connections to nodes.
+        var report = await services.GetRequiredService<UpgradeReview>().ReadAsync(plan, version, cancellationToken);
+        List<string> findings = [.. report.VersionFaults.Select(fault => fault.ToString()), .. report.Obstacles, .. report.Warnings];
+        if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
+            findings.Add($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}.");
+        return new(findings, report.Losses);
     }
 }
+
+/// <summary><c>findings</c> should be fixed first. <c>losses</c> are what the drains destroy, and do not stop the upgrade.</summary>
+internal sealed record UpgradeOutlook(IReadOnlyList<string> Findings, IReadOnlyList<string> Losses);

@@ -69,8 +69,10 @@ internal static class ClusterCommands
     private static async Task<int> CheckAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
-        var path = parsed.ClusterPath($"/upgrade-check?version={Uri.EscapeDataString(parsed.GetValue(To)!)}");
-        var findings = await host.GetAsync<IReadOnlyList<string>>(path, cancellationToken);
+        var path = parsed.ClusterPath($"/upgrade-outlook?version={Uri.EscapeDataString(parsed.GetValue(To)!)}");
+        var (findings, losses) = await host.GetAsync<UpgradeOutlook>(path, cancellationToken);
+        foreach (var loss in losses)
+            parsed.Print(new { loss }, $"Loss: {loss}");
         foreach (var finding in findings)
             parsed.Print(new { finding }, finding);
         if (findings.Count == 0 && !parsed.GetValue(CommonOptions.Json))

@@ -85,11 +85,11 @@ internal sealed record ClusterAction(string Name, string Label, string Workflow,
 
     private static async Task<ActionPlan> UpgradeAsync(ActionScope scope)
     {
-        var findings = await scope.Services.GetRequiredService<UpgradeCheck>().ReadAsync(scope.Cluster, scope.Form(Value), scope.Stop);
+        var outlook = await scope.Services.GetRequiredService<UpgradeCheck>().ReadAsync(scope.Cluster, scope.Form(Value), scope.Stop);
         return await scope.Does(
             "cluster-upgrade", ("Version", scope.Form(Value)),
             ["A backup is taken first.", $"Masters are drained and upgraded to {scope.Form(Value)} one by one, then the workers.",
-                .. findings.Select(finding => $"Fix first: {finding}")]);
+                .. outlook.Losses.Select(loss => $"Loss: {loss}"), .. outlook.Findings.Select(finding => $"Fix first: {finding}")]);
     }
 
     private static async Task<ActionPlan> BootstrapAsync(ActionScope scope)

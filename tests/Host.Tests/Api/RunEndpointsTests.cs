@@ -119,7 +119,7 @@ public sealed class RunEndpointsTests : IAsyncLifetime
              "/api/host", "/api/users", "/api/users/{name}", "/api/users/{name}/password", "/api/keys", "/api/keys/{name}",
              "/api/runs/{id}/pause", "/api/runs/{id}/resume", "/api/runs/{id}/retry", "/api/runs/{id}/retry-alike", "/api/runs/{id}/skip", "/api/runs/{id}/cancel", "/api/workflows/{id}/shipped",
              "/api/workflows", "/api/workflows/updates", "/api/workflows/{id}/difference", "/api/workflows/{id}/keep", "/api/clusters/{name}/reboot-lock/{machine}", "/api/clusters/{name}/spec",
-             "/workflows/cluster-bootstrap", "/workflows/worker-add", "/workflows/worker-remove", "/workflows/cluster-upgrade", "/workflows/os-maintenance", "/workflows/master-replace", "/workflows/certificate-renewal", "/workflows/encryption-key-rotation", "/workflows/cluster-backup", "/workflows/cluster-restore", "/workflows/cluster-teardown"],
+             "/api/clusters/{name}/upgrade-outlook", "/workflows/etcd-compaction", "/workflows/cluster-bootstrap", "/workflows/worker-add", "/workflows/worker-remove", "/workflows/cluster-upgrade", "/workflows/os-maintenance", "/workflows/master-replace", "/workflows/certificate-renewal", "/workflows/encryption-key-rotation", "/workflows/cluster-backup", "/workflows/cluster-restore", "/workflows/cluster-teardown"],
             ignoreOrder: true);
         document["paths"]!["/api/clusters/{name}/kubeconfig"]!["get"]!["description"]!.ToString().ShouldBe("For admins.");
         using var page = await server.SendAsync(HttpMethod.Get, "/api", token: await server.TokenAsync(AccessRole.Viewer));

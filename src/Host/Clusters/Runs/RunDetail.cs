@@ -43,7 +43,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             Root = tree.Instances[0].ParentInstanceId is null ? null : tree.Instances[0].RootInstanceId,
             Blocked = tree.Blocked,
             Missed = tree.Journal.FirstOrDefault(entry => entry.EventName == MissedResult)?.Message,
-            Warnings = [.. tree.Journal.Where(entry => entry.EventName == Warning).Select(entry => entry.Message ?? "")],
+            Warnings = [.. tree.Journal.Where(entry => entry.EventName == Warning).Select(entry => entry.Message ?? "").Distinct()],
         };
     }
 

@@ -1,0 +1,188 @@
+using System.Collections.Concurrent;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using k8s.Models;
+
+namespace Masterplan.Activities.Lifecycle;
+
+/// <summary>Looks at a cluster before an upgrade, for the run and for `upgrade --check`. Changes nothing.</summary>
+public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledger, ClusterSecrets secrets, IKubernetesClients kubernetes,
+    INodeConnector connector, IEnumerable<BucketKey> bucketKeys)
+{
+    private const int NodesAtOnce = 16;
+
+    public async Task<UpgradeReport> ReadAsync(ClusterPlan plan, string target, CancellationToken cancellationToken)
+    {
+        var current = KubernetesVersion.Parse((await registry.FindAsync(plan.Name, cancellationToken))!.Version);
+        var report = new UpgradeReport();
+        report.VersionFaults.AddRange(UpgradeRules.Check(current, target, new Dictionary<string, KubernetesVersion>()));
+        if (report.VersionFaults.Count > 0)
+            return report;
+        var held = await ledger.ListAsync(plan.Name, cancellationToken);
+        var servers = await ApiServersAsync(plan, held, report, cancellationToken);
+        var silent = await MachinesAsync(plan, held, report, cancellationToken);
+        await EtcdAsync(plan, held, silent, report, cancellationToken);
+        if (plan.Spec.Backup.Bucket is { Length: > 0 } bucket && !bucketKeys.Any())
+            report.Warnings.Add($"The upgrade stops when it copies its backup to bucket '{bucket}', for which this host has no key. "
+                + $"Set {BucketKey.IdSetting} and {BucketKey.SecretSetting}.");
+        if (servers is not [var api, ..])
+        {
+            report.Obstacles.Add("No API server answers, so nodes, pods, budgets and webhooks were not checked. "
+                + $"Run `masterplan bootstrap {plan.Name}` first.");
+            return report;
+        }
+
+        await TryAsync("The nodes", report, async () =>
+            AddNodes(plan, await api.NodesAsync(cancellationToken), current, target, report));
+        await TryAsync("The pods", report, () => PodsAsync(plan, api, report, cancellationToken));
+        var minor = KubernetesVersion.Parse(target).Minor;
+        await TryAsync("Removed APIs, webhooks and budgets", report, async () =>
+            report.Warnings.AddRange(await UpgradeFindings.ReadAsync(api, servers, minor, cancellationToken)));
+        return report;
+    }
+
+    private static async Task TryAsync(string subject, UpgradeReport report, Func<Task> look)
+    {
+        try
+        {
+            await look();
+        }
+        catch (Exception exception) when (exception is KubernetesException || Transience.IsTransient(exception))
+        {
+            report.Obstacles.Add($"{subject} could not be checked: {exception.Message}");
+        }
+    }
+
+    /// <summary>Returns those that are ready.</summary>
+    private async Task<List<KubernetesApi>> ApiServersAsync(
+        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, UpgradeReport report, CancellationToken cancellationToken)
+    {
+        var ready = new List<KubernetesApi>();
+        foreach (var (master, address) in held.AddressesOf(plan.Masters))
+        {
+            var api = kubernetes.At(plan.Name, address, plan.Spec.Kubernetes.ApiPort);
+            if (await api.IsReadyAsync(cancellationToken))
+                ready.Add(api);
+            else
+                report.Obstacles.Add($"The API server of '{master}' is not ready, so its requests to removed APIs are unknown.");
+        }
+
+        return ready;
+    }
+
+    /// <summary>The upgrade pulls images on every node. Returns the nodes that cannot be reached.</summary>
+    private async Task<IReadOnlyList<string>> MachinesAsync(
+        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, UpgradeReport report, CancellationToken cancellationToken)
+    {
+        var faults = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var silent = new ConcurrentBag<string>();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(plan.AllNodes.Select(node => node.Name), options, async (name, token) =>
+        {
+            try
+            {
+                await using var node = await OpenAsync(plan, held, name, token);
+                if ((await node.InactiveAsync([NodeUnits.Containerd], token)).Count > 0)
+                    faults[name] = $"Node '{name}' cannot pull images, because containerd is stopped.";
+            }
+            catch (NodeException exception)
+            {
+                faults[name] = $"Node '{name}' cannot be reached: {exception.Message}";
+                silent.Add(name);
+            }
+        });
+        report.Obstacles.AddRange(faults.Values.Order(StringComparer.Ordinal));
+        return [.. silent];
+    }
+
+    private async Task EtcdAsync(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, IReadOnlyList<string> silent, UpgradeReport report,
+        CancellationToken cancellationToken)
+    {
+        // Masters that answer are asked first.
+        var masters = held.MasterAddresses(plan).OrderBy(master => silent.Contains(master.Key)).ToList();
+        if (masters.TrueForAll(master => silent.Contains(master.Key)))
+        {
+            report.Obstacles.Add("No master can be reached, so etcd was not checked.");
+            return;
+        }
+
+        foreach (var etcd in EtcdCluster.All)
+        {
+            await TryAsync($"{etcd.Id}-etcd", report, async () =>
+            {
+                var health = await EtcdObserver.ObserveAsync(
+                    etcd, masters, name => OpenAsync(plan, held, name, cancellationToken), held: null, except: null, cancellationToken);
+                if (!health.AllHealthy)
+                    report.Obstacles.Add($"{etcd.Id}-etcd is not healthy: {health.Summary}. "
+                        + $"Run `masterplan bootstrap {plan.Name}` to start stopped members, or `master-replace` for a lost master.");
+                if (health.IsNearlyFull)
+                    report.Warnings.Add(EtcdHealth.NearlyFullText(etcd.Id));
+            });
+        }
+    }
+
+    private static void AddNodes(
+        ClusterPlan plan, IReadOnlyList<V1Node> nodes, KubernetesVersion current, string target, UpgradeReport report)
+    {
+        var kubelets = nodes.Where(node => KubernetesVersion.TryParse(node.KubeletVersion(), out _))
+            .ToDictionary(node => node.Metadata.Name, node => KubernetesVersion.Parse(node.KubeletVersion()), StringComparer.Ordinal);
+        report.VersionFaults.AddRange(UpgradeRules.Check(current, target, kubelets));
+        foreach (var (name, why) in nodes.Unready(plan.AllNodes.Select(node => node.Name)))
+            report.Obstacles.Add($"Node '{name}' is not Ready ({why}).");
+    }
+
+    private static async Task PodsAsync(ClusterPlan plan, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
+    {
+        foreach (var node in plan.AllNodes)
+        {
+            var pods = await api.PodsOnAsync(node.Name, cancellationToken);
+            report.Losses.AddRange(DrainPlan.Losses(pods));
+            foreach (var pod in DrainPlan.Leaving(pods))
+            {
+                if (await RefusalAsync(api, pod, cancellationToken) is { } why)
+                    report.Obstacles.Add($"Pod '{pod.Namespace()}/{pod.Name()}' may not leave '{node.Name}': {why}");
+            }
+        }
+    }
+
+    /// <summary>The eviction of a pod with two budgets fails instead of being refused.</summary>
+    private static async Task<string?> RefusalAsync(KubernetesApi api, V1Pod pod, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await api.EvictAsync(pod, dryRun: true, cancellationToken);
+        }
+        catch (KubernetesException exception)
+        {
+            return exception.Message;
+        }
+    }
+
+    private Task<INode> OpenAsync(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, string name, CancellationToken cancellationToken)
+    {
+        var entry = held.FirstOrDefault(entry => entry.Kind == ResourceKinds.Instance && entry.Name == name);
+        if (entry?.SshAddress is null)
+            throw new NodeException($"It has no instance. Run `masterplan bootstrap {plan.Name}` to launch it.", isTransient: true);
+        var target = new NodeTarget(plan.Name, name, entry.SshAddress, secrets.SshKey(plan.Name));
+        if (entry.Address is null)
+            target = target with { Masters = NodeTarget.MastersOf(plan, held.Where(one => one.PrivateAddress is not null), secrets) };
+        return connector.OpenAsync(target, cancellationToken);
+    }
+}
+
+public sealed class UpgradeReport
+{
+    /// <summary>The upgrade fails at once.</summary>
+    public List<ConfigurationFault> VersionFaults { get; } = [];
+
+    /// <summary>The upgrade waits for these to end. They include what could not be reached.</summary>
+    public List<string> Obstacles { get; } = [];
+
+    /// <summary>The upgrade starts, but these should be fixed first.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>What the drains destroy for good.</summary>
+    public List<string> Losses { get; } = [];
+}
