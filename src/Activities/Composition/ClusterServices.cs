@@ -26,6 +26,7 @@ public static class ClusterServices
         .AddSingleton<CopyFailures>()
         .AddSingleton<RunCleanup>()
         .AddSingleton<UpgradeReview>()
+        .AddSingleton<IWaitDiagnosis, StartFailures>()
         .AddSingleton<HostKeys>()
         .AddSingleton(_ => new CertificateFactory(TimeProvider.System))
         .AddSingleton<ClusterSecrets>()

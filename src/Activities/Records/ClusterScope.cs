@@ -77,7 +77,7 @@ public abstract class NamedClusterActivity : DurableActivity
     public Input<string> Cluster { get; set; } = new("");
 
     /// <summary>A script or variable that yields nothing is a mistake, and must not select another cluster.</summary>
-    protected string ClusterOf(ActivityExecutionContext context) =>
+    protected internal string ClusterOf(ActivityExecutionContext context) =>
         context.Get(Cluster) is { Length: > 0 } named ? named
         : Cluster?.Expression?.Type is null or "Literal" && context.TryGetWorkflowInput<string>("Cluster", out var input) ? input ?? ""
         : "";

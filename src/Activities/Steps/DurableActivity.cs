@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Text.Json.Serialization;
 
 namespace Masterplan.Activities.Steps;
 
@@ -6,6 +7,7 @@ namespace Masterplan.Activities.Steps;
 public abstract partial class DurableActivity : Activity
 {
     private const string StateProperty = "Attempts";
+    private static readonly TimeSpan DiagnosisPeriod = TimeSpan.FromMinutes(1);
     private static readonly Meter Meter = new("Masterplan.Activities");
     private static readonly Counter<long> Retries = Meter.CreateCounter<long>("masterplan.step.retries", null,
         "Attempts after which another is needed, by step and by whether it failed or has to wait.");
@@ -103,8 +105,10 @@ public abstract partial class DurableActivity : Activity
             context.Get(FirstDelay), context.Get(Factor), context.Get(Ceiling), context.Get(Jitter),
             Math.Max(state.Failures, state.Waits) - 1, Random.Shared.NextDouble());
         var deadline = context.Get(Deadline);
-        if (state.Spent + delay > deadline)
-            return await ExpireAsync(context, last, deadline, failure, context.CancellationToken);
+        var isExpired = state.Spent + delay > deadline;
+        state = await DiagnoseAsync(context, state, isExpired);
+        if (isExpired)
+            return await ExpireAsync(context, state.Shown, deadline, failure, context.CancellationToken);
         Journal(context, state, delay, failure is not null);
         Retries.Add(1, new KeyValuePair<string, object?>("step", context.Activity.Type),
             new KeyValuePair<string, object?>("reason", failure is null ? "waiting" : "failed"));
@@ -113,17 +117,29 @@ public abstract partial class DurableActivity : Activity
         return null;
     }
 
+    /// <summary>Short waits are normal, and not worth a look at the nodes.</summary>
+    private static async Task<AttemptState> DiagnoseAsync(ActivityExecutionContext context, AttemptState state, bool isExpired)
+    {
+        // A crashing container runs at times, so a look without a result keeps the earlier one, unless the wait has changed.
+        if (Read(context)?.Last != state.Last)
+            state = state with { Diagnosis = "" };
+        if ((!isExpired && state.Spent < state.DiagnosedAt + DiagnosisPeriod) || context.GetService<IWaitDiagnosis>() is not { } diagnosis)
+            return state;
+        var found = await diagnosis.ReadAsync(context, state.Last, context.CancellationToken);
+        return state with { Diagnosis = found.Length > 0 ? found : state.Diagnosis, DiagnosedAt = state.Spent };
+    }
+
     private static void Journal(ActivityExecutionContext context, AttemptState state, TimeSpan delay, bool failed)
     {
-        var changed = Read(context)?.Last != state.Last;
+        var changed = Read(context)?.Shown != state.Shown;
         context.JournalData["Attempt"] = state.Attempts;
-        context.JournalData[failed ? "Error" : "Waiting"] = state.Last;
+        context.JournalData[failed ? "Error" : "Waiting"] = state.Shown;
         context.JournalData["NextIn"] = Words(delay);
         if (failed)
-            context.AddExecutionLogEntry("Attempt failed", $"Attempt {state.Attempts}: {state.Last} Next attempt in {Words(delay)}.",
+            context.AddExecutionLogEntry("Attempt failed", $"Attempt {state.Attempts}: {state.Shown} Next attempt in {Words(delay)}.",
                 payload: context.JournalData.ToDictionary());
         else if (changed)
-            context.AddExecutionLogEntry("Waiting", state.Last, payload: context.JournalData.ToDictionary());
+            context.AddExecutionLogEntry("Waiting", state.Shown, payload: context.JournalData.ToDictionary());
     }
 
     private static AttemptState? Read(ActivityExecutionContext context) =>
@@ -143,7 +159,22 @@ public sealed class NotInTimeException(string message, Exception? inner = null)
     : MasterplanException(message, isTransient: false, inner, exitCode: 9);
 
 /// <summary>Spent is in the cloud's time, without the time in which the host was down or the run was paused.</summary>
-internal sealed record AttemptState(TimeSpan Spent, int Attempts, int Failures, int Waits, string Last);
+internal sealed record AttemptState(TimeSpan Spent, int Attempts, int Failures, int Waits, string Last)
+{
+    public string Diagnosis { get; init; } = "";
+
+    public TimeSpan DiagnosedAt { get; init; }
+
+    [JsonIgnore]
+    public string Shown => Diagnosis.Length == 0 ? Last : $"{Last.TrimEnd('.')}. {Diagnosis}";
+}
+
+/// <summary>Explains why a step has been waiting for long.</summary>
+internal interface IWaitDiagnosis
+{
+    /// <summary>Empty if nothing was found. Throws only if the step is cancelled.</summary>
+    Task<string> ReadAsync(ActivityExecutionContext context, string waiting, CancellationToken cancellationToken);
+}
 
 public static class RetryDelay
 {

@@ -97,7 +97,10 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
         seconds = summary.Seconds,
         waitChainSeconds = summary.WaitChainSeconds,
         webhook = summary.Webhook?.ToString().ToLowerInvariant(),
-        incidents = summary.Incidents.Select(incident => new { incident.Id, step = incident.DisplayName, incident.Message }),
+        incidents = summary.Incidents.Select(incident => new
+        {
+            incident.Id, step = incident.DisplayName, incident.Message, remedy = IncidentRemedy.Of(incident, summary.Cluster),
+        }),
         warnings = summary.Warnings,
         next = summary.Next,
         exitCode = summary.ExitCode,

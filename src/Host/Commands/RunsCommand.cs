@@ -121,6 +121,6 @@ internal static class RunDetailText
             Console.WriteLine(RunDetail.CancelAdvice(detail.Root ?? run.Id));
         }
         else if (detail.Open.Any())
-            Console.WriteLine($"Fix the cause, then: ./masterplan runs retry {run.Id}");
+            Console.WriteLine($"{IncidentRemedy.Of(detail.Open, run.Cluster)} Then: ./masterplan runs retry {run.Id}");
     }
 }

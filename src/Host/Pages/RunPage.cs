@@ -73,13 +73,17 @@ internal sealed class RunPage(IWorkflowInstances instances, IRunHistory history,
         _ => one.IncidentCount > 0 ? Words.State("bad", "not notified") : Words.State("busy", "notifying"),
     };
 
+    private static Html Remedy(RunDetail detail, Incident incident) => incident.ResolvedAt is null && detail.Blocked is null
+        ? Html.Of($"<p>{IncidentRemedy.Of(incident, detail.Run.Cluster)}</p>")
+        : Html.Empty;
+
     private static Html Incidents(RunDetail detail) => !detail.Incidents.Any() ? Html.Empty : Html.Of($"""
         <h2>Incidents</h2>
         <ul class="incidents">{Html.Each(detail.Incidents.Reverse(), incident => Html.Of($"""
         <li class="{(incident.ResolvedAt is null ? "open" : "")}"><strong>{incident.DisplayName}</strong>
         {(incident.ResolvedAt is null ? Words.State("bad", "open")
             : Words.State("idle", incident.Resolution?.ToLowerInvariant() ?? "resolved"))}
-        <p>{incident.Message}</p><span class="quiet">{Words.Time(incident.Timestamp)}</span></li>
+        <p>{incident.Message}</p>{Remedy(detail, incident)}<span class="quiet">{Words.Time(incident.Timestamp)}</span></li>
         """))}</ul>
         """);
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes;
 
 namespace Masterplan.Host.Clusters.Runs;
 
@@ -148,8 +149,9 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
             .Distinct(StringComparer.Ordinal);
     }
 
-    /// <summary>Without names and numbers, which differ from node to node.</summary>
-    private static (string, string) Cause(Incident incident) => (incident.ActivityType, Details().Replace(incident.Message, ""));
+    /// <summary>Without names, numbers and lines of logs, which differ from node to node.</summary>
+    private static (string, string) Cause(Incident incident) =>
+        (incident.ActivityType, Details().Replace(incident.Message.Split(ErrorLines.Heading)[0].TrimEnd('.', ' '), ""));
 
     [GeneratedRegex("'[^']*'|[0-9]+")]
     private static partial Regex Details();

@@ -108,7 +108,7 @@ internal sealed record RunSummary(
         "succeeded" => $"Next: {Kubectl}",
         "suspended" when Blocked is not null => $"{RunDetail.CancelAdvice(Run)}{There}",
         "suspended" when Incidents.Count == 0 => $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
-        "suspended" => $"Fix the cause, then: ./masterplan runs "
+        "suspended" => $"{IncidentRemedy.Of(Incidents, Cluster)} Then: ./masterplan runs "
             + $"retry {Run}{There}   (or skip, or cancel; details: `./masterplan runs show {Run}{There}`)",
         "failed" when Missed is not null =>
             $"{Missed} If it was changed in Studio, open it there, choose \"Back to the shipped version\", and repeat the command.",

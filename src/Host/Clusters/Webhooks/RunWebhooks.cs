@@ -89,7 +89,7 @@ internal sealed record WebhookNotice(string Event, string Run, string Workflow, 
         run,
         RunLine.Suspended,
         new(incident.DisplayName, RunDetail.Input(instance, "Node"), incident.Message,
-            Hints.Apply($"Fix the cause, then: ./masterplan runs retry {run.Id}   (or skip, or cancel)")),
+            Hints.Apply($"{IncidentRemedy.Of(incident, run.CorrelationId)} Then: ./masterplan runs retry {run.Id}   (or skip, or cancel)")),
         incident.Timestamp);
 
     public string ToJson() => JsonSerializer.Serialize(this, Options);

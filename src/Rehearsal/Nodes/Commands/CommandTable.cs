@@ -61,10 +61,10 @@ public sealed class CommandTable
 
     private CommandResult ReadJournal(Invocation invocation)
     {
-        if (invocation.Arguments is not ["-u", var unit, "-n", var count])
-            return Fail(1, "journalctl: a simulated node knows only 'journalctl -u UNIT -n LINES'");
+        if (invocation.Arguments is not ["-u", var unit, "-n", var count, .. var format] || format is not ([] or ["-o", "cat"]))
+            return Fail(1, "journalctl: a simulated node knows only 'journalctl -u UNIT -n LINES [-o cat]'");
         var lines = _machine.Units.Get(unit).Log.Last(int.Parse(count))
-            .Select(l => $"{l.At:MMM dd HH:mm:ss} {_machine.Name} {unit}: {l.Text}\n");
+            .Select(l => format.Length > 0 ? $"{l.Text}\n" : $"{l.At:MMM dd HH:mm:ss} {_machine.Name} {unit}: {l.Text}\n");
         return Ok(string.Concat(lines));
     }
 

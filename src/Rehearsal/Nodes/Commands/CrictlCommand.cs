@@ -16,6 +16,10 @@ public sealed class CrictlCommand(SimulatedMachine machine)
         {
             case ["pods", "--label", var label, "-o", "json"]:
                 return Ok(Json.Of(("items", Json.Array(Find(label).Select(Describe)))).ToJsonString() + "\n");
+            case ["ps", "-a", "--label", var label, "-o", "json"]:
+                return Ok(Json.Of(("containers", Json.Array(Containers(label)))).ToJsonString() + "\n");
+            case ["logs", "--tail", var count, var id]:
+                return Logs(id, int.Parse(count));
             case ["stopp", ..] when !machine.Units.IsActive("kubelet"):
                 // Only the kubelet removes what is left of a pod.
                 return Ok();
@@ -36,6 +40,27 @@ public sealed class CrictlCommand(SimulatedMachine machine)
 
     private IEnumerable<PodWorker> Find(string label) =>
         machine.Containers.Pods.Where(p => label.Split('=') is [var key, var value] && p.Pod.Text("metadata", "labels", key) == value);
+
+    /// <summary>A container exists only once its image is pulled.</summary>
+    private IEnumerable<JsonObject> Containers(string label) =>
+        from pod in machine.Containers.Pods
+        where label == $"io.kubernetes.pod.namespace={pod.Scope}"
+        from container in pod.Containers
+        where container.Reason is not ("ContainerCreating" or "ImagePullBackOff")
+        let state = container.State == "running" ? "CONTAINER_RUNNING" : "CONTAINER_EXITED"
+        select Json.Of(("id", container.Id), ("metadata", Json.Of(("name", container.Name))), ("state", state));
+
+    /// <summary>The programs of Kubernetes log to standard error.</summary>
+    private CommandResult Logs(string id, int count)
+    {
+        foreach (var pod in machine.Containers.Pods)
+        {
+            if (pod.Containers.FirstOrDefault(container => container.Id == id) is { } found)
+                return new(0, "", string.Concat(pod.Logs[found.Name].Last(count).Select(line => $"{line.Text}\n")));
+        }
+
+        return Fail(1, $"FATA[0000] container \"{id}\": not found");
+    }
 
     private static string IdOf(PodWorker pod) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(pod.Uid)));
 
