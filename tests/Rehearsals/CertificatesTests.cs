@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Rehearsals.Harness;
@@ -76,6 +78,30 @@ public sealed class CertificatesTests
         await stage.ShouldBeAsPlannedAsync();
     }
 
+    [Fact]
+    public async Task Expired_certificates_are_renewed_because_etcd_reads_its_own_for_each_connection()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3, workers: 1);
+        foreach (var master in new[] { "demo-master-1", "demo-master-2", "demo-master-3" })
+        {
+            await AgeAsync(stage, master, daysLeft: -2);
+            await using var records = stage.Records;
+            var held = new ClusterSecrets(records.OpenSecrets(), new CertificateFactory(TimeProvider.System)).Certificates("demo", master);
+            await using var node = await stage.DoorAsync(master);
+            foreach (var (profile, name) in new[] { (CertificateProfiles.InfraEtcdServer, "server"), (CertificateProfiles.InfraEtcdPeer, "peer") })
+            {
+                var path = $"{EtcdCluster.Infra.Pki}/{name}";
+                NodeFile[] files = [new($"{path}.crt", Encoding.UTF8.GetBytes(held[profile].Certificate)), new($"{path}.key", Encoding.UTF8.GetBytes(held[profile].PrivateKey), "0600")];
+                await node.UploadAsync(files, Token);
+            }
+        }
+
+        (await stage.RunAsync("status", "demo")).Summary["etcd"].ShouldContain("0 of 3 members are healthy");
+        (await stage.RunAsync("certificates", "demo", "--renew")).ShouldSucceed();
+        (await DaysAsync(stage)).ShouldAllBe(held => held.Value == 364);
+    }
+
     /// <summary>The names of the keys, which are the same on all masters.</summary>
     private static async Task<IReadOnlyList<string>> KeysOnMastersAsync(Stage stage)
     {
@@ -99,11 +125,11 @@ public sealed class CertificatesTests
         return [.. records.Secrets().Where(secret => secret.Key.Contains("/certificates/", StringComparison.Ordinal)).SelectMany(secret => JsonSerializer.Deserialize<Dictionary<string, IssuedCertificate>>(secret.Value)!.Values).Select(held => held.Certificate)];
     }
 
-    /// <summary>Puts certificates that end in 19 days into the store, the same in everything else.</summary>
-    private static async Task AgeAsync(Stage stage, string holder)
+    /// <summary>Puts certificates that end soon into the store, the same in everything else.</summary>
+    private static async Task AgeAsync(Stage stage, string holder, int daysLeft = 19)
     {
         await using var records = stage.Records;
-        var factory = new CertificateFactory(new Earlier(CertificateFactory.LeafLifetime - TimeSpan.FromDays(20)));
+        var factory = new CertificateFactory(new Earlier(CertificateFactory.LeafLifetime - TimeSpan.FromDays(daysLeft + 1)));
         var secrets = new ClusterSecrets(records.OpenSecrets(), factory);
         var plan = await records.Clusters.PlanAsync("demo", Token);
         var elasticIp = (await records.Ledger.FindAsync("demo", ResourceKinds.ElasticIp, plan.ElasticIpDescription, Token))!.Address!;

@@ -119,6 +119,26 @@ public sealed class EtcdOptions
         (PeerCertificate, PeerRoots) = Load(PeerUrls, "peer-");
     }
 
+    /// <summary>etcd reads its own certificates for each new connection, but its authorities only at its start.</summary>
+    public bool ReloadCertificates(string changed)
+    {
+        try
+        {
+            if (Uses("") && Certificate is not null)
+                Certificate = Load(ClientUrls, "").Certificate;
+            if (Uses("peer-") && PeerCertificate is not null)
+                PeerCertificate = Load(PeerUrls, "peer-").Certificate;
+            return Uses("") || Uses("peer-");
+        }
+        catch (RefusalException)
+        {
+            // A certificate and its key are replaced one after the other.
+            return false;
+        }
+
+        bool Uses(string prefix) => changed == _flags[prefix + "cert-file"] || changed == _flags[prefix + "key-file"];
+    }
+
     public void CheckName()
     {
         if (InitialCluster.TryGetValue(Name, out var peer) is false)

@@ -18,6 +18,13 @@ public static class EtcdProgram
         foreach (var url in options.MetricsUrls)
             context.Listen(url.Host, url.Port);
         await context.Impose(LatencySteps.EtcdStart, 3, stop);
+        void Reload(string path)
+        {
+            if (options.ReloadCertificates(path))
+                member.Cluster?.UpdateLeader();
+        }
+
+        context.Machine.Disk.Changed += Reload;
         try
         {
             context.World.Etcds.Join(member);
@@ -25,6 +32,7 @@ public static class EtcdProgram
         }
         finally
         {
+            context.Machine.Disk.Changed -= Reload;
             context.World.Etcds.Leave(member);
         }
     }
