@@ -7,6 +7,7 @@ internal static class RunConflicts
     public const string Renewal = "certificate-renewal";
     private const string Backup = "cluster-backup";
     private const string Bootstrap = "cluster-bootstrap";
+    private const string Compaction = "etcd-compaction";
     private const string Maintenance = "os-maintenance";
     private const string Rotation = "encryption-key-rotation";
     private const string Upgrade = "cluster-upgrade";
@@ -30,10 +31,11 @@ internal static class RunConflicts
     /// <summary>Whether the two exclude each other while the active run is working.</summary>
     public static bool Excludes(string starting, string active) => (starting, active) switch
     {
-        (Backup or ScheduledBackup, _) => active is Restore or Teardown || active == starting,
+        // A full etcd stops every other run, so its repair must not wait for them.
+        (Backup or ScheduledBackup or Compaction, _) => active is Restore or Teardown || active == starting,
         // It gives way by itself. Otherwise, its retries would delay the restore of lost masters.
         (_, ScheduledBackup) => false,
-        (_, Backup) => starting is Restore or Teardown,
+        (_, Backup or Compaction) => starting is Restore or Teardown,
         _ => true,
     };
 

@@ -29,6 +29,9 @@ public sealed class RunConflictsTests
     [InlineData("worker-remove", "os-maintenance", RunPace.Halted, true)]
     [InlineData("worker-remove", "cluster-upgrade", RunPace.Halted, false)]
     [InlineData("cluster-bootstrap", "os-maintenance", RunPace.Halted, false)]
+    [InlineData("etcd-compaction", "cluster-upgrade", RunPace.Working, true)]
+    [InlineData("etcd-compaction", "cluster-restore", RunPace.Halted, false)]
+    [InlineData("master-replace", "etcd-compaction", RunPace.Halted, true)]
     public void A_run_starts_only_beside_runs_that_it_cannot_disturb(string starting, string active, RunPace pace, bool starts) =>
         (Work(new ActiveRun("1", active, pace, [])).Obstacle(starting) is null).ShouldBe(starts);
 

@@ -138,6 +138,8 @@ public sealed class EtcdCluster
 
         public bool HasAlarm { get; set; }
 
+        public bool WasFilled { get; set; }
+
         [JsonIgnore]
         public IEnumerable<Slot> Voters => Members.Where(member => !member.IsLearner);
     }

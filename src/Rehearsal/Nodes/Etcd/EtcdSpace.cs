@@ -10,14 +10,16 @@ public sealed class EtcdSpace(World world, EtcdCluster cluster)
 
     private const long Quota = 2L << 30;
 
-    /// <summary>The fault <c>etcd-full</c> fills the etcd of Kubernetes with history, once.</summary>
+    /// <summary>The fault <c>etcd-full</c> fills the etcd of Kubernetes with history, once each time that it is switched on.</summary>
     public bool IsFull
     {
         get
         {
-            if (world.Faults.IsOn(FaultNames.EtcdFull) && cluster.Keys.WithPrefix("/registry/").Count > 0
-                && world.Faults.Strikes(FaultNames.EtcdFull, $"{cluster.Id}", chance: 1, atMost: 1))
-                cluster.Save(register => (register.History, register.HasAlarm) = (Quota, true));
+            var isOn = world.Faults.IsOn(FaultNames.EtcdFull);
+            if (isOn && !cluster.Register.WasFilled && cluster.Keys.WithPrefix("/registry/").Count > 0)
+                cluster.Save(register => (register.History, register.HasAlarm, register.WasFilled) = (Quota, true, true));
+            if (!isOn && cluster.Register.WasFilled)
+                cluster.Save(register => register.WasFilled = false);
             return cluster.Register.HasAlarm;
         }
     }
