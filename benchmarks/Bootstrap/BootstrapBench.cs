@@ -3,7 +3,7 @@ using Masterplan.Bench.Reports;
 
 namespace Masterplan.Bench.Bootstrap;
 
-/// <summary><c>bootstrap</c>: a whole cluster from nothing, then the same again unchanged.</summary>
+/// <summary><c>bootstrap</c>: a whole cluster from nothing, then the same again unchanged, and its plan.</summary>
 internal static class BootstrapBench
 {
     /// <summary>The speed at which an unchanged cluster is looked through.</summary>
@@ -32,7 +32,8 @@ internal static class BootstrapBench
         var first = await program.BootstrapAsync(speed);
         await program.SetSpeedAsync(SecondSpeed);
         var second = await program.BootstrapAsync(SecondSpeed);
-        return [Row(size, "from nothing", speed, first), Row(size, "unchanged", SecondSpeed, second)];
+        var plan = await program.PlanAsync(SecondSpeed);
+        return [Row(size, "from nothing", speed, first), Row(size, "unchanged", SecondSpeed, second), Row(size, "plan", SecondSpeed, plan)];
     }
 
     private static Dictionary<string, object> Row(ClusterSize size, string what, double speed, Measurement measured) => new()

@@ -21,20 +21,24 @@ internal sealed class MeasuredProgram : IAsyncDisposable
     private string Data => Path.Combine(folder, "data");
 
     /// <summary>One bootstrap from the start of the process to its end. The rehearsal's start is part of the first.</summary>
-    public async Task<Measurement> BootstrapAsync(double speed)
+    public Task<Measurement> BootstrapAsync(double speed) => MeasureAsync("bootstrap", speed, summary => summary.GetProperty("changes").GetInt32());
+
+    public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", speed, summary => summary.GetProperty("steps").GetArrayLength());
+
+    private async Task<Measurement> MeasureAsync(string command, double speed, Func<JsonElement, int> countChanges)
     {
         var before = await RehearsalCpuAsync();
         var started = Stopwatch.GetTimestamp();
-        using var process = Start("bootstrap", Cluster, "--data", Data, "--spec", spec, "--speed", speed.ToString("0.###"), "--json");
+        using var process = Start(command, Cluster, "--data", Data, "--spec", spec, "--speed", speed.ToString("0.###"), "--json");
         var output = LastLineAsync(process.StandardOutput);
         var errors = process.StandardError.ReadToEndAsync();
         var (peak, cpu) = await ProcessFacts.WatchAsync(process);
         var wall = Stopwatch.GetElapsedTime(started);
         using var summary = JsonDocument.Parse(await output is { Length: > 0 } line ? line : "{}");
         if (process.ExitCode != 0)
-            throw new InvalidOperationException($"The bootstrap ended with code {process.ExitCode}: {summary.RootElement} {await errors}");
+            throw new InvalidOperationException($"The {command} ended with code {process.ExitCode}: {summary.RootElement} {await errors}");
         var chain = TimeSpan.FromSeconds(summary.RootElement.GetProperty("waitChainSeconds").GetDouble() / speed);
-        return new(wall, chain, summary.RootElement.GetProperty("changes").GetInt32(), peak, cpu, await RehearsalCpuAsync() - before);
+        return new(wall, chain, countChanges(summary.RootElement), peak, cpu, await RehearsalCpuAsync() - before);
     }
 
     /// <summary>Stops the rehearsal at a new speed, so that the next measurement does not pay for it.</summary>

@@ -122,5 +122,9 @@ public sealed class SimulatedNodesModule : IRehearsalModule
             provider.GetRequiredService<RehearsalAddresses>()))
         .AddSingleton<IMachines>(provider => provider.GetRequiredService<SimulatedNodes>());
 
-    public void MapRoutes(IEndpointRouteBuilder routes) => routes.ServiceProvider.GetRequiredService<SimulatedNodes>().MapRoutes(routes);
+    public void MapRoutes(IEndpointRouteBuilder routes)
+    {
+        var policy = routes.ServiceProvider.GetRequiredService<Cloud.Resources.SecurityPolicy>();
+        routes.ServiceProvider.GetRequiredService<SimulatedNodes>().MapRoutes(routes, new(policy.SshNetworksOf));
+    }
 }

@@ -9,7 +9,9 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Attach private networks")]
 public sealed class AttachPrivateNetworks : CloudNodeActivity
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         await using var machine = await scope.OpenAsync(node.Name);
         // Somebody else may have attached other networks, which stay.
@@ -21,15 +23,25 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity
         var networks = await ListAsync(scope);
         var planned = networks.Where(network => names.Contains(network.Name)).ToList();
         var entry = await scope.InstanceAsync(node.Name);
-        var instance = await scope.Cloud.Instances.GetAsync(Guid.Parse(entry.ResourceId!), scope.CancellationToken);
+        var instance = await CloudResources.InstanceAsync(scope, entry);
         var attached = networks.Where(network => instance.PrivateNetworks.Any(one => one.Id == network.Id)).ToList();
-        if (attached.Except(planned).FirstOrDefault(network => given.Contains($"{network.Id}")) is { } former)
-            return await ChangeAsync(scope, $"Detaching '{node.Name}' from", former, instance.Id, scope.Cloud.PrivateNetworks.DetachAsync);
+        foreach (var former in attached.Except(planned).Where(network => given.Contains($"{network.Id}")).ToList())
+        {
+            var verb = $"Detaching '{node.Name}' from";
+            if (await ChangeAsync(scope, verb, former, instance.Id, scope.Cloud.PrivateNetworks.DetachAsync) is { IsSettled: false } step)
+                return step;
+            attached.Remove(former);
+        }
+
         if (planned.Count == 0 && attached.Count == 0)
             return await RemoveSettingsAsync(scope, machine);
         await ConfigureAsync(scope, machine, entry.SshAddress!, planned);
-        if (planned.Except(attached).FirstOrDefault() is { } missing)
-            return await AttachAsync(scope, node, missing, instance.Id);
+        foreach (var missing in planned.Except(attached))
+        {
+            if (await AttachAsync(scope, node, missing, instance.Id) is { IsSettled: false } attaching)
+                return attaching;
+        }
+
         return scope.Plan.Spec.Network.Private.Length == 0 ? CloudStep.Settled : await RecordAddressAsync(scope, machine, instance.Id);
     }
 
@@ -55,7 +67,7 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity
     /// <summary>Precedes the attachment: a network's DHCP server may offer a default route, and the node would no longer answer.</summary>
     private static async Task ConfigureAsync(ClusterScope scope, INode machine, string address, IReadOnlyList<PrivateNetwork> planned)
     {
-        var main = await InterfaceAsync(scope, machine, address)
+        var main = (scope.IsAssumed(machine.Name) ? "eth0" : await InterfaceAsync(scope, machine, address))
             ?? throw new NodeException(
                 $"No network interface of node '{machine.Name}' has its address {address}. Run `ip address` there.", isTransient: true);
         var settings = NetworkFiles.PrivateInterfaces(main);

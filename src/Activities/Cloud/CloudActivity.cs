@@ -89,20 +89,25 @@ public sealed record CloudStep(IReadOnlyList<(Operation Operation, string What)>
         return Settled;
     }
 
-    public static async Task<CloudStep> ChangeAsync(ClusterScope scope, string what, Func<Task<Operation>> begin) =>
-        new([(await scope.ChangeAsync([new(ChangeKind.Api, what)], begin), what)]);
+    /// <summary>In a preview, a change is settled at once, so that the step continues with its next decision.</summary>
+    public static async Task<CloudStep> ChangeAsync(ClusterScope scope, string what, Func<Task<Operation>> begin)
+    {
+        var operation = await scope.ChangeAsync([new(ChangeKind.Api, what)], begin);
+        return scope.Preview is null ? new([(operation, what)]) : Settled;
+    }
 
     /// <summary>The ledger has the name before the request, and the id after it.</summary>
     public static async Task<CloudStep> CreateAsync(ClusterScope scope, string kind, string name, string what, Func<Task<Operation>> begin)
     {
-        if (await scope.Context.GetRequiredService<ChangeLog>().CountAsync(scope.Run, what, scope.CancellationToken) >= MostOrders)
+        if (await scope.Service<ChangeLog>().CountAsync(scope.Run, what, scope.CancellationToken) >= MostOrders)
             throw new ConfigurationException(
                 $"The {kind} '{name}'", "",
                 $"This run has created it {MostOrders} times, but the cloud does not list it. Look at what the cloud lists, delete what is "
                     + $"left over, cancel this run, and run `masterplan bootstrap {scope.Cluster}`.");
-        await scope.Ledger.PlanAsync(scope.Cluster, kind, name, scope.Run, scope.Step, scope.CancellationToken);
+        await scope.AnnounceAsync(kind, name);
         var step = await ChangeAsync(scope, what, begin);
-        await scope.RecordAsync(kind, name, step.Changes[0].Operation.ReferenceId.ToString());
+        if (!step.IsSettled)
+            await scope.RecordAsync(kind, name, step.Changes[0].Operation.ReferenceId.ToString());
         return step;
     }
 

@@ -21,11 +21,11 @@ internal static class CloudResources
         ResourceKinds.ElasticIp =>
             [.. (await ElasticIpsAsync(scope)).Select(ip => new Found(kind, ip.Id.ToString(), ip.Description ?? ""))],
         ResourceKinds.SecurityGroup => [.. (await scope.Cloud.SecurityGroups.ListAsync(scope.CancellationToken))
-            .Where(group => scope.Plan.Groups.Any(planned => planned.Name == group.Name))
+            .Where(scope.Owns)
             .Select(group => new Found(kind, group.Id.ToString(), group.Name))],
         ResourceKinds.AntiAffinityGroup => await AntiAffinityGroupsAsync(scope),
         ResourceKinds.SshKey => await scope.Cloud.SshKeys.FindAsync(scope.Plan.SshKeyName, scope.CancellationToken) is { } key
-            ? [new(kind, key.Name, key.Name)] : [],
+            && await scope.OwnsAsync(key) ? [new(kind, key.Name, key.Name)] : [],
         ResourceKinds.IamRole => [.. (await UsedIamRolesAsync(scope)).Select(role => new Found(kind, role.Id.ToString(), role.Name))],
         ResourceKinds.ApiKey => await ApiKeysAsync(scope),
         ResourceKinds.Volume or ResourceKinds.VolumeSnapshot =>
@@ -42,12 +42,25 @@ internal static class CloudResources
         instance => (instance.Id, instance.IsLeaving ? "" : instance.Name, instance.Labels),
         id => scope.Cloud.Instances.FindAsync(id, scope.CancellationToken), name)).OrderBy(instance => instance.CreatedAt)];
 
-    public static async Task<IReadOnlyList<ElasticIp>> ElasticIpsAsync(ClusterScope scope) => await OwnedAsync(
-        scope,
-        ResourceKinds.ElasticIp,
-        await scope.Cloud.ElasticIps.ListAsync(scope.CancellationToken),
-        ip => (ip.Id, ip.Description ?? "", ip.Labels),
-        id => scope.Cloud.ElasticIps.FindAsync(id, scope.CancellationToken));
+    /// <summary>A machine that a preview assumes has nothing attached.</summary>
+    public static async Task<Instance> InstanceAsync(ClusterScope scope, LedgerEntry entry) => scope.IsAssumed(entry.Name)
+        ? new() { Id = Guid.Parse(entry.ResourceId!), Name = entry.Name }
+        : await scope.Cloud.Instances.GetAsync(Guid.Parse(entry.ResourceId!), scope.CancellationToken);
+
+    public static async Task<IReadOnlyList<ElasticIp>> ElasticIpsAsync(ClusterScope scope)
+    {
+        var owned = await OwnedAsync(
+            scope,
+            ResourceKinds.ElasticIp,
+            await scope.Cloud.ElasticIps.ListAsync(scope.CancellationToken),
+            ip => (ip.Id, ip.Description ?? "", ip.Labels),
+            id => scope.Cloud.ElasticIps.FindAsync(id, scope.CancellationToken));
+        if (scope.Preview is not { } preview)
+            return owned;
+        var assumed = preview.Assumed.Where(entry => entry.Kind == ResourceKinds.ElasticIp)
+            .Select(entry => new ElasticIp { Id = Guid.Parse(entry.ResourceId!), Description = entry.Name, Ip = entry.Address });
+        return [.. owned.Where(ip => !preview.IsGone(ResourceKinds.ElasticIp, ip.Description ?? "")), .. assumed];
+    }
 
     public static async Task<IReadOnlyList<IamRole>> IamRolesAsync(ClusterScope scope) => await OwnedAsync(
         scope,
@@ -104,7 +117,7 @@ internal static class CloudResources
             .Concat(scope.Plan.AntiAffinityGroups)
             .ToHashSet(StringComparer.Ordinal);
         return [.. (await scope.Cloud.AntiAffinityGroups.ListAsync(scope.CancellationToken))
-            .Where(group => names.Contains(group.Name))
+            .Where(group => names.Contains(group.Name) && scope.Owns(group))
             .Select(group => new Found(ResourceKinds.AntiAffinityGroup, group.Id.ToString(), group.Name))];
     }
 
@@ -115,7 +128,7 @@ internal static class CloudResources
         if (entries.Count == 0)
             return [];
         return [.. (await scope.Cloud.Templates.ListAsync(Visibility.Private, cancellationToken: scope.CancellationToken))
-            .Where(template => entries.Exists(
+            .Where(template => Ownership.IsOurs(template) && entries.Exists(
                 entry => template.Id.ToString() == entry.ResourceId || (entry.ResourceId is null && template.Name == entry.Name)))
             .Select(template => new Found(ResourceKinds.Template, template.Id.ToString(), template.Name))];
     }

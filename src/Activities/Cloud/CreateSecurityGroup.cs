@@ -8,14 +8,15 @@ public sealed class CreateSecurityGroup : CloudActivity
         Options = new[] { "master", "worker" })]
     public Input<string> Role { get; set; } = default!;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
+        AdvanceAsync(scope, SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role)));
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedGroup group)
     {
-        var group = SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role));
         if (await SecurityGroupLookup.FindAsync(scope, group.Name) is not null)
             return CloudStep.Settled;
         return await CloudStep.CreateAsync(scope, ResourceKinds.SecurityGroup, group.Name, $"Creating security group '{group.Name}'",
-            () => scope.Cloud.SecurityGroups.CreateAsync(group.Name, $"{ClusterPlan.Word(group.Role)}s of cluster {scope.Cluster}",
-                scope.CancellationToken));
+            () => scope.Cloud.SecurityGroups.CreateAsync(group.Name, Ownership.OfSecurityGroup(scope, group), scope.CancellationToken));
     }
 }
 
@@ -27,13 +28,18 @@ public sealed class CreateAntiAffinityGroup : CloudActivity
     [Input(DisplayName = "Group", Description = "The name of one of the plan's anti-affinity groups.")]
     public Input<string> Group { get; set; } = default!;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope, scope.Context.Get(Group) ?? "");
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string name)
     {
-        var name = scope.Context.Get(Group) ?? "";
         var found = (await scope.Cloud.AntiAffinityGroups.ListAsync(scope.CancellationToken)).FirstOrDefault(group => group.Name == name);
         if (found is not null)
+        {
+            await Ownership.DemandAsync(scope, ResourceKinds.AntiAffinityGroup, name, found.Id, scope.Owns(found));
             return await CloudStep.FoundAsync(scope, ResourceKinds.AntiAffinityGroup, name, found.Id.ToString());
+        }
+
         return await CloudStep.CreateAsync(scope, ResourceKinds.AntiAffinityGroup, name, $"Creating anti-affinity group '{name}'",
-            () => scope.Cloud.AntiAffinityGroups.CreateAsync(name, $"Nodes of cluster {scope.Cluster}", scope.CancellationToken));
+            () => scope.Cloud.AntiAffinityGroups.CreateAsync(name, Ownership.OfAntiAffinityGroups(scope), scope.CancellationToken));
     }
 }

@@ -7,16 +7,32 @@ namespace Masterplan.Activities.Cloud;
     + "and a role that allows nothing else. Replaces a key that is too old or whose secret was lost.", DisplayName = "Create volume key")]
 public sealed class CreateVolumeKey : CloudActivity
 {
+    internal static readonly TimeSpan UsualMaximumAge = TimeSpan.FromDays(330);
+
     [Input(DisplayName = "Maximum age", Description = "An older key is replaced.", DefaultValue = "330.00:00:00")]
-    public Input<TimeSpan> MaximumAge { get; set; } = new(TimeSpan.FromDays(330));
+    public Input<TimeSpan> MaximumAge { get; set; } = new(UsualMaximumAge);
 
     [Input(DisplayName = "Only existing", Description = "Renews an existing key, but creates none.", DefaultValue = false)]
     public Input<bool> OnlyExisting { get; set; } = new(false);
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
+        scope.Context.Get(OnlyExisting) && scope.Secrets.FindVolumeKey(scope.Cluster) is null
+            ? CloudStep.Settled
+            : await AdvanceAsync(scope, scope.Context.Get(MaximumAge));
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, TimeSpan maximumAge)
     {
-        if (!scope.Plan.Spec.AddOns.Volumes || (scope.Context.Get(OnlyExisting) && scope.Secrets.FindVolumeKey(scope.Cluster) is null))
+        if (!scope.Plan.Spec.AddOns.Volumes)
             return CloudStep.Settled;
+        if (await EnsureRoleAsync(scope) is { IsSettled: false } changing)
+            return changing;
+        var role = await scope.FindAsync(ResourceKinds.IamRole, scope.Plan.VolumeKeyName);
+        await CreateKeyAsync(scope, Guid.Parse(role!.ResourceId!), maximumAge);
+        return CloudStep.Settled;
+    }
+
+    private static async Task<CloudStep> EnsureRoleAsync(ClusterScope scope)
+    {
         var (name, iam) = (scope.Plan.VolumeKeyName, scope.Cloud.Iam);
         if (await CloudResources.IamRolesAsync(scope) is not [var listed, ..])
         {
@@ -29,23 +45,23 @@ public sealed class CreateVolumeKey : CloudActivity
         if (await iam.FindRoleAsync(listed.Id, scope.CancellationToken) is { Policy: { } policy } && !VolumePolicy.IsDesired(policy))
             return await CloudStep.ChangeAsync(scope, $"Correcting the policy of IAM role '{name}'",
                 () => iam.UpdatePolicyAsync(listed.Id, VolumePolicy.Desired, scope.CancellationToken));
-        await CreateKeyAsync(scope, listed.Id, name);
         return CloudStep.Settled;
     }
 
     // Only the response to its creation contains a key's secret. If the response is lost, the key is deleted later as unused.
-    private async Task CreateKeyAsync(ClusterScope scope, Guid role, string name)
+    private static async Task CreateKeyAsync(ClusterScope scope, Guid role, TimeSpan maximumAge)
     {
-        var now = scope.Clock.GetUtcNow();
+        var (name, now) = (scope.Plan.VolumeKeyName, scope.Clock.GetUtcNow());
         var known = scope.Secrets.FindVolumeKey(scope.Cluster);
-        var isGood = known is not null && now - known.CreatedAt <= scope.Context.Get(MaximumAge)
+        var isGood = known is not null && now - known.CreatedAt <= maximumAge
             && (await scope.Cloud.Iam.ListKeysAsync(scope.CancellationToken)).Any(key => key.Key == known.Key && key.RoleId == role);
         if (!isGood)
         {
-            await scope.Ledger.PlanAsync(scope.Cluster, ResourceKinds.ApiKey, name, scope.Run, scope.Step, scope.CancellationToken);
+            await scope.AnnounceAsync(ResourceKinds.ApiKey, name);
             var made = await scope.ChangeAsync([new(ChangeKind.Api, $"Creating API key '{name}'")],
                 () => scope.Cloud.Iam.CreateKeyAsync(name, role, scope.CancellationToken));
-            scope.Secrets.SaveVolumeKey(scope.Cluster, known = new(made.Key, made.Secret, now));
+            known = scope.Preview is null ? new(made.Key, made.Secret, now) : new("a new key", "its secret", now);
+            scope.Secrets.SaveVolumeKey(scope.Cluster, known);
         }
 
         await scope.RecordAsync(ResourceKinds.ApiKey, name, known!.Key);

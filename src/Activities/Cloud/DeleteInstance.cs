@@ -18,9 +18,19 @@ public sealed class DeleteInstance : CloudNodeActivity
         return CloudStep.Settled;
     }
 
+    /// <summary>A drain has moved the volumes away by then.</summary>
+    internal static async Task PreviewAsync(ClusterScope scope, PlannedNode node)
+    {
+        await DeleteAsync(scope, await CloudResources.InstanceAsync(scope, await scope.InstanceAsync(node.Name)));
+        await scope.ForgetAsync(ResourceKinds.Instance, node.Name);
+        scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
+    }
+
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, Instance instance) =>
-        await DetachVolumesAsync(scope, instance) ?? await CloudStep.ChangeAsync(scope, $"Deleting instance '{instance.Name}'",
-            () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+        await DetachVolumesAsync(scope, instance) ?? await DeleteAsync(scope, instance);
+
+    private static Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
+        scope, $"Deleting instance '{instance.Name}'", () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
 
     /// <summary>Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.</summary>
     private static async Task<CloudStep?> DetachVolumesAsync(ClusterScope scope, Instance instance)

@@ -24,7 +24,7 @@ public sealed class DeleteResources : CloudActivity
     {
         var planned = onlyUnplanned
             ? scope.Plan.Resources.Where(one => one.Kind == kind).Select(one => one.Name).ToHashSet(StringComparer.Ordinal) : [];
-        var entries = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).Where(entry => entry.Kind == kind).ToList();
+        var entries = (await scope.HeldAsync()).Where(entry => entry.Kind == kind).ToList();
         // A new API key has the name of the old one.
         var resources = (await CloudResources.OfClusterAsync(scope, kind))
             .Where(resource => !planned.Contains(resource.Name)
@@ -40,7 +40,9 @@ public sealed class DeleteResources : CloudActivity
                     ? await DeleteInstance.AdvanceAsync(scope, found) : CloudStep.Waiting($"Instance '{resource.Name}' is being deleted");
             try
             {
-                return await CloudStep.ChangeAsync(scope, $"Deleting {kind} '{resource.Name}'", () => DeleteAsync(scope, kind, resource));
+                var what = $"Deleting {kind} '{resource.Name}'";
+                if (await CloudStep.ChangeAsync(scope, what, () => DeleteAsync(scope, kind, resource)) is { IsSettled: false } deleting)
+                    return deleting;
             }
             catch (ExoscaleException exception) when (exception.Kind == ExoscaleErrorKind.Conflict)
             {
@@ -52,7 +54,7 @@ public sealed class DeleteResources : CloudActivity
         if (kind == ResourceKinds.ApiKey && planned.Count == 0)
             scope.Secrets.DeleteVolumeKey(scope.Cluster);
         foreach (var entry in entries.Where(entry => !planned.Contains(entry.Name)))
-            await scope.Ledger.RemoveAsync(scope.Cluster, kind, entry.Name, scope.CancellationToken);
+            await scope.ForgetAsync(kind, entry.Name);
         return CloudStep.Settled;
     }
 

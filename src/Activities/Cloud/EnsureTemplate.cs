@@ -7,26 +7,32 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Ensure OS template")]
 public sealed class EnsureTemplate : CloudActivity
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
         var listed = await scope.Cloud.Templates.ListAsync(Visibility.Private, cancellationToken: scope.CancellationToken);
         var missing = new List<NewTemplate>();
         foreach (var (name, url) in scope.Plan.Templates)
         {
-            if (listed.Where(template => template.Name == name).MaxBy(template => template.CreatedAt) is { } found)
+            // Names are not unique, so somebody else's image may have this one.
+            var held = (await scope.FindAsync(ResourceKinds.Template, name))?.ResourceId;
+            var ours = listed.Where(template => template.Name == name && (Ownership.IsOurs(template) || $"{template.Id}" == held));
+            if (ours.MaxBy(template => template.CreatedAt) is { } found)
             {
                 await scope.RecordAsync(ResourceKinds.Template, name, found.Id.ToString());
                 continue;
             }
 
-            var md5 = await scope.Context.GetRequiredService<ArtifactPins>().ImageMd5Async(scope.Plan, url, scope.CancellationToken);
-            await scope.Ledger.PlanAsync(scope.Cluster, ResourceKinds.Template, name, scope.Run, scope.Step, scope.CancellationToken);
+            var md5 = scope.Preview is null
+                ? await scope.Service<ArtifactPins>().ImageMd5Async(scope.Plan, url, scope.CancellationToken) : "";
+            await scope.AnnounceAsync(ResourceKinds.Template, name);
             missing.Add(new(name, url, md5)
             {
                 DefaultUser = "core",
                 BootMode = scope.Plan.Spec.OperatingSystem.BootMode,
                 Version = scope.Plan.Spec.OperatingSystem.Version,
-                Description = "Registered by Masterplan",
+                Description = Ownership.OfTemplates,
             });
         }
 

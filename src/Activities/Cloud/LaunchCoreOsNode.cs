@@ -14,30 +14,42 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
     /// <summary>The id of a type never changes, so the launches of a plan share one list.</summary>
     private static readonly ConditionalWeakTable<ClusterPlan, IReadOnlyList<InstanceType>> Types = [];
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         var entry = await scope.FindInstanceAsync(node.Name);
         var instances = await OursAsync(scope, node.Name, entry);
         if (instances.Count == 0)
             return await CreateAsync(scope, node, entry);
-        if (instances.Count > 1)
-            return await DeleteAsync(scope, instances[^1], "a duplicate");
+        foreach (var duplicate in instances.Skip(1).Reverse())
+        {
+            if (await DeleteAsync(scope, duplicate, "a duplicate") is { IsSettled: false } deleting)
+                return deleting;
+        }
+
         var instance = instances[0];
         // A machine of another data folder has a new host key. The cloud's list vouches for the machine.
         if (entry?.ResourceId != instance.Id.ToString())
-            await scope.Registry.RememberAsync(scope.Cluster, node.Name, row => row.HostKey = null, scope.CancellationToken);
+        {
+            await scope.RememberAsync(node.Name, row => row.HostKey = null);
+            scope.Preview?.Closed.TryAdd(node.Name, "A run adopts its instance, and compares its files then.");
+        }
+
         // Without a public address, the first boot needs the private network.
         var network = instance.IsPrivate ? await AttachPrivateNetworks.OfNodesAsync(scope) : null;
         var privateAddress = network?.AddressOf(instance.Id);
         await scope.RecordAsync(ResourceKinds.Instance, node.Name, instance.Id.ToString(), instance.PublicIp, privateAddress);
+        if (instance.State is not (InstanceState.Running or InstanceState.Error))
+            scope.Preview?.Closed.TryAdd(node.Name, "Its instance is not running. A run starts it, and compares its files then.");
         return instance.State switch
         {
             InstanceState.Running when (instance.PublicIp ?? privateAddress) is { Length: > 0 } => CloudStep.Settled,
             InstanceState.Stopped when network is not null && instance.PrivateNetworks.All(one => one.Id != network.Id) =>
                 await AttachPrivateNetworks.AttachAsync(scope, node, network, instance.Id),
-            InstanceState.Stopped => await CloudStep.ChangeAsync(scope,
-                $"Starting instance '{node.Name}'", () => scope.Cloud.Instances.StartAsync(instance.Id, scope.CancellationToken)),
-            InstanceState.Error => await DeleteAsync(scope, instance, "in state error"),
+            InstanceState.Stopped => await StartAsync(scope, node, instance.Id),
+            InstanceState.Error => await DeleteAsync(scope, instance, "in state error") is { IsSettled: false } deleting
+                ? deleting : await CreateAsync(scope, node, entry),
             _ => CloudStep.Waiting($"Instance '{node.Name}' is {instance.State.ToString().ToLower(CultureInfo.InvariantCulture)}"),
         };
     }
@@ -51,20 +63,43 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
         return [.. (await CloudResources.InstancesAsync(scope, name)).Where(instance => instance.Name == name && !instance.IsLeaving)];
     }
 
-    private static Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance, string why) =>
-        CloudStep.ChangeAsync(scope, $"Deleting instance '{instance.Name}' ({instance.Id}), {why}",
+    private static Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance, string why)
+    {
+        scope.Preview?.Losses.Enqueue($"Instance '{instance.Name}' ({instance.Id}), {why}, is deleted with everything on its disk.");
+        return CloudStep.ChangeAsync(scope, $"Deleting instance '{instance.Name}' ({instance.Id}), {why}",
             () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+    }
 
-    private static async Task<CloudStep> CreateAsync(ClusterScope scope, PlannedNode node, LedgerEntry? old)
+    internal static async Task<CloudStep> CreateAsync(ClusterScope scope, PlannedNode node, LedgerEntry? old)
     {
         // A new machine has a new host key and no configuration.
-        await scope.Registry.ForgetMachineAsync(scope.Plan, node, scope.CancellationToken);
-        var request = await RequestAsync(scope, node);
+        await scope.ForgetMachineAsync(node);
+        // The request pins the binaries, which downloads them.
+        var request = scope.Preview is null ? await RequestAsync(scope, node) : null;
         if (old is not null)
-            await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
+            await scope.ForgetAsync(ResourceKinds.Instance, node.Name);
         return await CloudStep.CreateAsync(scope, ResourceKinds.Instance, node.Name, $"Creating instance '{node.Name}'",
-            () => OrderAsync(scope, node, request));
+            () => OrderAsync(scope, node, request!));
     }
+
+    /// <summary>A machine without a public address is created stopped, and started once it is in the private network.</summary>
+    internal static async Task PreviewFirstStartAsync(ClusterScope scope, PlannedNode node)
+    {
+        scope.Preview!.Closed.TryRemove(node.Name, out _);
+        if (scope.Plan.Spec.Network.Private.Length == 0)
+            return;
+        var entry = await scope.InstanceAsync(node.Name);
+        var (id, address) = (Guid.Parse(entry.ResourceId!), scope.Preview.NextAddress());
+        var addressed = entry with { Address = node.HasPublicAddress ? entry.Address : null, PrivateAddress = address };
+        scope.Preview.Put(entry.Kind, entry.Name, addressed);
+        if (node.HasPublicAddress)
+            return;
+        await AttachPrivateNetworks.AttachAsync(scope, node, await AttachPrivateNetworks.OfNodesAsync(scope), id);
+        await StartAsync(scope, node, id);
+    }
+
+    private static Task<CloudStep> StartAsync(ClusterScope scope, PlannedNode node, Guid instance) => CloudStep.ChangeAsync(
+        scope, $"Starting instance '{node.Name}'", () => scope.Cloud.Instances.StartAsync(instance, scope.CancellationToken));
 
     /// <summary>Security groups filter only the public interface. No source says whether Exoscale accepts them without one.</summary>
     private static async Task<Operation> OrderAsync(ClusterScope scope, PlannedNode node, NewInstance request)

@@ -1,4 +1,6 @@
 using System.Net;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Exoscale.PrivateNetworks;
 using Masterplan.Exoscale.Quotas;
@@ -161,15 +163,45 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
     DisplayName = "Check cloud")]
 public sealed class PreflightCloud : ClusterActivity
 {
+    [Input(DisplayName = "Start empty", DefaultValue = false,
+        Description = "Whether a cluster that has lost all masters starts without its objects. Its backups are kept.")]
+    public Input<bool> StartEmpty { get; set; } = new(false);
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        await scope.Context.GetRequiredService<PlanChecks>().CheckAsync(scope.Plan, scope.CancellationToken);
-        var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
+        await scope.Service<PlanChecks>().CheckAsync(scope.Plan, scope.CancellationToken);
+        await CheckMastersAsync(scope, scope.Context.Get(StartEmpty));
+        await ReportUnknownAsync(scope);
+        return Progress.Done;
+    }
+
+    internal static async Task ReportUnknownAsync(ClusterScope scope)
+    {
+        var held = await scope.HeldAsync();
         // This run adopts the machines of the plan.
         var left = (await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken))
             .Where(instance => scope.Plan.AllNodes.All(node => node.Name != instance.Name));
         foreach (var unknown in UnknownMachines.Of(scope.Plan, held, left))
-            scope.Context.AddExecutionLogEntry("Warning", unknown);
-        return Progress.Done;
+            scope.ReportDrift(unknown);
+    }
+
+    internal static async Task CheckMastersAsync(ClusterScope scope, bool startsEmpty)
+    {
+        var (built, lost) = await LostMasters.FindAsync(scope);
+        if (lost.Count == 0 || lost.Count * 2 < built.Count)
+            return;
+        var areAllLost = lost.Count == built.Count;
+        if (!areAllLost || !startsEmpty)
+        {
+            var which = areAllLost ? "No master is left" : "Most masters are lost";
+            throw LostMasters.Refusal(scope.Cluster, $"{which}: {string.Join(", ", lost)}.", areAllLost);
+        }
+
+        if (scope.Preview is { } preview)
+            preview.Losses.Enqueue("The cluster starts empty, without its objects. Its backups are kept until the teardown.");
+        else
+            scope.Service<EtcdBackups>().KeepPresent(scope.Cluster);
+        foreach (var master in built)
+            await scope.RememberAsync(master, row => (row.FirstMasters, row.ConfiguredAt, row.EtcdJoins) = (null, null, null));
     }
 }

@@ -9,7 +9,9 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Publish services")]
 public sealed class PublishServices : CloudActivity
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
         var services = await ExposedServices.ListAsync(api, scope.CancellationToken);
@@ -17,10 +19,10 @@ public sealed class PublishServices : CloudActivity
         var published = decided.Where(service => service.Refusal is null).ToList();
         if (await ReleaseAsync(scope, decided) is { IsSettled: false } release)
             return release;
-        foreach (var next in new[] { ReserveAsync, OpenPortsAsync, AttachAsync })
+        foreach (var next in new[] { ReserveAllAsync, OpenPortsAsync, AttachAsync })
             if (await next(scope, published) is { IsSettled: false } step)
                 return step;
-        var workers = ExposedServices.WorkerAddresses(await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken), scope.Plan);
+        var workers = ExposedServices.WorkerAddresses(await scope.HeldAsync(), scope.Plan);
         var elasticIps = (await ElasticIpsAsync(scope)).ToDictionary(ip => ServiceOf(scope, ip), ip => ip.Ip!, StringComparer.Ordinal);
         foreach (var change in ExposedServices.Changes(services, decided, elasticIps, workers, scope.Clock.GetUtcNow()).ToList())
             await scope.ChangeAsync([new(ChangeKind.Api, $"{(change.Content is null ? "Deleting" : "Applying")} {change.Path}")],
@@ -51,63 +53,73 @@ public sealed class PublishServices : CloudActivity
     {
         var wanted = decided.Select(service => scope.Plan.ServiceIpPrefix + service.Id).ToHashSet(StringComparer.Ordinal);
         var surplus = (await ElasticIpsAsync(scope)).Where(ip => !wanted.Remove(ip.Description!)).ToList();
-        if (surplus.Count > 0)
-        {
-            var held = (await WorkersAsync(scope))
-                .SelectMany(worker => worker.ElasticIps.Where(held => surplus.Exists(ip => ip.Id == held.Id))
-                    .Select(held => (Ip: held, Worker: worker))).ToList();
-            return held.Count > 0
-                ? await CloudStep.ChangeAllAsync(scope, held,
-                    pair => scope.Cloud.ElasticIps.DetachAsync(pair.Ip.Id, pair.Worker.Id, scope.CancellationToken),
-                    pair => $"Detaching elastic IP {pair.Ip.Ip} from '{pair.Worker.Name}'")
-                : await CloudStep.ChangeAllAsync(scope, surplus, ip => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken),
-                    ip => $"Releasing elastic IP {ip.Ip} of Service '{ServiceOf(scope, ip)}'");
-        }
-
-        foreach (var entry in (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken))
+        if (surplus.Count > 0 && await ReleaseAsync(scope, surplus) is { IsSettled: false } releasing)
+            return releasing;
+        foreach (var entry in (await scope.HeldAsync())
             .Where(entry => entry.Kind == ResourceKinds.ElasticIp
                 && entry.Name.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal)))
             if (decided.All(service => scope.Plan.ServiceIpPrefix + service.Id != entry.Name))
-                await scope.Ledger.RemoveAsync(scope.Cluster, entry.Kind, entry.Name, scope.CancellationToken);
+                await scope.ForgetAsync(entry.Kind, entry.Name);
         return CloudStep.Settled;
     }
 
-    private static async Task<CloudStep> ReserveAsync(ClusterScope scope, IReadOnlyList<ExposedService> published)
+    private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, List<ElasticIp> surplus)
+    {
+        foreach (var ip in surplus)
+            scope.Preview?.Losses.Enqueue($"The address {ip.Ip} of Service '{ServiceOf(scope, ip)}' is released.");
+        var held = (await WorkersAsync(scope))
+            .SelectMany(worker => worker.ElasticIps.Where(held => surplus.Exists(ip => ip.Id == held.Id))
+                .Select(held => (Ip: held, Worker: worker))).ToList();
+        var detaching = await CloudStep.ChangeAllAsync(scope, held,
+            pair => scope.Cloud.ElasticIps.DetachAsync(pair.Ip.Id, pair.Worker.Id, scope.CancellationToken),
+            pair => $"Detaching elastic IP {pair.Ip.Ip} from '{pair.Worker.Name}'");
+        if (!detaching.IsSettled)
+            return detaching;
+        return await CloudStep.ChangeAllAsync(scope, surplus, ip => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken),
+            ip => $"Releasing elastic IP {ip.Ip} of Service '{ServiceOf(scope, ip)}'");
+    }
+
+    private static async Task<CloudStep> ReserveAllAsync(ClusterScope scope, IReadOnlyList<ExposedService> published)
     {
         var elasticIps = (await ElasticIpsAsync(scope)).ToDictionary(ip => ServiceOf(scope, ip), StringComparer.Ordinal);
         foreach (var service in published)
         {
-            var (name, check) = (scope.Plan.ServiceIpPrefix + service.Id,
-                new HealthCheck
-                {
-                    Mode = HealthCheckMode.Tcp, Port = service.CheckedPort, Interval = 5, Timeout = 2, StrikesOk = 1, StrikesFail = 2,
-                });
-            if (!elasticIps.TryGetValue(service.Id, out var ip))
-            {
-                return await CloudStep.CreateAsync(scope, ResourceKinds.ElasticIp, name,
-                    $"Reserving an elastic IP for Service '{service.Id}'",
-                    () => scope.Cloud.ElasticIps.CreateAsync(new() { Description = name, Labels = Labels.Of(scope), Healthcheck = check },
-                        scope.CancellationToken));
-            }
-
-            if (ip.Ip is not { Length: > 0 })
-                return CloudStep.Waiting($"The elastic IP of Service '{service.Id}' has no address yet");
-            await scope.RecordAsync(ResourceKinds.ElasticIp, name, ip.Id.ToString(), ip.Ip);
-            if (ip.Healthcheck?.Port != check.Port)
-                return await CloudStep.ChangeAsync(scope, $"Changing the health check of elastic IP {ip.Ip}",
-                    () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ip.Id, check, scope.CancellationToken));
+            if (await ReserveAsync(scope, service, elasticIps.GetValueOrDefault(service.Id)) is { IsSettled: false } step)
+                return step;
         }
 
         return CloudStep.Settled;
+    }
+
+    private static async Task<CloudStep> ReserveAsync(ClusterScope scope, ExposedService service, ElasticIp? ip)
+    {
+        var name = scope.Plan.ServiceIpPrefix + service.Id;
+        var check = new HealthCheck
+        {
+            Mode = HealthCheckMode.Tcp, Port = service.CheckedPort, Interval = 5, Timeout = 2, StrikesOk = 1, StrikesFail = 2,
+        };
+        if (ip is null)
+        {
+            return await CloudStep.CreateAsync(scope, ResourceKinds.ElasticIp, name, $"Reserving an elastic IP for Service '{service.Id}'",
+                () => scope.Cloud.ElasticIps.CreateAsync(new() { Description = name, Labels = Labels.Of(scope), Healthcheck = check },
+                    scope.CancellationToken));
+        }
+
+        if (ip.Ip is not { Length: > 0 })
+            return CloudStep.Waiting($"The elastic IP of Service '{service.Id}' has no address yet");
+        await scope.RecordAsync(ResourceKinds.ElasticIp, name, ip.Id.ToString(), ip.Ip);
+        if (ip.Healthcheck?.Port == check.Port)
+            return CloudStep.Settled;
+        return await CloudStep.ChangeAsync(scope, $"Changing the health check of elastic IP {ip.Ip}",
+            () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ip.Id, check, scope.CancellationToken));
     }
 
     /// <summary>Exoscale's health checks come from its own addresses, so the ports are open to all.</summary>
     private static async Task<CloudStep> OpenPortsAsync(ClusterScope scope, IReadOnlyList<ExposedService> published)
     {
         var planned = SecurityGroupLookup.Planned(scope.Plan, ClusterPlan.Word(NodeRole.Worker));
-        if (await SecurityGroupLookup.FindAsync(scope, planned.Name) is not { } listed)
+        if (await SecurityGroupLookup.FindWithRulesAsync(scope, planned.Name) is not { } group)
             return CloudStep.Settled;
-        var group = await scope.Cloud.SecurityGroups.GetAsync(listed.Id, scope.CancellationToken);
         var rules = from service in published
                     from port in service.Ports
                     let parts = port.Split('/')
@@ -116,7 +128,7 @@ public sealed class PublishServices : CloudActivity
                     select new PlannedRule($"{SecurityRules.OfServices}{service.Id} {port}", parts[1], number, number, "0.0.0.0/0");
         var (missing, surplus) = SecurityRules.Compare(planned with { Rules = [.. rules] },
             [.. group.Rules.Where(SecurityRules.IsOfService)]);
-        return missing.Count > 0 ? await SecurityGroupLookup.AddAsync(scope, group, missing)
+        return await SecurityGroupLookup.AddAsync(scope, group, missing) is { IsSettled: false } adding ? adding
             : await SecurityGroupLookup.RemoveAsync(scope, [.. surplus.Select(rule => (group, rule))]);
     }
 
@@ -129,7 +141,7 @@ public sealed class PublishServices : CloudActivity
             elasticIps.Where(ip => worker.ElasticIps.All(held => held.Id != ip.Id)).Select(ip => (Ip: ip, Worker: worker))).ToList();
         return await CloudStep.ChangeAllAsync(scope, missing,
             pair => scope.Cloud.ElasticIps.AttachAsync(pair.Ip.Id, pair.Worker.Id, scope.CancellationToken),
-            pair => $"Attaching elastic IP {pair.Ip.Ip} to '{pair.Worker.Name}'");
+            pair => $"Attaching the elastic IP of Service '{ServiceOf(scope, pair.Ip)}' to '{pair.Worker.Name}'");
     }
 
     /// <summary>Lists do not show which elastic IPs an instance has.</summary>
@@ -138,7 +150,9 @@ public sealed class PublishServices : CloudActivity
         var names = scope.Plan.Workers.Select(worker => worker.Name).ToHashSet(StringComparer.Ordinal);
         var found = await Task.WhenAll((await CloudResources.InstancesAsync(scope))
             .Where(instance => names.Contains(instance.Name) && !instance.IsLeaving && !instance.IsPrivate)
+            .Where(instance => !scope.IsAssumed(instance.Name))
             .Select(instance => scope.Cloud.Instances.FindAsync(instance.Id, scope.CancellationToken)));
-        return [.. found.OfType<Instance>()];
+        var assumed = scope.Plan.Workers.Where(worker => worker.HasPublicAddress && scope.IsAssumed(worker.Name));
+        return [.. found.OfType<Instance>(), .. assumed.Select(worker => new Instance { Name = worker.Name })];
     }
 }

@@ -11,20 +11,21 @@ public sealed class ReconcileSecurityRules : CloudActivity
         Options = new[] { "master", "worker" })]
     public Input<string> Role { get; set; } = default!;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
+        AdvanceAsync(scope, SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role)));
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedGroup planned)
     {
-        var planned = SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role));
-        if (await SecurityGroupLookup.FindAsync(scope, planned.Name) is not { } listed)
-            throw new ConfigurationException($"Security group '{planned.Name}'", "", "It does not exist; create it before its rules.");
-        var group = await scope.Cloud.SecurityGroups.GetAsync(listed.Id, scope.CancellationToken);
+        var group = await SecurityGroupLookup.FindWithRulesAsync(scope, planned.Name)
+            ?? throw new ConfigurationException($"Security group '{planned.Name}'", "", "It does not exist; create it before its rules.");
         var (missing, surplus) = SecurityRules.Compare(planned, [.. group.Rules.Where(rule => !SecurityRules.IsOfService(rule))]);
-        return missing.Count > 0
-            ? await SecurityGroupLookup.AddAsync(scope, group, missing)
-            : await SecurityGroupLookup.RemoveAsync(scope, [.. surplus.Select(rule => (group, rule))]);
+        if (await SecurityGroupLookup.AddAsync(scope, group, missing) is { IsSettled: false } adding)
+            return adding;
+        await OwnAccess.DemandAsync(scope, planned, surplus);
+        return await SecurityGroupLookup.RemoveAsync(scope, [.. surplus.Select(rule => (group, rule))]);
     }
 }
 
-/// <summary>Security groups have no labels, so they are found by name.</summary>
 internal static class SecurityGroupLookup
 {
     public static PlannedGroup Planned(ClusterPlan plan, string? role) =>
@@ -33,10 +34,22 @@ internal static class SecurityGroupLookup
 
     public static async Task<SecurityGroup?> FindAsync(ClusterScope scope, string name)
     {
-        var found = (await scope.Cloud.SecurityGroups.ListAsync(scope.CancellationToken)).FirstOrDefault(group => group.Name == name);
-        if (found is not null)
-            await scope.RecordAsync(ResourceKinds.SecurityGroup, name, found.Id.ToString());
+        if (scope.Preview?.IsNew(ResourceKinds.SecurityGroup, name) == true)
+            return new() { Name = name };
+        var listed = await scope.Cloud.SecurityGroups.ListAsync(scope.CancellationToken);
+        if (listed.FirstOrDefault(group => group.Name == name) is not { } found)
+            return null;
+        await Ownership.DemandAsync(scope, ResourceKinds.SecurityGroup, name, found.Id, scope.Owns(found));
+        await scope.RecordAsync(ResourceKinds.SecurityGroup, name, found.Id.ToString());
         return found;
+    }
+
+    public static async Task<SecurityGroup?> FindWithRulesAsync(ClusterScope scope, string name)
+    {
+        var listed = await FindAsync(scope, name);
+        return listed is null || listed.Id == Guid.Empty
+            ? listed
+            : await scope.Cloud.SecurityGroups.GetAsync(listed.Id, scope.CancellationToken);
     }
 
     public static async Task<CloudStep> AddAsync(ClusterScope scope, SecurityGroup group, IReadOnlyList<PlannedRule> rules)
@@ -73,7 +86,7 @@ internal static class SecurityGroupLookup
         scope,
         rules,
         found => scope.Cloud.SecurityGroups.DeleteRuleAsync(found.Group.Id, found.Rule.Id, scope.CancellationToken),
-        found => $"Removing rule '{found.Rule.Description}' from security group '{found.Group.Name}'");
+        found => $"Removing rule '{SecurityRules.NameOf(found.Rule)}' from security group '{found.Group.Name}'");
 }
 
 public static class SecurityRules
@@ -81,6 +94,11 @@ public static class SecurityRules
     public const string OfServices = "Service ";
 
     public static bool IsOfService(SecurityGroupRule rule) => rule.Description?.StartsWith(OfServices, StringComparison.Ordinal) == true;
+
+    /// <summary>A rule from the portal may have no description.</summary>
+    internal static string NameOf(SecurityGroupRule rule) => rule.Description is { Length: > 0 } description
+        ? description
+        : $"{rule.Protocol} {rule.StartPort}-{rule.EndPort} from {rule.Network ?? rule.SecurityGroup?.Name}";
 
     public static (IReadOnlyList<PlannedRule> Missing, IReadOnlyList<SecurityGroupRule> Surplus) Compare(
         PlannedGroup planned, IReadOnlyList<SecurityGroupRule> actual)

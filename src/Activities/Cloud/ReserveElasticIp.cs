@@ -5,7 +5,9 @@ namespace Masterplan.Activities.Cloud;
 [Activity("Masterplan", "Cloud", "Reserves the elastic IP at which people reach the API servers.", DisplayName = "Reserve elastic IP")]
 public sealed class ReserveElasticIp : CloudActivity
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
         var name = scope.Plan.ElasticIpDescription;
         var ours = (await CloudResources.ElasticIpsAsync(scope))
@@ -41,14 +43,15 @@ public sealed class ReserveElasticIp : CloudActivity
 [Activity("Masterplan", "Cloud", "Attaches the elastic IP to a master.", DisplayName = "Attach elastic IP")]
 public sealed class AttachElasticIp : CloudNodeActivity
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         var instance = await scope.FindInstanceAsync(node.Name);
-        var ip = await scope.Ledger.FindAsync(scope.Cluster, ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription,
-            scope.CancellationToken);
+        var ip = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription);
         if (instance?.ResourceId is null || ip?.ResourceId is null)
             return CloudStep.Waiting($"Instance '{node.Name}' or the elastic IP does not exist yet");
-        var current = await scope.Cloud.Instances.GetAsync(Guid.Parse(instance.ResourceId), scope.CancellationToken);
+        var current = await CloudResources.InstanceAsync(scope, instance);
         var id = Guid.Parse(ip.ResourceId);
         return current.ElasticIps.Any(attached => attached.Id == id)
             ? CloudStep.Settled

@@ -4,6 +4,7 @@ using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ssh;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,6 +21,7 @@ public static class ClusterServices
         .AddSingleton<ChangeLog>()
         .AddSingleton<ArtifactPins>()
         .AddSingleton<PlanChecks>()
+        .AddSingleton<BootstrapPlanner>()
         .AddSingleton<RebootLock>()
         .AddSingleton<EtcdBackups>()
         .AddSingleton<BackupCopies>()

@@ -7,10 +7,11 @@ public sealed class JoinEtcd : NodeActivity
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        var row = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
+        var row = await scope.NodeAsync(name);
         var members = await InServiceAsync(scope, name);
-        // A master that an older one does not know was added to the spec later.
-        if (row.EtcdJoins is null && members.Values.All(member => member.ReadFirstMasters()?.Any(master => master.Key == name) != false))
+        if (members.Count == 0 && row is { FirstMasters: not null, ConfiguredAt: null } && !await LostMasters.HasDataAsync(scope, name))
+            throw LostMasters.Refusal(scope.Cluster, $"Master '{name}' is a new machine, and no other master is in service.");
+        if (!Joins(row, members))
             return Progress.Done;
         if (members.Count == 0)
         {
@@ -33,6 +34,43 @@ public sealed class JoinEtcd : NodeActivity
         return Progress.Done;
     }
 
+    /// <summary>The successor of a member takes its place, whatever the other masters are doing at the time.</summary>
+    internal static async Task PreviewAsync(ClusterScope scope, string name)
+    {
+        var (row, members) = (await scope.NodeAsync(name), await InServiceAsync(scope, name));
+        if (members.Count == 0 || !Joins(row, members))
+            return;
+        var masters = (await scope.PresentMastersAsync()).Where(master => members.ContainsKey(master.Key)).ToList();
+        await using var node = await scope.OpenAsync(masters.Count > 0 ? masters[0].Key : members.Keys.First());
+        foreach (var cluster in EtcdCluster.All.Where(cluster => !row.ReadEtcdJoins().ContainsKey(cluster.Id)))
+        {
+            var seen = await new EtcdCtl(node, cluster, masters).ObserveAsync(scope.CancellationToken);
+            var removals = seen.Members.Where(member => member.Name == name).Select(lost => Removal(lost, cluster));
+            await scope.ChangeAsync([.. removals, Addition(name, cluster)], () => Task.CompletedTask);
+        }
+    }
+
+    /// <summary>For a master in service that is about to be replaced.</summary>
+    internal static async Task PreviewSuccessionAsync(ClusterScope scope, string name)
+    {
+        var address = await scope.AddressAsync(name);
+        var changes = EtcdCluster.All.SelectMany(cluster => new[]
+        {
+            Removal(new(name, IsLearner: false, Status: null, PeerUrl: cluster.PeerUrl(address)), cluster), Addition(name, cluster),
+        });
+        await scope.ChangeAsync([.. changes], () => Task.CompletedTask);
+    }
+
+    /// <summary>A master that an older one does not know was added to the spec later.</summary>
+    private static bool Joins(NodeRow row, Dictionary<string, NodeRow> members) =>
+        row.EtcdJoins is not null
+        || members.Values.Any(member => member.ReadFirstMasters()?.Any(master => master.Key == row.Name) == false);
+
+    private static Change Removal(EtcdMember lost, EtcdCluster cluster) =>
+        new(ChangeKind.Api, $"Removing member '{lost.Name}' at {lost.PeerUrl} from {cluster.Id}-etcd");
+
+    private static Change Addition(string name, EtcdCluster cluster) => new(ChangeKind.Api, $"Adding member '{name}' to {cluster.Id}-etcd");
+
     private static async Task<EtcdJoin> AdvanceAsync(
         ClusterScope scope, EtcdCluster cluster, string name, Dictionary<string, NodeRow> members)
     {
@@ -48,13 +86,12 @@ public sealed class JoinEtcd : NodeActivity
             switch (next)
             {
                 case EtcdJoin.Remove remove:
-                    var removal = new Change(ChangeKind.Api,
-                        $"Removing member '{remove.Lost.Name}' at {remove.Lost.PeerUrl} from {cluster.Id}-etcd");
-                    await scope.ChangeAsync([removal], () => etcd.RemoveMemberAsync(remove.Lost.Id, scope.CancellationToken));
+                    await scope.ChangeAsync([Removal(remove.Lost, cluster)],
+                        () => etcd.RemoveMemberAsync(remove.Lost.Id, scope.CancellationToken));
                     break;
                 case EtcdJoin.Add:
-                    var addition = new Change(ChangeKind.Api, $"Adding member '{name}' at {peerUrls[name]} to {cluster.Id}-etcd");
-                    await scope.ChangeAsync([addition], () => etcd.AddMemberAsync(name, peerUrls[name], scope.CancellationToken));
+                    await scope.ChangeAsync([Addition(name, cluster)],
+                        () => etcd.AddMemberAsync(name, peerUrls[name], scope.CancellationToken));
                     break;
                 default:
                     return next;
@@ -71,9 +108,13 @@ public sealed class JoinEtcd : NodeActivity
         {
             var seen = await new EtcdCtl(node, cluster, masters).ObserveAsync(scope.CancellationToken);
             var leader = masters.Where(master => master.Key == EtcdVerdict.Judge(seen, expectedMembers: 0).Leader).ToList();
-            if (leader.Count == 0 || seen.Members.FirstOrDefault(member => member.Name == node.Name) is not { } member)
+            var member = seen.Members.FirstOrDefault(member => member.Name == node.Name);
+            // A member with a vote may itself be the leader.
+            if (member is { IsLearner: false })
+                continue;
+            if (member is null || leader.Count == 0)
                 return Progress.NotYet($"{cluster.Id}-etcd on '{node.Name}' is starting");
-            if (member.IsLearner && !await new EtcdCtl(node, cluster, leader).PromoteMemberAsync(member.Id, scope.CancellationToken))
+            if (!await new EtcdCtl(node, cluster, leader).PromoteMemberAsync(member.Id, scope.CancellationToken))
                 return Progress.NotYet($"{cluster.Id}-etcd on '{node.Name}' copies its data");
         }
 
@@ -84,7 +125,7 @@ public sealed class JoinEtcd : NodeActivity
     internal static async Task<Dictionary<string, NodeRow>> InServiceAsync(ClusterScope scope, string except)
     {
         var others = scope.Plan.Masters.Select(master => master.Name).Where(name => name != except).ToHashSet(StringComparer.Ordinal);
-        var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
+        var rows = await scope.NodesAsync();
         return rows.Where(row => row.ConfiguredAt is not null && others.Contains(row.Name)).ToDictionary(row => row.Name);
     }
 }

@@ -12,20 +12,26 @@ public sealed class WriteFlannelNetwork : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        await WriteAsync(scope);
+        return Progress.Done;
+    }
+
+    internal static async Task WriteAsync(ClusterScope scope)
+    {
         // Without flanneld, only masters have certificates for infra-etcd.
         if (!scope.Plan.Spec.Network.IsFlannel())
-            return Progress.Done;
-        var masters = await scope.MasterAddressesAsync();
-        await using var node = await scope.OpenAsync(masters[0].Key);
+            return;
+        var masters = await scope.PresentMastersAsync();
+        await using var node = await scope.OpenAsync(masters.Count > 0 ? masters[0].Key : scope.Plan.Masters[0].Name);
         var etcdctl = new EtcdCtl(node, EtcdCluster.Infra, masters);
         var desired = NetworkFiles.FlannelNetwork(scope.Plan.Spec.Network);
-        if (await etcdctl.GetAsync(Key, scope.CancellationToken) != desired)
+        var isEmpty = await scope.StartsEmptyAsync();
+        if (isEmpty || await etcdctl.GetAsync(Key, scope.CancellationToken) != desired)
             await scope.ChangeAsync([new(ChangeKind.Api, $"infra-etcd: {Key}")],
                 () => etcdctl.PutAsync(Key, desired, scope.CancellationToken));
-        if (!await etcdctl.HasAuthenticationAsync(scope.CancellationToken))
+        if (isEmpty || !await etcdctl.HasAuthenticationAsync(scope.CancellationToken))
             await scope.ChangeAsync([new(ChangeKind.Api, "infra-etcd: users and roles")],
                 () => etcdctl.EnableAuthenticationAsync(EtcdUsers.Flanneld, Key, Subnets, IssuedUsers(scope), scope.CancellationToken));
-        return Progress.Done;
     }
 
     /// <summary>Format 0 issued certificates with other names. They must work until they are replaced.</summary>

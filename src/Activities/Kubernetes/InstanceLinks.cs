@@ -13,24 +13,46 @@ internal static class InstanceLinks
 
     public static async Task<Progress?> AdvanceAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
     {
-        var providerIds = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken))
-            .Where(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true } && nodes.ContainsKey(entry.Name))
-            .ToDictionary(entry => entry.Name, entry => ClusterPlan.ProviderId(entry.ResourceId!), StringComparer.Ordinal);
+        var providerIds = await ProviderIdsAsync(scope, nodes);
         if (await ReplaceAsync(scope, api, nodes, providerIds) is { } waiting)
             return waiting;
+        await LinkAsync(scope, api, nodes, providerIds);
+        return null;
+    }
+
+    /// <summary>Takes the nodes that must register again out of the dictionary.</summary>
+    public static async Task PreviewAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
+    {
+        foreach (var name in Stale(nodes, await ProviderIdsAsync(scope, nodes)))
+        {
+            await scope.DeleteNodeObjectAsync(api, name);
+            nodes.Remove(name);
+        }
+
+        await LinkAsync(scope, api, nodes, await ProviderIdsAsync(scope, nodes));
+    }
+
+    private static async Task<Dictionary<string, string>> ProviderIdsAsync(ClusterScope scope, Dictionary<string, V1Node> nodes) =>
+        (await scope.HeldAsync()).Where(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true } && nodes.ContainsKey(entry.Name))
+            .ToDictionary(entry => entry.Name, entry => ClusterPlan.ProviderId(entry.ResourceId!), StringComparer.Ordinal);
+
+    private static List<string> Stale(Dictionary<string, V1Node> nodes, Dictionary<string, string> providerIds) =>
+        [.. providerIds.Where(pair => nodes[pair.Key].Spec?.ProviderID is { Length: > 0 } id && id != pair.Value).Select(pair => pair.Key)];
+
+    private static async Task LinkAsync(
+        ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes, Dictionary<string, string> providerIds)
+    {
         foreach (var (name, providerId) in providerIds)
             if (Missing(nodes[name], scope.Plan.TopologyLabels, providerId) is { Count: > 0 } patch)
                 await scope.ChangeAsync([new(ChangeKind.Api, $"Linking node '{name}' to its instance")],
                     () => api.PatchAsync($"/api/v1/nodes/{name}", patch, scope.CancellationToken));
-        return null;
     }
 
     // A provider id never changes, so a node with a new instance must register again. Its name is stored first, to survive an interruption.
     private static async Task<Progress?> ReplaceAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes,
         Dictionary<string, string> providerIds)
     {
-        var stale = providerIds.Where(pair => nodes[pair.Key].Spec?.ProviderID is { Length: > 0 } id && id != pair.Value)
-            .Select(pair => pair.Key).ToList();
+        var stale = Stale(nodes, providerIds);
         var replaced = (scope.Context.GetProperty<string>(ReplacedProperty) ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (stale.Except(replaced).Any())
         {

@@ -78,9 +78,15 @@ public static class ClusterScopeExtensions
         scope.ChangeAsync([new(ChangeKind.Api, $"Deleting Node object '{name}'")],
             () => api.DeleteAsync($"/api/v1/nodes/{name}", scope.CancellationToken), isMade => isMade);
 
-    public static async Task<KubernetesApi?> FindApiServerAsync(this ClusterScope scope) =>
-        await scope.Context.GetRequiredService<IKubernetesClients>()
-            .FindReadyAsync(scope.Plan, await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken), scope.CancellationToken);
+    public static async Task<KubernetesApi?> FindApiServerAsync(this ClusterScope scope)
+    {
+        if (await scope.StartsEmptyAsync())
+            return EmptyApiServer.Api;
+        // A master that a preview has replaced still answers.
+        var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
+        var existing = held.Where(entry => !scope.IsAssumed(entry.Name) || scope.Preview!.Replaced.Contains(entry.Name)).ToList();
+        return await scope.Service<IKubernetesClients>().FindReadyAsync(scope.Plan, existing, scope.CancellationToken);
+    }
 
     public static async Task<KubernetesApi> AnyApiServerAsync(this ClusterScope scope) =>
         await scope.FindApiServerAsync()

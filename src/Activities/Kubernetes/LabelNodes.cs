@@ -11,14 +11,36 @@ public sealed class LabelNodes : ClusterActivity
     {
         var api = await scope.AnyApiServerAsync();
         var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
+        await LabelAsync(scope, api, nodes);
+        return await InstanceLinks.AdvanceAsync(scope, api, nodes) ?? Progress.Done;
+    }
+
+    /// <summary>Nodes that register during the run have no labels yet.</summary>
+    internal static async Task PreviewAsync(ClusterScope scope)
+    {
+        var api = await scope.AnyApiServerAsync();
+        var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
+        await InstanceLinks.PreviewAsync(scope, api, nodes);
+        foreach (var name in scope.Plan.AllNodes.Select(node => node.Name).Where(name => !nodes.ContainsKey(name)).ToList())
+        {
+            await WaitForNodesReady.RegisterAgainAsync(scope, name);
+            nodes[name] = new() { Metadata = new() { Name = name } };
+        }
+
+        await LabelAsync(scope, api, nodes);
+    }
+
+    internal static Change Labelling(string node) => new(ChangeKind.Api, $"Labelling node '{node}'");
+
+    private static Task LabelAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
+    {
         var changes = scope.Plan.AllNodes
             .Select(planned => (planned.Name,
                 Patch: nodes.TryGetValue(planned.Name, out var node) ? NodeMarks.Compare(planned, node) : null))
             .Where(change => change.Patch is not null).ToList();
-        await scope.ChangeAsync([.. changes.Select(change => new Change(ChangeKind.Api, $"Labelling node '{change.Name}'"))], () =>
+        return scope.ChangeAsync([.. changes.Select(change => Labelling(change.Name))], () =>
             Parallel.ForEachAsync(changes, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = scope.CancellationToken },
                 async (change, token) => await api.PatchAsync($"/api/v1/nodes/{change.Name}", change.Patch!, token)));
-        return await InstanceLinks.AdvanceAsync(scope, api, nodes) ?? Progress.Done;
     }
 }
 

@@ -38,7 +38,7 @@ public sealed class PushManifest : ClusterActivity
             ?? Progress.Done;
     }
 
-    private static async Task<Progress> ToApiAsync(ClusterScope scope, string manifest)
+    internal static async Task<Progress> ToApiAsync(ClusterScope scope, string manifest)
     {
         var api = await scope.AnyApiServerAsync();
         if (!AddOnManifests.IsWanted(manifest, scope.Plan))
@@ -50,12 +50,15 @@ public sealed class PushManifest : ClusterActivity
         foreach (var expected in AddOnManifests.Render(manifest, scope.Plan, Secrets(scope, manifest)))
         {
             var isKind = expected["kind"]!.GetValue<string>() == "CustomResourceDefinition";
-            if (hasNewKinds && !isKind)
+            if (hasNewKinds && !isKind && scope.Preview is null)
                 return Progress.NotYet("The API servers do not serve the new kinds of objects yet");
             var path = ObjectPath.Of(expected);
-            if (ObjectDrift.IsAsDesired(expected, await api.GetAsync(path, scope.CancellationToken)))
+            var live = await api.GetAsync(path, scope.CancellationToken);
+            TunedFields.Keep(expected, live);
+            if (ObjectDrift.IsAsDesired(expected, live))
                 continue;
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Applying {path}")],
+            var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
+            await scope.ChangeAsync([new(ChangeKind.Api, $"Applying {path}") { Fields = fields }],
                 () => api.ApplyAsync(path, expected, scope.CancellationToken));
             hasNewKinds |= isKind;
         }
@@ -89,7 +92,7 @@ public sealed class PushManifest : ClusterActivity
         if (CertificateProfiles.ForCluster(scope.Plan).FirstOrDefault(profile => profile.Id == manifest) is not { } missing)
             return null;
         var authority = scope.Secrets.Authority(scope.Cluster, missing.Authority);
-        certificate = scope.Context.GetRequiredService<CertificateFactory>().CreateLeaf(missing, authority);
+        certificate = scope.Service<CertificateFactory>().CreateLeaf(missing, authority);
         scope.Secrets.SaveCertificates(scope.Cluster, CertificateHolders.People, held.Append(new(manifest, certificate)).ToDictionary());
         return certificate;
     }

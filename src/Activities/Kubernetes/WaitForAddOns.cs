@@ -21,7 +21,7 @@ public sealed class WaitForAddOns : ClusterActivity
             .Where(manifest => manifest["kind"]!.GetValue<string>() == "Deployment"))
         {
             var live = await api.GetAsync(ObjectPath.Of(desired), scope.CancellationToken);
-            var (available, replicas) = (Count(live?["status"]?["availableReplicas"]), Count(desired["spec"]!["replicas"]));
+            var (available, replicas) = (Count(live?["status"]?["availableReplicas"]), Count((live ?? desired)["spec"]!["replicas"]));
             var name = desired["metadata"]!["name"];
             if (available < replicas)
                 waiting.Add($"'{name}' has {available} of {replicas} replicas{await WhyAsync(scope, api, desired)}");

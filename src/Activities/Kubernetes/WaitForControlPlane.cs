@@ -6,7 +6,10 @@ namespace Masterplan.Activities.Kubernetes;
     DisplayName = "Wait for control plane")]
 public sealed class WaitForControlPlane : ClusterActivity
 {
-    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope) =>
+        await ObstacleAsync(scope) is { } obstacle ? Progress.NotYet(obstacle) : Progress.Done;
+
+    internal static async Task<string?> ObstacleAsync(ClusterScope scope)
     {
         var faults = (await EtcdObserver.FaultsAsync(scope)).ToList();
         foreach (var master in scope.Plan.Masters)
@@ -16,6 +19,6 @@ public sealed class WaitForControlPlane : ClusterActivity
                 faults.Add($"the API server of '{master.Name}' is not ready");
         }
 
-        return faults.Count == 0 ? Progress.Done : Progress.NotYet($"The control plane is not healthy: {string.Join("; ", faults)}");
+        return faults.Count == 0 ? null : $"The control plane is not healthy: {string.Join("; ", faults)}";
     }
 }

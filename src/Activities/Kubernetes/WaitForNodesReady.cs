@@ -12,10 +12,24 @@ public sealed class WaitForNodesReady : ClusterActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var wanted = scope.Context.Get(Nodes) is { Count: > 0 } named ? named : [.. scope.Plan.AllNodes.Select(node => node.Name)];
-        var unready = (await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken)).Unready(wanted);
+        var nodes = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
+        foreach (var missing in wanted.Except(nodes.Select(node => node.Name())))
+            await RegisterAgainAsync(scope, missing);
+        var unready = nodes.Unready(wanted);
         return unready is [var (name, why), ..]
             ? Progress.NotYet($"{wanted.Count - unready.Count} of {wanted.Count} nodes are Ready; '{name}': {why}")
             : Progress.Done;
+    }
+
+    /// <summary>A kubelet registers only when it starts. One that this run has started needs only time.</summary>
+    internal static async Task RegisterAgainAsync(ClusterScope scope, string name)
+    {
+        var restart = $"{name}: {NodeUnits.Kubelet}";
+        if (await scope.Service<ChangeLog>().CountAsync(scope.Run, restart, scope.CancellationToken) > 0
+            || (await scope.NodeAsync(name)).ConfiguredAt is null)
+            return;
+        await using var node = await scope.OpenAsync(name);
+        await scope.RestartAsync(node, [NodeUnits.Kubelet]);
     }
 }
 

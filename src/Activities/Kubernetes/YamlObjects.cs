@@ -67,6 +67,14 @@ public static class ObjectDrift
         _ => false,
     };
 
+    /// <summary>The paths of the fields that are not as desired, without their values.</summary>
+    internal static IEnumerable<string> Differences(JsonNode? desired, JsonNode? live, string path = "") => (desired, live) switch
+    {
+        (JsonObject w, JsonObject l) => w.SelectMany(member => Differences(member.Value, l[member.Key], $"{path}.{member.Key}")),
+        (JsonArray w, JsonArray l) when w.Count == l.Count => w.SelectMany((item, at) => Differences(item, l[at], $"{path}[{at}]")),
+        _ => IsAsDesired(desired, live) ? [] : [path.TrimStart('.')],
+    };
+
     /// <summary>The server omits empty fields.</summary>
     private static bool IsEmpty(JsonNode? node) => node switch
     {

@@ -9,33 +9,67 @@ public sealed class ConfigureNode : NodeActivity
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        var desired = await scope.ConfigurationAsync(name);
         await using var node = await scope.OpenAsync(name);
-        var found = await node.InspectAsync(desired.Paths, scope.CancellationToken);
-        CheckSharedKeys(name, desired, found);
-        if (desired.AllFiles.Any(file => found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256))
-        {
-            await OutdatedRecords.AdoptKeysAsync(scope, node);
-            await OutdatedRecords.AdoptVersionAsync(scope, node);
-            desired = await scope.ConfigurationAsync(name);
-        }
-
-        var changes = NodeChanges.Compare(desired, found);
-        var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
+        var (desired, changes) = await CompareAsync(scope, node);
+        var memory = await scope.NodeAsync(name);
         if (memory.ConfiguredAt is not null && (Disrupts(scope.Plan.Node(name), changes) || await IsInTurnAsync(scope, name)))
             return await ChangeInTurnAsync(scope, node, desired, changes);
+        await ApplyAsync(scope, node, desired, changes);
         var early = changes.StaticPods.Where(pod => memory.EtcdJoins is null || pod.Name == StaticPods.Etcd).ToList();
-        await ApplyAsync(scope, node, desired, changes, early);
+        await WriteAsync(scope, node, memory, early);
         if (memory.EtcdJoins is not null && await JoinEtcd.PromoteAsync(scope, node) is { } joining)
             return joining;
-        if (early.Count < changes.StaticPods.Count)
-            await node.UploadAsync([.. changes.StaticPods.Except(early).Select(pod => pod.Manifest)], scope.CancellationToken);
+        await WriteAsync(scope, node, memory, [.. changes.StaticPods.Except(early)]);
         await RememberAsync(scope, name);
         return Progress.Done;
     }
 
+    /// <summary>The changes of a run, without its waits.</summary>
+    internal static async Task PreviewAsync(ClusterScope scope, string name)
+    {
+        await using var node = await scope.OpenAsync(name);
+        var (desired, changes) = await CompareAsync(scope, node);
+        var memory = await scope.NodeAsync(name);
+        await ApplyAsync(scope, node, desired, changes);
+        if (memory.ConfiguredAt is not null && Disrupts(scope.Plan.Node(name), changes))
+            await StaticPodChange.ReplaceAsync(scope, node, desired.StaticPods);
+        else
+            await WriteAsync(scope, node, memory, changes.StaticPods);
+    }
+
+    /// <summary>Later steps of the preview find the node's new machine in service.</summary>
+    internal static async Task PreviewSuccessorAsync(ClusterScope scope, string name)
+    {
+        await PreviewAsync(scope, name);
+        await RememberAsync(scope, name);
+        scope.Preview!.Part<AssumedFiles>().OfNode[name] = [.. (await scope.ConfigurationAsync(name)).AllFiles];
+    }
+
+    private static async Task<(NodeConfiguration Desired, NodeChanges Changes)> CompareAsync(ClusterScope scope, INode node)
+    {
+        var desired = await scope.ConfigurationAsync(node.Name);
+        var found = (await node.InspectAsync(desired.Paths, scope.CancellationToken)).ToDictionary();
+        CheckSharedKeys(node.Name, desired, found);
+        if (desired.AllFiles.Any(file => found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256))
+        {
+            await OutdatedRecords.AdoptKeysAsync(scope, node);
+            await OutdatedRecords.AdoptVersionAsync(scope, node);
+            desired = await scope.ConfigurationAsync(node.Name);
+        }
+
+        foreach (var mark in await NodeBinaries.UpdateAsync(scope, node, desired))
+            found[mark.Path] = mark.Fact;
+        return (desired, NodeChanges.Compare(desired, found));
+    }
+
+    /// <summary>On a node in service, a new manifest restarts its pod.</summary>
+    private static Task WriteAsync(ClusterScope scope, INode node, NodeRow memory, IReadOnlyList<StaticPod> pods) =>
+        memory.ConfiguredAt is null
+            ? scope.UploadAsync(node, [.. pods.Select(pod => pod.Manifest)])
+            : StaticPodChange.StartAsync(scope, node, pods);
+
     /// <summary>Shared keys never change. If a node has others, the secret store has the wrong ones.</summary>
-    private static void CheckSharedKeys(string node, NodeConfiguration desired, IReadOnlyDictionary<string, FileFact> found)
+    private static void CheckSharedKeys(string node, NodeConfiguration desired, Dictionary<string, FileFact> found)
     {
         var other = desired.Files.FirstOrDefault(
             file => (file.Path.EndsWith("ca.crt", StringComparison.Ordinal) || file.Path.EndsWith("/sa.key", StringComparison.Ordinal))
@@ -83,7 +117,7 @@ public sealed class ConfigureNode : NodeActivity
         }
 
         // Files must exist before pods restart, and infra-etcd must run again before a pod stops.
-        await ApplyAsync(scope, node, desired, changes, []);
+        await ApplyAsync(scope, node, desired, changes);
         if (RestartsEtcd(changes))
             return Progress.NotYet($"infra-etcd on '{node.Name}' is restarting");
         foreach (var pods in desired.StaticPods.GroupBy(pod => pod.ChangesAlone ? pod.Name : ""))
@@ -114,8 +148,7 @@ public sealed class ConfigureNode : NodeActivity
 
     private static bool RestartsEtcd(NodeChanges changes) => changes.Units.Any(unit => unit.Name == NodeUnits.InfraEtcd);
 
-    private static async Task ApplyAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes,
-        IReadOnlyList<StaticPod> pods)
+    private static async Task ApplyAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
         var units = changes.Units.Select(unit => unit.File).ToList();
         if (units.Count > 0)
@@ -132,17 +165,16 @@ public sealed class ConfigureNode : NodeActivity
         if (units.Count > 0)
             await node.DeleteAsync([.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
         await scope.RemoveAsync(node, await node.StrayPathsAsync(desired, scope.CancellationToken));
-        await scope.UploadAsync(node, [.. pods.Select(pod => pod.Manifest)]);
     }
 
     private static async Task RememberAsync(ClusterScope scope, string name)
     {
-        var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
+        var memory = await scope.NodeAsync(name);
         if (memory is { ConfiguredAt: not null, Version: not null })
             return;
         var (version, now) = ((await scope.VersionAsync(memory)).ToString(), scope.Clock.GetUtcNow());
         var masters = memory.ConfiguredAt is null ? JsonSerializer.Serialize(await scope.MasterAddressesAsync()) : memory.FirstMasters;
-        await scope.Registry.RememberAsync(scope.Cluster, name, row =>
-            (row.ConfiguredAt, row.Version, row.FirstMasters) = (row.ConfiguredAt ?? now, version, masters), scope.CancellationToken);
+        await scope.RememberAsync(
+            name, row => (row.ConfiguredAt, row.Version, row.FirstMasters) = (row.ConfiguredAt ?? now, version, masters));
     }
 }

@@ -16,19 +16,22 @@ public sealed class IssueCertificate : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var node = scope.Context.Get(Node) ?? "";
+        await IssueAsync(scope, scope.Context.Get(Node) ?? "", scope.Context.Get(RenewBefore));
+        return Progress.Done;
+    }
+
+    internal static async Task IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
+    {
         var holder = node.Length == 0 ? CertificateHolders.People : node;
         var profiles = node.Length == 0
             ? CertificateProfiles.ForCluster(scope.Plan)
             : await ProfilesAsync(scope, await scope.LaunchedAsync(node));
-        var factory = scope.Context.GetRequiredService<CertificateFactory>();
+        var factory = scope.Service<CertificateFactory>();
         var held = scope.Secrets.Certificates(scope.Cluster, holder);
-        var renewBefore = scope.Context.Get(RenewBefore);
         var wanted = profiles.ToDictionary(profile => profile.Id,
             profile => Keep(profile) ?? factory.CreateLeaf(profile, Authority(scope, profile)), StringComparer.Ordinal);
         if (wanted.Count != held.Count || wanted.Any(pair => !held.TryGetValue(pair.Key, out var before) || before != pair.Value))
             scope.Secrets.SaveCertificates(scope.Cluster, holder, wanted);
-        return Progress.Done;
 
         IssuedCertificate? Keep(CertificateProfile profile) =>
             held.TryGetValue(profile.Id, out var certificate) && CertificateFacts.Read(certificate.Certificate) is var facts

@@ -9,7 +9,7 @@ public static class ClusterScopeExtensions
         var authorities = Enum.GetValues<CertificateAuthorityName>()
             .ToDictionary(authority => authority, authority => scope.Secrets.Authority(scope.Cluster, authority).Certificate);
         var isMaster = node.Role == NodeRole.Master;
-        var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
+        var memory = await scope.NodeAsync(name);
         return NodeConfigurationRenderer.Render(new(
             scope.Plan,
             node,
@@ -67,8 +67,7 @@ public static class ClusterScopeExtensions
     }
 
     public static async Task<string> ElasticIpAsync(this ClusterScope scope) =>
-        (await scope.Ledger.FindAsync(scope.Cluster, ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription,
-            scope.CancellationToken))?.Address
+        (await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription))?.Address
         ?? throw new NodeException(
             $"Cluster '{scope.Cluster}' has no elastic IP yet. Run `masterplan bootstrap {scope.Cluster}` to reserve it.",
             isTransient: true);
@@ -78,19 +77,37 @@ public static class ClusterScopeExtensions
 
     public static async Task<INode> OpenAsync(this ClusterScope scope, LedgerEntry entry)
     {
+        if (scope.Preview is not { } preview)
+            return await ConnectAsync(scope, entry);
+        if (preview.Closed.TryGetValue(entry.Name, out var why))
+            throw new NodeException(why, isTransient: true);
+        // A machine that has never answered has none of the cluster's files.
+        var hasAnswered = (await scope.NodeAsync(entry.Name)).HostKey is not null;
+        var assumed = preview.Part<AssumedFiles>().OfNode.GetValueOrDefault(entry.Name) ?? [];
+        return new PreviewNode(entry.Name, hasAnswered ? await ConnectAsync(scope, entry) : null, assumed);
+    }
+
+    /// <summary>In a preview, only the masters that exist and can be asked.</summary>
+    internal static async Task<IReadOnlyList<KeyValuePair<string, string>>> PresentMastersAsync(this ClusterScope scope) =>
+    [
+        .. (await scope.MasterAddressesAsync())
+            .Where(master => !scope.IsAssumed(master.Key) && scope.Preview?.Closed.ContainsKey(master.Key) != true),
+    ];
+
+    private static async Task<INode> ConnectAsync(ClusterScope scope, LedgerEntry entry)
+    {
         var node = entry.Name;
         var target = new NodeTarget(scope.Cluster, node, entry.SshAddress!, scope.Secrets.SshKey(scope.Cluster));
         if (entry.Address is null)
         {
-            var attached = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken))
-                .Where(held => held.PrivateAddress is not null);
+            var attached = (await scope.HeldAsync()).Where(held => held.PrivateAddress is not null && !scope.IsAssumed(held.Name));
             target = target with { Masters = NodeTarget.MastersOf(scope.Plan, attached, scope.Secrets) };
             if (target.Masters.Count == 0)
                 throw new NodeException($"Node '{node}' has no public address, and no master is in its private network yet.",
                     isTransient: true);
         }
 
-        return await scope.Context.GetRequiredService<INodeConnector>().OpenAsync(target, scope.CancellationToken);
+        return await scope.Service<INodeConnector>().OpenAsync(target, scope.CancellationToken);
     }
 
     /// <summary>Acts on nodes side by side, and on all of them even if some fail. Waits for those that are not done.</summary>
@@ -115,10 +132,11 @@ public static class ClusterScopeExtensions
     }
 
     public static async Task<KubernetesVersion> VersionAsync(this ClusterScope scope, string node) =>
-        await scope.VersionAsync(await scope.Registry.NodeAsync(scope.Cluster, node, scope.CancellationToken));
+        await scope.VersionAsync(await scope.NodeAsync(node));
 
     public static async Task<KubernetesVersion> VersionAsync(this ClusterScope scope, NodeRow node) =>
-        KubernetesVersion.Parse(node.Version ?? (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version);
+        KubernetesVersion.Parse(node.Version ?? (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))?.Version
+            ?? scope.Plan.Spec.Kubernetes.Version);
 
     public static async Task UploadAsync(this ClusterScope scope, INode node, IReadOnlyList<NodeFile> files)
     {

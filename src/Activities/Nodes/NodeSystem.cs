@@ -83,6 +83,9 @@ public interface INode : IAsyncDisposable
 
     /// <summary>Returns false if the node already had the file with this SHA-512.</summary>
     Task<bool> FetchAsync(NodeArtifact artifact, CancellationToken cancellationToken = default);
+
+    /// <summary>The address from which the node sees this connection come. Null if that is unknown.</summary>
+    Task<string?> ClientAddressAsync(CancellationToken cancellationToken = default) => Task.FromResult<string?>(null);
 }
 
 public interface INodeConnector

@@ -16,7 +16,7 @@ internal static class OutdatedRecords
         if (used.All(key => stored.Any(known => known.Secret == key.Secret)))
             return;
         scope.Secrets.SaveEncryptionKeys(scope.Cluster, [.. used.UnionBy(stored, key => key.Secret)]);
-        scope.Context.AddExecutionLogEntry("Warning", $"Node '{node.Name}' has a newer encryption key than the records. It is stored now.");
+        scope.Warn($"Node '{node.Name}' has a newer encryption key than the records. It is stored now.");
     }
 
     /// <summary>Records the kubelet's version if it is newer. An upgrade replaces the kubelet last.</summary>
@@ -27,9 +27,9 @@ internal static class OutdatedRecords
             return;
         // A cancelled upgrade may have installed it without starting it.
         await scope.RestartAsync(node, [NodeUnits.Kubelet]);
-        await scope.Registry.RememberAsync(scope.Cluster, node.Name, row => row.Version = found.ToString(), scope.CancellationToken);
-        scope.Context.AddExecutionLogEntry("Warning", $"Node '{node.Name}' has {found}, newer than its records. It keeps that version.");
-        if ((await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken)).All(row => row.Version == found.ToString()))
+        await scope.RememberAsync(node.Name, row => row.Version = found.ToString());
+        scope.Warn($"Node '{node.Name}' has {found}, newer than its records. It keeps that version.");
+        if (scope.Preview is null && (await scope.NodesAsync()).All(row => row.Version == found.ToString()))
             await scope.Registry.SetVersionAsync(scope.Cluster, found, scope.CancellationToken);
     }
 }

@@ -45,7 +45,9 @@ public sealed class PrepareNodes : ClusterActivity
 
     internal static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
     {
-        var checksum = await scope.Context.GetRequiredService<ArtifactPins>().ResolveAsync(scope.Plan, url, scope.CancellationToken);
+        // Pinning downloads the file.
+        var checksum = scope.Preview is null
+            ? await scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, url, scope.CancellationToken) : "";
         return new(NodeArtifacts.Download(scope.Plan.Spec, url), checksum, path) { Login = scope.MirrorLogin() };
     }
 }

@@ -25,14 +25,22 @@ internal static class StaticPodChange
         foreach (var pod in old)
             await node.PullAsync(pod.Image, scope.CancellationToken);
         await scope.RemoveAsync(node, [.. old.Select(pod => pod.Manifest.Path)]);
-        var obstacles = await ObstaclesAsync(scope, node, due);
+        var obstacles = scope.Preview is null ? await ObstaclesAsync(scope, node, due) : [];
         var free = due.Except(obstacles.Select(obstacle => obstacle.Pod)).ToList();
-        var changes = free.SelectMany(
-            pod => new Change[] { new(ChangeKind.File, $"{node.Name}: {pod.Manifest.Path}"), new(ChangeKind.Restart,
-                $"{node.Name}: static pod {pod.Name}") });
-        if (free.Count > 0)
-            await scope.ChangeAsync([.. changes], () => node.UploadAsync([.. free.Select(pod => pod.Manifest)], scope.CancellationToken));
+        await StartAsync(scope, node, free);
         return Wait(node, obstacles);
+    }
+
+    /// <summary>The kubelet starts a pod, or replaces it, when it finds its manifest.</summary>
+    public static async Task StartAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
+    {
+        var changes = pods.SelectMany(pod => new Change[]
+        {
+            new(ChangeKind.File, $"{node.Name}: {pod.Manifest.Path}"),
+            new(ChangeKind.Restart, $"{node.Name}: static pod {pod.Name}"),
+        });
+        if (pods.Count > 0)
+            await scope.ChangeAsync([.. changes], () => node.UploadAsync([.. pods.Select(pod => pod.Manifest)], scope.CancellationToken));
     }
 
     /// <summary>Null once nothing is left of the pods, which get no time to finish. They stay stopped after a reboot.</summary>

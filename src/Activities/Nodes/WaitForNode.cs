@@ -33,9 +33,23 @@ public sealed class WaitForNode : NodeActivity
         }
     }
 
+    /// <summary>A new machine downloads its binaries itself, unless the mirror asks for a password.</summary>
+    internal static async Task PreviewAsync(ClusterScope scope, string name)
+    {
+        await using var node = await scope.OpenAsync(name);
+        var lacksBinaries = scope.IsAssumed(name)
+            ? scope.MirrorLogin() is not null
+            : await LacksBinariesAsync(scope, node, await UnpackingAsync(scope, node));
+        if (lacksBinaries)
+            await DownloadAsync(scope, node);
+    }
+
+    private static async Task<bool> LacksBinariesAsync(ClusterScope scope, INode node, string state) =>
+        state == "failed" || (state == "inactive" && !await WasUnpackedAsync(scope, node));
+
     private async Task<Progress> CheckAsync(ClusterScope scope, INode node, string state)
     {
-        if (state == "failed" || (state == "inactive" && !await WasUnpackedAsync(scope, node)))
+        if (await LacksBinariesAsync(scope, node, state))
             state = await DownloadAsync(scope, node);
         if (state is not ("active" or "inactive"))
             return Progress.NotYet($"Node '{node.Name}' answers; its binaries are not unpacked yet ({state})");

@@ -47,10 +47,14 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
     public Task DeleteAsync(string run, CancellationToken cancellationToken = default) => databases.UseAsync(
         database => database.Changes.Where(row => row.Run == run).ExecuteDeleteAsync(cancellationToken), cancellationToken);
 
-    private static string Word(ChangeKind kind) => kind.ToString().ToLowerInvariant();
+    internal static string Word(ChangeKind kind) => kind.ToString().ToLowerInvariant();
 }
 
-public sealed record Change(ChangeKind Kind, string What);
+public sealed record Change(ChangeKind Kind, string What)
+{
+    /// <summary>For a plan: the fields of an existing object that differ. Null if the change is not that of an existing object.</summary>
+    public IReadOnlyList<string>? Fields { get; init; }
+}
 
 public enum ChangeKind
 {

@@ -230,9 +230,14 @@ public sealed class NodeRow
     public IReadOnlyDictionary<string, string> ReadEtcdJoins() =>
         EtcdJoins is { } json ? JsonSerializer.Deserialize<Dictionary<string, string>>(json)! : new Dictionary<string, string>();
 
+    /// <summary>Whether this machine or an earlier one of the node was configured. Format 0 stored no first masters.</summary>
+    internal bool WasConfigured() => FirstMasters is not null || ConfiguredAt is not null;
+
     /// <summary>The successor of an etcd member has to join the others.</summary>
     public void ForgetMachine(bool isMember)
     {
+        if (WasConfigured())
+            FirstMasters ??= "[]";
         if (isMember && (ConfiguredAt is not null || EtcdJoins is not null))
             EtcdJoins = "{}";
         (HostKey, ConfiguredAt) = (null, null);

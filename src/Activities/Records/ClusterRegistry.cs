@@ -48,6 +48,10 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
             row = new() { Name = next.Spec.Name, SpecYaml = "", Version = next.Spec.Kubernetes.Version, CreatedAt = clock.GetUtcNow() };
             database.Clusters.Add(row);
         }
+        else if (row.Resolved != next.Resolved && row.ReadSpec().LastKnown is { } current)
+        {
+            await MachineChanges.AddAsync(database, current, next.Spec, cancellationToken);
+        }
 
         (row.SpecYaml, row.Resolved) = (next.Yaml, next.Resolved);
         await database.SaveChangesAsync(cancellationToken);
@@ -118,12 +122,14 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await database.Nodes.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await database.ArtifactPins.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await database.DisruptionLocks.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
+        var due = MachineChanges.FolderOf(cluster);
+        await database.Documents.Where(row => row.Name.StartsWith(due)).ExecuteDeleteAsync(cancellationToken);
         await database.Backups.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await CopyFailures.ClearAsync(database, cluster, cancellationToken);
         await database.Clusters.Where(row => row.Name == cluster).ExecuteDeleteAsync(cancellationToken);
     }
 
-    private static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
+    internal static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
 }
 
 public static class ClusterRowExtensions

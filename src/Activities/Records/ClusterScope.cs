@@ -1,14 +1,27 @@
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Masterplan.Activities.Records;
 
-public sealed class ClusterScope(ActivityExecutionContext context, ClusterPlan plan, CancellationToken cancellationToken)
+public sealed class ClusterScope
 {
-    public ActivityExecutionContext Context { get; } = context;
+    private readonly ActivityExecutionContext? _context;
 
-    public ClusterPlan Plan { get; } = plan;
+    public ClusterScope(ActivityExecutionContext context, ClusterPlan plan, CancellationToken cancellationToken) =>
+        (_context, Plan, Run, CancellationToken) = (context, plan, RunOf(context), cancellationToken);
+
+    internal ClusterScope(Preview preview, ClusterPlan plan, CancellationToken cancellationToken) =>
+        (Preview, Plan, Run, CancellationToken) = (preview, plan, "", cancellationToken);
+
+    public ActivityExecutionContext Context => _context ?? throw new InvalidOperationException("A preview executes no activity.");
+
+    /// <summary>Null in a run.</summary>
+    internal Preview? Preview { get; }
+
+    public ClusterPlan Plan { get; }
 
     public string Cluster => Plan.Name;
 
-    public string Run { get; } = RunOf(context);
+    public string Run { get; }
 
     /// <summary>Child workflows receive the run that a person or schedule started as their input "Run".</summary>
     public static string RunOf(ActivityExecutionContext context) =>
@@ -27,21 +40,24 @@ public sealed class ClusterScope(ActivityExecutionContext context, ClusterPlan p
 
     public string Step => Context.Activity.Id ?? Context.Activity.Type;
 
-    public CancellationToken CancellationToken { get; } = cancellationToken;
+    public CancellationToken CancellationToken { get; }
 
     public Tempo Tempo => Tempo.Of(Context);
 
-    public TimeProvider Clock => Context.GetRequiredService<TimeProvider>();
+    public TimeProvider Clock => Service<TimeProvider>();
 
-    public IExoscaleApi Cloud => Context.GetRequiredService<IClouds>().Zone(Plan.Spec.Zone);
+    public IExoscaleApi Cloud => Service<IClouds>().Zone(Plan.Spec.Zone);
 
-    public ResourceLedger Ledger => Context.GetRequiredService<ResourceLedger>();
+    public ResourceLedger Ledger => Service<ResourceLedger>();
 
-    public ClusterRegistry Registry => Context.GetRequiredService<ClusterRegistry>();
+    public ClusterRegistry Registry => Service<ClusterRegistry>();
 
-    public DisruptionLock DisruptionLock => Context.GetRequiredService<DisruptionLock>();
+    public DisruptionLock DisruptionLock => Service<DisruptionLock>();
 
-    public ClusterSecrets Secrets => Context.GetRequiredService<ClusterSecrets>();
+    public ClusterSecrets Secrets => Preview?.Secrets ?? Service<ClusterSecrets>();
+
+    internal T Service<T>() where T : notnull =>
+        Preview is null ? Context.GetRequiredService<T>() : Preview.Services.GetRequiredService<T>();
 
     /// <summary>A step with the retired input "Node" means one node. An empty value is an error, and never means all.</summary>
     internal IReadOnlyList<PlannedNode> NamedOrAll(Input<string>? node, IEnumerable<PlannedNode> all) =>
@@ -55,13 +71,47 @@ public sealed class ClusterScope(ActivityExecutionContext context, ClusterPlan p
             return true;
         });
 
-    public Task<T> ChangeAsync<T>(IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade = null) =>
-        Context.GetRequiredService<ChangeLog>().MakeAsync(Run, Cluster, changes, make, isMade, CancellationToken);
+    /// <summary>A preview lists the changes, and returns the default value.</summary>
+    public Task<T> ChangeAsync<T>(IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade = null)
+    {
+        if (Preview is null)
+            return Service<ChangeLog>().MakeAsync(Run, Cluster, changes, make, isMade, CancellationToken);
+        foreach (var change in changes)
+            Preview.Changes.Enqueue(change);
+        return Task.FromResult<T>(default!);
+    }
 
-    public Task RecordAsync(string kind, string name, string id, string? address = null, string? privateAddress = null) =>
-        Ledger.RecordAsync(Cluster, kind, name, Run, id, address, privateAddress, CancellationToken);
+    public async Task RecordAsync(string kind, string name, string id, string? address = null, string? privateAddress = null)
+    {
+        if (Preview is null)
+        {
+            await Ledger.RecordAsync(Cluster, kind, name, Run, id, address, privateAddress, CancellationToken);
+            return;
+        }
 
-    public Task<LedgerEntry?> FindInstanceAsync(string node) => Ledger.FindAsync(Cluster, ResourceKinds.Instance, node, CancellationToken);
+        var known = await this.FindAsync(kind, name);
+        var entry = new LedgerEntry(kind, name, id, address ?? known?.Address, Run);
+        Preview.Put(kind, name, entry with { PrivateAddress = privateAddress ?? known?.PrivateAddress });
+    }
+
+    public Task<LedgerEntry?> FindInstanceAsync(string node) => this.FindAsync(ResourceKinds.Instance, node);
+
+    internal void Warn(string warning)
+    {
+        if (Preview is null)
+            Context.AddExecutionLogEntry("Warning", warning);
+        else
+            Preview.Warnings.Enqueue(warning);
+    }
+
+    /// <summary>A difference from the spec that the run leaves as it is.</summary>
+    internal void ReportDrift(string drift)
+    {
+        if (Preview is null)
+            Warn(drift);
+        else
+            Preview.Drift.Enqueue(drift);
+    }
 }
 
 public interface IClouds

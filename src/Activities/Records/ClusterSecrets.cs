@@ -52,6 +52,8 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
 
     public SshKey SshKey(string cluster) => GetOrCreate(cluster, Ssh, () => Records.SshKey.Create($"masterplan@{cluster}"));
 
+    internal SshKey? FindSshKey(string cluster) => Find<SshKey>(cluster, Ssh);
+
     public VolumeKey? FindVolumeKey(string cluster) => Find<VolumeKey>(cluster, Volumes);
 
     public void SaveVolumeKey(string cluster, VolumeKey key) => Save(cluster, Volumes, key);

@@ -23,6 +23,9 @@ internal sealed class RecordQueries
     public Func<ClusterDatabase, string, IAsyncEnumerable<ArtifactPinRow>> Pins { get; } = EF.CompileAsyncQuery(
         (ClusterDatabase database, string cluster) => database.ArtifactPins.AsNoTracking().Where(row => row.Cluster == cluster));
 
+    public Func<ClusterDatabase, string, IAsyncEnumerable<DocumentRow>> Documents { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string prefix) => database.Documents.AsNoTracking().Where(row => row.Name.StartsWith(prefix)));
+
     public Func<ClusterDatabase, string, SecretRow?> Secret { get; } = EF.CompileQuery(
         (ClusterDatabase database, string name) => database.Secrets.AsNoTracking().FirstOrDefault(row => row.Name == name));
 

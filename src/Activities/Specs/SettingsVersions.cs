@@ -17,6 +17,7 @@ internal static class SettingsVersions
         (3, "Pods cannot reach the metadata server, unless they use the host's network."),
         (3, "Approved CertificateSigningRequests get certificates from a separate authority, which the API servers trust."),
         (3, "The keys of service account tokens are announced at the cluster's endpoint."),
+        (3, "CoreDNS imports your own zones and settings from the ConfigMap coredns-custom."),
     ];
 
     /// <summary>What a cluster gains between two versions, one sentence each.</summary>
@@ -34,6 +35,8 @@ internal static class SettingsVersions
     public static bool GuardsIngress(this ClusterSpec spec) => spec.SettingsVersion >= 3;
 
     public static bool HidesMetadata(this ClusterSpec spec) => spec.SettingsVersion >= 3;
+
+    public static bool ImportsDnsZones(this ClusterSpec spec) => spec.SettingsVersion >= 3;
 
     public static bool SignsRequests(this ClusterSpec spec) => spec.SettingsVersion >= 3;
 

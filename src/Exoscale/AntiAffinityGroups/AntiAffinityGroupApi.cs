@@ -6,6 +6,8 @@ public sealed record AntiAffinityGroup
 
     public string Name { get; init; } = "";
 
+    public string? Description { get; init; }
+
     public IReadOnlyList<ResourceRef> Instances { get; init; } = [];
 }
 

@@ -5,6 +5,8 @@ public sealed record PrivateNetwork(Guid Id, string Name)
     /// <summary>The first address that its DHCP server assigns. Null if it has none.</summary>
     public string? StartIp { get; init; }
 
+    public string? Netmask { get; init; }
+
     public DhcpOptions? Options { get; init; }
 
     public IReadOnlyList<DhcpLease> Leases { get; init; } = [];

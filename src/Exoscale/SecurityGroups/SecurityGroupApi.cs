@@ -97,6 +97,8 @@ public sealed record SecurityGroup
 
     public string Name { get; init; } = "";
 
+    public string? Description { get; init; }
+
     public IReadOnlyList<SecurityGroupRule> Rules { get; init; } = [];
 }
 

@@ -1,7 +1,10 @@
 namespace Masterplan.Exoscale.Templates;
 
 /// <summary>Names are not unique. Public templates get new ids with each refresh. Private ones may have no default user.</summary>
-public sealed record Template(Guid Id = default, string Name = "", string? DefaultUser = null, DateTimeOffset? CreatedAt = null);
+public sealed record Template(Guid Id = default, string Name = "", string? DefaultUser = null, DateTimeOffset? CreatedAt = null)
+{
+    public string? Description { get; init; }
+}
 
 /// <summary>The URL must be a public QCOW2 image, uncompressed, with a virtual size of at least 10 GiB. The checksum is its MD5 in
 /// hexadecimal.</summary>

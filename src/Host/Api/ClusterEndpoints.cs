@@ -16,7 +16,7 @@ internal static class ClusterEndpoints
             "A cluster: nodes, etcd members, security groups, certificates, the disruption lock and the runs under way. What was seen "
                 + "of it may be some seconds old, unless the query has fresh=true.", 404);
         api.MapPost("/clusters/{name}/plan", PlanAsync).Audited("Plan a cluster", AccessRole.Operator)
-            .Answers<BootstrapPreview>("What a bootstrap would make, and how long it must wait at the least. Changes nothing.", 400);
+            .Answers<BootstrapPreview>("What a bootstrap would create, change, restart, revert and delete. Changes nothing.", 400);
         api.MapPost("/clusters/{name}/artifacts", ArtifactsAsync).Answers<ClusterArtifacts>(
             "The binaries and images that a cluster's nodes download. The cluster may not exist yet. Changes nothing.", 400);
         api.MapGet("/clusters/{name}/upgrade-check", CheckUpgradeAsync).Demand(AccessRole.Operator)
@@ -105,10 +105,13 @@ internal static class ClusterEndpoints
             : Unknown(name);
 
     private static async Task<IResult> PlanAsync(string name, PlanRequest request, HttpContext context, BootstrapPreviews previews,
+        [Description("Whether to skip the look at a cluster whose spec stays the same.")] bool? onlyChanged,
         CancellationToken cancellationToken)
     {
         context.Concerns(name);
-        return Results.Ok(await previews.ReadAsync(name, request.ToYaml(), request.AdoptDefaults, cancellationToken));
+        var input = RunInput.Of(name, (ClusterWorkflows.Spec, request.ToYaml()), (ClusterWorkflows.AdoptDefaults, request.AdoptDefaults),
+            (ClusterWorkflows.StartEmpty, request.StartEmpty));
+        return Results.Ok(await previews.ReadAsync(input, onlyChanged == true, cancellationToken));
     }
 
     private static IResult LogIn(string name, string host, RegistryLogin login, HttpContext context, ClusterSecrets secrets)
@@ -239,7 +242,10 @@ internal sealed record PlanRequest(
     [property: Description("The cluster's spec, as an object or as YAML in a text; the one known, or the "
         + "defaults, if unset.")] JsonNode? Spec = null,
     [property: Description("Whether versions and images that the spec does not name become those of this release.")]
-    bool AdoptDefaults = false)
+    bool AdoptDefaults = false,
+    [property: Description("Whether a cluster that has lost all masters starts again without its objects.")]
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    bool StartEmpty = false)
 {
     /// <summary>JSON is YAML.</summary>
     public string ToYaml() => Spec switch

@@ -1,13 +1,32 @@
+using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Pki;
 
 namespace Masterplan.Host.Clusters;
 
-/// <summary>The cloud resources that a bootstrap would create, and its longest chain of waits.</summary>
+/// <summary>What a bootstrap would do, and its longest chain of waits.</summary>
 internal sealed record BootstrapPreview(string Cluster, string Zone, string Version, int Masters, int Workers, IReadOnlyList<string> Create,
     IReadOnlyList<BootstrapPreview.Link> Chain)
 {
     /// <summary>The members that differ from the stored spec.</summary>
     public IReadOnlyList<string> Changes { get; init; } = [];
+
+    /// <summary>"rehearsal" or "exoscale".</summary>
+    public string? Cloud { get; init; }
+
+    /// <summary>What a run destroys for good.</summary>
+    public IReadOnlyList<string> Losses { get; init; } = [];
+
+    /// <summary>Every change that a run would record: those of the whole cluster, then those of each node.</summary>
+    public IReadOnlyList<PlannedStep> Steps { get; init; } = [];
+
+    /// <summary>What differs from the spec, and is left as it is.</summary>
+    public IReadOnlyList<string> Drift { get; init; } = [];
+
+    /// <summary>What could not be compared, with the reason.</summary>
+    public IReadOnlyList<string> Unreached { get; init; } = [];
+
+    /// <summary>The errors at which a run would stop.</summary>
+    public IReadOnlyList<string> Obstacles { get; init; } = [];
 
     /// <summary>What is allowed, but may not be intended.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -23,37 +42,69 @@ internal sealed record BootstrapPreview(string Cluster, string Zone, string Vers
     internal sealed record Link(string What, double Seconds);
 }
 
+/// <summary>Whether the published version of a shipped workflow is a user's edit.</summary>
+internal delegate Task<bool> IsWorkflowEdited(string id);
+
 internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedger ledger, ClusterObservations observations,
-    IKubernetesClients kubernetes)
+    IKubernetesClients kubernetes, BootstrapPlanner planner, IsWorkflowEdited isEdited)
 {
     private const string Incomparable =
         "The stored spec cannot be read, so changes cannot be shown. Check that this is the cluster's spec.";
 
-    public async Task<BootstrapPreview> ReadAsync(string cluster, string spec, bool adoptsDefaults, CancellationToken cancellationToken)
+    /// <summary>The workflows whose steps the planner previews.</summary>
+    private static readonly string[] Previewed =
+        ["cluster-bootstrap", "node-launch", "master-configure", "worker-configure", "master-replace", "worker-replace"];
+
+    /// <summary>With <paramref name="onlyChanged"/>, a cluster whose spec stays the same is not looked at.</summary>
+    public async Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken)
     {
-        var input = RunInput.Of(cluster, (ClusterWorkflows.Spec, spec), (ClusterWorkflows.AdoptDefaults, adoptsDefaults));
+        var cluster = input.Text(ClusterWorkflows.Cluster);
         var checks = new ClusterChecks(services, input, cancellationToken);
         await checks.SameCloudAsync();
+        await checks.SecretsAsync();
         var plan = await checks.BootstrapAsync();
         var known = await services.GetRequiredService<ClusterRegistry>().FindAsync(cluster, cancellationToken);
         var current = known?.ReadSpec().LastKnown;
-        var next = SpecRevision.Revise(known, cluster, new(spec) { AdoptsDefaults = adoptsDefaults });
+        var next = SpecRevision.Revise(known, cluster, checks.Request);
         var after = new StoredSpec(cluster, next.Yaml, next.Resolved, plan.Spec.Kubernetes.Version);
         var problems = new[] { after.Problem, known is not null && current is null ? Incomparable : null }.OfType<string>();
-        var replaced = current is null ? []
-            : await ChangedWorkers.FindAsync(services.GetRequiredService<IClouds>(), ledger, plan, cancellationToken);
+        var changes = current is null ? [] : SpecChanges.Between(current, plan.Spec);
+        var startsEmpty = input.Flag(ClusterWorkflows.StartEmpty);
+        var found = onlyChanged && changes.Count == 0 && !startsEmpty
+            ? new([], [], [])
+            : await planner.PlanAsync(plan, startsEmpty, cancellationToken);
         var policies = current is { AddOns.NetworkPolicies: false } && plan.Spec.AddOns.NetworkPolicies
             ? await PoliciesAsync(plan, cancellationToken) : [];
-        var held = (await ledger.ListAsync(cluster, cancellationToken)).Where(entry => entry.IsMade)
-            .Select(entry => (entry.Kind, entry.Name));
-        var missing = plan.Resources.Except(held).Select(resource => $"{resource.Kind} {resource.Name}").ToList();
         return new(plan.Name, plan.Spec.Zone, known?.Version ?? plan.Spec.Kubernetes.Version, plan.Masters.Count, plan.Workers.Count,
-            missing, missing.Count == 0 ? [] : Chain(plan))
+            found.Created, found.Created.Count == 0 ? [] : Chain(plan))
         {
-            CostPerMonth = ClusterCost.PerMonth(plan), NewerDefaults = after.NewerDefaults(),
-            Warnings = [.. problems, .. after.Warnings(), .. UpdateWarnings(current, plan.Spec), .. Warnings(plan, replaced, policies)],
-            Changes = current is null ? [] : SpecChanges.Between(current, plan.Spec),
+            Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
+            CostPerMonth = ClusterCost.PerMonth(plan),
+            NewerDefaults = after.NewerDefaults(),
+            Changes = changes,
+            Losses = found.Losses,
+            Steps = found.Steps,
+            Drift = found.Drift,
+            Unreached = found.Unreached,
+            Obstacles = found.Obstacles,
+            Warnings =
+            [
+                .. problems, .. after.Warnings(), .. UpdateWarnings(current, plan.Spec), .. Warnings(plan, found.Replaced, policies),
+                .. found.Warnings, .. await EditsAsync(),
+            ],
         };
+    }
+
+    private async Task<IReadOnlyList<string>> EditsAsync()
+    {
+        var warnings = new List<string>();
+        foreach (var id in Previewed)
+        {
+            if (await isEdited(id))
+                warnings.Add($"The workflow '{id}' was edited here. The plan shows the steps of the shipped version.");
+        }
+
+        return warnings;
     }
 
     private IEnumerable<string> UpdateWarnings(ClusterSpec? current, ClusterSpec wanted)
@@ -68,19 +119,15 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
         if (SpecChanges.OfSettings(current, wanted) is { Count: > 0 } effects)
             yield return $"settingsVersion {wanted.SettingsVersion} restarts the control plane, one master at a time, and the kubelets. "
                 + $"Ingress connections may be closed once. Afterwards: {string.Join(' ', effects)}";
-        if (OfLaunch(current) != OfLaunch(wanted))
-            yield return "Only new nodes get the new versions of infra-etcd, flannel, the CNI plugins and the operating system's image. "
-                + "Existing nodes keep theirs until they are replaced.";
-
-        static (string, string, string, string, string) OfLaunch(ClusterSpec spec) => (spec.Etcd.Version, spec.Network.FlannelVersion,
-            spec.Network.CniPluginsVersion, spec.Network.FlannelCniPluginVersion, spec.OperatingSystem.Version);
+        if (current.OperatingSystem.Version != wanted.OperatingSystem.Version)
+            yield return "Only new nodes start from the new image of the operating system. Existing nodes update themselves.";
     }
 
     private static IEnumerable<string> Warnings(ClusterPlan plan, IReadOnlyList<string> replaced, IReadOnlyList<string> policies)
     {
         if (replaced.Count > 0)
-            yield return $"These workers are drained and replaced one at a time, with everything on their "
-                + $"disks: {string.Join(", ", replaced)}.";
+            yield return $"These {(plan.Masters.Any(master => replaced.Contains(master.Name)) ? "nodes" : "workers")} are drained and "
+                + $"replaced one at a time, with everything on their disks: {string.Join(", ", replaced)}.";
         if (policies.Count > 0)
             yield return $"These network policies begin to apply: {string.Join(", ", policies)}.";
         if (!plan.Spec.Access.ApiCidrs.Contains("0.0.0.0/0"))

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ignition;
 
@@ -10,9 +11,14 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
 
     private ClusterRegistry Registry => services.GetRequiredService<ClusterRegistry>();
 
-    private SpecRequest Request => new(input.Text(ClusterWorkflows.Spec)) { AdoptsDefaults = input.Flag(ClusterWorkflows.AdoptDefaults) };
+    public SpecRequest Request => new(input.Text(ClusterWorkflows.Spec)) { AdoptsDefaults = input.Flag(ClusterWorkflows.AdoptDefaults) };
 
-    public Task<ClusterPlan> BootstrapAsync() => BootstrapAsync(Request);
+    public async Task<ClusterPlan> BootstrapAsync()
+    {
+        var plan = await BootstrapAsync(Request);
+        await services.GetRequiredService<BootstrapPlanner>().CheckAsync(plan, input.Flag(ClusterWorkflows.StartEmpty), cancellationToken);
+        return plan;
+    }
 
     private async Task<ClusterPlan> BootstrapAsync(SpecRequest request)
     {

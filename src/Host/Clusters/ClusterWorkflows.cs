@@ -6,6 +6,7 @@ internal static class ClusterWorkflows
     public const string Webhook = "Webhook";
     public const string Spec = "Spec";
     public const string AdoptDefaults = "AdoptDefaults";
+    public const string StartEmpty = "StartEmpty";
     public const string DeleteVolumes = "DeleteVolumes";
     public const string Version = "Version";
     public const string Workers = "Workers";
@@ -17,7 +18,11 @@ internal static class ClusterWorkflows
 
     private static readonly ClusterWorkflow[] All =
     [
-        new("cluster-bootstrap", [Cluster], checks => checks.BootstrapAsync()) { Distinct = [AdoptDefaults], Later = [AdoptDefaults] },
+        new("cluster-bootstrap", [Cluster], checks => checks.BootstrapAsync())
+        {
+            Distinct = [AdoptDefaults, StartEmpty],
+            Later = [AdoptDefaults, StartEmpty],
+        },
         new("worker-add", [Cluster, Workers], checks => checks.WorkerAddAsync()) { Distinct = [Pool], Later = [Pool] },
         new("worker-remove", [Cluster], checks => checks.WorkerRemoveAsync()) { Distinct = [Workers, Pool, Nodes], Later = [Pool, Nodes] },
         new("cluster-upgrade", [Cluster, Version], checks => checks.UpgradeAsync()),
@@ -64,7 +69,7 @@ internal sealed record ClusterWorkflow(string DefinitionId, IReadOnlyList<string
         return input switch
         {
             ClusterWorkflows.Pool => ClusterPlan.PoolName(text) != ClusterPlan.PoolName(null),
-            ClusterWorkflows.DeleteVolumes or ClusterWorkflows.AdoptDefaults =>
+            ClusterWorkflows.DeleteVolumes or ClusterWorkflows.AdoptDefaults or ClusterWorkflows.StartEmpty =>
                 text.Length > 0 && !text.Equals(bool.FalseString, StringComparison.OrdinalIgnoreCase),
             _ => text.Length > 0,
         };

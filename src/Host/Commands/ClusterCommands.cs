@@ -26,7 +26,8 @@ internal static class ClusterCommands
 
     public static Command Bootstrap() => CommonOptions.Create("bootstrap",
         "Build a cluster, or bring one to what its spec says. May be run at any time.",
-        CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, CommonOptions.Yes, CommonOptions.Webhook)
+        CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, SpecCommand.StartEmpty, CommonOptions.Yes,
+        CommonOptions.Webhook)
         .WithRehearsal().Running(BootstrapAsync);
 
     public static Command WorkerAdd() => Starting("worker-add", "Add workers up to a total number.", [More, Pool], "worker-add",
@@ -63,6 +64,8 @@ internal static class ClusterCommands
         List<(string, object?)> input = [(ClusterWorkflows.Spec, await SpecCommand.ReadFileAsync(parsed, cancellationToken))];
         if (parsed.GetValue(SpecCommand.AdoptDefaults))
             input.Add((ClusterWorkflows.AdoptDefaults, true));
+        if (parsed.GetValue(SpecCommand.StartEmpty))
+            input.Add((ClusterWorkflows.StartEmpty, true));
         return await RunSession.RunAsync(parsed, "cluster-bootstrap", cancellationToken, [.. input]);
     }
 

@@ -22,14 +22,18 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, string w
     private async Task<Question?> OfBootstrapAsync(CancellationToken cancellationToken)
     {
         var spec = input.GetValueOrDefault(ClusterWorkflows.Spec) as string ?? "";
-        if (!MayAsk && spec.Length == 0)
+        var request = new PlanRequest(spec, parsed.GetValue(SpecCommand.AdoptDefaults), parsed.GetValue(SpecCommand.StartEmpty));
+        var asksForMore = spec.Length > 0 || request.AdoptDefaults || request.StartEmpty;
+        if (!MayAsk && !asksForMore)
             return null;
         var known = await FindClusterAsync(cancellationToken);
-        var preview = known is null || spec.Length == 0 ? null : await PreviewAsync(spec, cancellationToken);
+        var preview = known is not null && asksForMore ? await PreviewAsync(request, cancellationToken) : null;
         foreach (var warning in preview?.Warnings ?? [])
             await Console.Error.WriteLineAsync($"Warning: {warning}");
         if (!MayAsk || IsUnderWay(known))
             return null;
+        if (preview is { Losses.Count: > 0 })
+            return new(preview.Losses);
 
         if ((await host.GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal == true)
             return null;
@@ -75,11 +79,11 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, string w
         }
     }
 
-    private async Task<BootstrapPreview?> PreviewAsync(string spec, CancellationToken cancellationToken)
+    private async Task<BootstrapPreview?> PreviewAsync(PlanRequest request, CancellationToken cancellationToken)
     {
         try
         {
-            return await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), new { spec }, cancellationToken);
+            return await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan?onlyChanged=true"), request, cancellationToken);
         }
         catch (CommandException exception) when (exception.ExitCode == ExitCodes.BadInput)
         {

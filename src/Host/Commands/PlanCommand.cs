@@ -7,9 +7,13 @@ internal static class PlanCommand
     private static readonly Option<string> To =
         CommonOptions.Of<string>("--to", "VERSION", "The Kubernetes version of a coming upgrade, as v1.37.1.");
 
+    private static readonly Option<bool> ExitCode = CommonOptions.Of<bool>("--exit-code", null,
+        "Exit with 17 if anything differs from the spec, and with 18 if the plan is incomplete.");
+
     public static Command Create() =>
-        CommonOptions.Create("plan", "Show what a bootstrap would make, and the longest chain of waits. Changes nothing.",
-            CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults).WithRehearsal().Running(RunAsync);
+        CommonOptions.Create("plan", "Show what a bootstrap would create, change, restart, revert and delete. Changes nothing.",
+                CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, SpecCommand.StartEmpty, ExitCode)
+            .WithRehearsal().Running(RunAsync);
 
     public static Command Artifacts() => new("artifacts", "Show what to copy to a mirror.")
     {
@@ -29,29 +33,36 @@ internal static class PlanCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var spec = await SpecCommand.ReadFileAsync(parsed, cancellationToken);
-        var request = new PlanRequest(spec, parsed.GetValue(SpecCommand.AdoptDefaults));
+        var request = new PlanRequest(spec, parsed.GetValue(SpecCommand.AdoptDefaults), parsed.GetValue(SpecCommand.StartEmpty));
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
         var preview = await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, cancellationToken);
         parsed.Print([preview], () => Write(preview));
-        return ExitCodes.Success;
+        return parsed.GetValue(ExitCode) ? ExitCodeOf(preview) : ExitCodes.Success;
+    }
+
+    private static int ExitCodeOf(BootstrapPreview preview)
+    {
+        if (preview.Unreached.Count > 0 || preview.Obstacles.Count > 0)
+            return ExitCodes.Incomplete;
+        return PlanText.Differs(preview) ? ExitCodes.Differs : ExitCodes.Success;
     }
 
     private static void Write(BootstrapPreview preview)
     {
-        Console.WriteLine($"Cluster '{preview.Cluster}' "
-            + $"in {preview.Zone}: {preview.Masters} masters, {preview.Workers} workers, Kubernetes {preview.Version}");
+        Console.WriteLine($"Cluster '{preview.Cluster}' in {preview.Zone}{CloudName.Suffix(preview.Cloud)}: "
+            + $"{preview.Masters} masters, {preview.Workers} workers, Kubernetes {preview.Version}");
         if (preview.CostPerMonth is { } cost)
             Console.WriteLine($"On Exoscale it costs about "
                 + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic).");
-        foreach (var change in preview.Changes)
-            Console.WriteLine($"Change: {change}");
-        Console.WriteLine(preview.Create.Count == 0
-            ? "Every resource exists. A bootstrap compares files and rules, and corrects what differs."
-            : $"To create ({preview.Create.Count}):");
-        foreach (var resource in preview.Create)
-            Console.WriteLine($"  + {resource}");
+        foreach (var section in PlanText.Sections(preview))
+        {
+            Console.WriteLine(Printable.Line(section.Title));
+            foreach (var line in section.Lines)
+                Console.WriteLine($"  {Printable.Line(line)}");
+        }
+
         foreach (var warning in preview.Warnings)
-            Console.WriteLine($"Warning: {warning}");
+            Console.WriteLine($"Warning: {Printable.Line(warning)}");
         foreach (var line in NewerDefaultsText.Lines(preview.Cluster, preview.NewerDefaults))
             Console.WriteLine(line);
         if (preview.Chain.Count == 0)

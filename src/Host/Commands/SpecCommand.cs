@@ -14,6 +14,9 @@ internal static class SpecCommand
     public static Option<bool> AdoptDefaults { get; } = CommonOptions.Of<bool>("--adopt-defaults", null,
         "Take this release's versions and images where the spec names none. Without it, the cluster keeps its own.");
 
+    public static Option<bool> StartEmpty { get; } = CommonOptions.Of<bool>("--start-empty", null,
+        "If all masters are lost, start again without the cluster's objects. The earlier backups are kept.");
+
     public static Command Create() => CommonOptions.Create("spec", "Print a cluster's current spec, ready to apply again.",
         CommonOptions.Cluster, Resolved, CommonOptions.Server).Asking(PrintAsync);
 

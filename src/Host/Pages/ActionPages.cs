@@ -2,7 +2,7 @@ namespace Masterplan.Host.Pages;
 
 internal static class ActionPages
 {
-    private const string Confirmed = "start";
+    public const string Confirmed = "start";
     private const string New = "/clusters/new";
 
     public static void MapActions(this IEndpointRouteBuilder app)
@@ -57,7 +57,7 @@ internal static class ActionPages
             var plan = await action.PlanAsync(scope);
             var runs = context.RequestServices.GetRequiredService<ClusterRuns>();
             await runs.CheckAsync(plan.DefinitionId, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
-            if (form[Confirmed] != "yes")
+            if (!scope.IsConfirmed)
             {
                 var losses = await scope.Services.GetRequiredService<RunLosses>().ReadAsync(plan.DefinitionId, plan.Input, scope.Stop);
                 plan = plan with { Lines = [.. losses, .. plan.Lines] };
@@ -88,9 +88,12 @@ internal static class ActionPages
         <form class="action" method="post">{fields}<p><button>Show what will happen</button> <a href="/">Cancel</a></p></form>
         """));
 
+    private static Html List(IReadOnlyList<string> lines) =>
+        lines.Count == 0 ? Html.Of($"") : Html.Of($"<ul>{Html.Each(lines, line => Html.Of($"<li>{line}</li>"))}</ul>");
+
     private static (string Title, Html Body) Plan(
         string label, ActionScope scope, ActionPlan plan, string path) => ($"{label}: {scope.Cluster}", Html.Of($"""
-        <ul>{Html.Each(plan.Lines, line => Html.Of($"<li>{line}</li>"))}</ul>
+        {Html.Each(plan.Sections, section => Html.Of($"<p>{section.Title}</p>{List(section.Lines)}"))}{List(plan.Lines)}
         <form class="action" method="post" action="{path}">
         <input type="hidden" name="name"
         value="{scope.Cluster}">{Html.Each(scope.Fields,

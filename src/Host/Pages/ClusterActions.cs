@@ -95,23 +95,20 @@ internal sealed record ClusterAction(string Name, string Label, string Workflow,
     private static async Task<ActionPlan> BootstrapAsync(ActionScope scope)
     {
         var adopts = scope.Form(ClusterWorkflows.AdoptDefaults) == "true";
-        var preview = await scope.Services.GetRequiredService<BootstrapPreviews>()
-            .ReadAsync(scope.Cluster, scope.Form(Value), adopts, scope.Stop);
+        var input = RunInput.Of(scope.Cluster, (ClusterWorkflows.Spec, scope.Form(Value)), (ClusterWorkflows.AdoptDefaults, adopts));
+        var preview = await scope.Services.GetRequiredService<BootstrapPreviews>().ReadAsync(input, scope.IsConfirmed, scope.Stop);
         var plan = await scope.Does(
             "cluster-bootstrap", ("Spec", scope.Form(Value)),
             [
                 $"{preview.Masters} masters and {preview.Workers} workers with Kubernetes {preview.Version} in {preview.Zone}.",
                 .. preview.CostPerMonth is { } cost && !scope.IsRehearsal
                     ? new[] { $"About CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic)." } : [],
-                .. preview.Changes.Select(change => $"Change: {change}"),
-                preview.Create.Count == 0 ? "Every resource exists. Files and rules that differ are corrected."
-                    : $"To create: {string.Join(", ", preview.Create)}.",
                 .. preview.Chain.Select(link => $"{link.Seconds:0} s: {link.What}."),
                 .. preview.Warnings.Select(warning => $"Warning: {warning}"),
             ]);
         if (adopts)
             plan.Input.Values[ClusterWorkflows.AdoptDefaults] = true;
-        return plan;
+        return plan with { Sections = [.. PlanText.Sections(preview)] };
     }
 
     private static Task<ActionPlan> TeardownAsync(ActionScope scope)
@@ -164,6 +161,8 @@ internal sealed class ActionScope(string cluster, IServiceProvider services, IFo
 
     public string Form(string field) => form?[field].ToString().ReplaceLineEndings("\n") ?? "";
 
+    public bool IsConfirmed => Form(ActionPages.Confirmed) == "yes";
+
     public Task<ClusterPlan> PlanAsync() => Services.GetRequiredService<ClusterRegistry>().PlanAsync(Cluster, Stop);
 
     public Task<ActionPlan> Does(string definitionId, (string Name, object? Value)? input, params IReadOnlyList<string> lines)
@@ -173,7 +172,11 @@ internal sealed class ActionScope(string cluster, IServiceProvider services, IFo
     }
 }
 
-internal sealed record ActionPlan(string DefinitionId, RunInput Input, IReadOnlyList<string> Lines);
+internal sealed record ActionPlan(string DefinitionId, RunInput Input, IReadOnlyList<string> Lines)
+{
+    /// <summary>Shown before the lines.</summary>
+    public IReadOnlyList<PlanSection> Sections { get; init; } = [];
+}
 
 internal enum FieldKind
 {

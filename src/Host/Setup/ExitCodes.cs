@@ -14,6 +14,8 @@ internal static class ExitCodes
     public const int Cancelled = 14;
     public const int Failed = 15;
     public const int Server = 16;
+    public const int Differs = 17;
+    public const int Incomplete = 18;
     public const int Interrupted = 130;
 
     public static int Of(Exception exception) => exception switch

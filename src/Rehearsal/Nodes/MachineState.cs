@@ -28,6 +28,9 @@ public sealed class MachineState
 
     public string HostKey { get; set; } = "";
 
+    /// <summary>From where SSH connections seem to come. Null before the first one.</summary>
+    public string? ClientAddress { get; set; }
+
     public HashSet<string> Units { get; set; } = [];
 
     /// <summary>Units that should run, whether they are active yet or not.</summary>

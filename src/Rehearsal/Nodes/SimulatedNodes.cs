@@ -13,9 +13,11 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
 
     public World World { get; } = new(stateFolder, pace, latencies, faults) { Cloud = cloud };
 
-    public void MapRoutes(IEndpointRouteBuilder routes)
+    public void MapRoutes(IEndpointRouteBuilder routes) => MapRoutes(routes, filter: null);
+
+    internal void MapRoutes(IEndpointRouteBuilder routes, SshFilter? filter)
     {
-        new NodeAccess(At, faults).Map(routes);
+        new NodeAccess(At, faults) { Filter = filter }.Map(routes);
         routes.MapPost("/rehearsal/os-update", () => Update());
     }
 

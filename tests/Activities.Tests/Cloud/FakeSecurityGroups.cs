@@ -17,9 +17,9 @@ internal sealed class FakeSecurityGroups(FakeCloud cloud) : ISecurityGroupApi
     /// <summary>What the next calls run into: "refused" (nothing done), "lost" (done, but the answer is lost), "failure" (the operation fails); null: nothing.</summary>
     public Queue<string?> Faults { get; } = [];
 
-    public SecurityGroup Add(string name)
+    public SecurityGroup Add(string name, string description)
     {
-        All.Add(new() { Id = Guid.NewGuid(), Name = name });
+        All.Add(new() { Id = Guid.NewGuid(), Name = name, Description = description });
         return All[^1];
     }
 

@@ -62,7 +62,7 @@ public sealed class ReconcileSecurityRulesTests
         var host = await TestHost.StartAsync();
         await host.Registry.AcceptAsync("demo", "", Token);
         foreach (var group in (await host.Registry.PlanAsync("demo", Token)).Groups)
-            host.Cloud.Groups.Add(group.Name);
+            host.Cloud.Groups.Add(group.Name, $"{ClusterPlan.Word(group.Role)}s of cluster demo");
         return host;
     }
 

@@ -59,7 +59,7 @@ public sealed class ClusterEndpointsTests(BuiltCluster built) : IClassFixture<Bu
             JsonNode.Parse(text)!["create"]!.AsArray().Select(one => (string)one!).ShouldBe(["instance demo-worker-2"]);
         }
 
-        var closed = JsonNode.Parse((await PlanAsync("\"masters: { count: 1 }\\naccess: { apiCidrs: [203.0.113.0/24] }\"", AccessRole.Admin)).Text)!;
+        var closed = JsonNode.Parse((await PlanAsync("\"masters: { count: 1 }\\naccess: { apiCidrs: [203.0.113.0/24, 127.0.0.0/8] }\"", AccessRole.Admin)).Text)!;
         closed["warnings"]!.AsArray().ShouldHaveSingleItem()!.ToString().ShouldStartWith("access.apiCidrs: ");
 
         var wrong = await PlanAsync("\"masters: { count: 2 }\\nworkers: { count: -1 }\"");

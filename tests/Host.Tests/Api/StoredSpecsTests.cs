@@ -71,7 +71,7 @@ public sealed class StoredSpecsTests : IAsyncLifetime
         kept["newerDefaults"]!.AsArray().Select(newer => $"{newer!["field"]}").ShouldContain("etcd.version");
         var adopted = await PostAsync("/api/clusters/demo/plan", new() { ["adoptDefaults"] = true }, HttpStatusCode.OK);
         adopted["changes"]!.ToJsonString().ShouldContain("etcd.version");
-        adopted["warnings"]!.AsArray().ShouldHaveSingleItem()!.ToString().ShouldStartWith("Only new nodes");
+        adopted["steps"]!.ToJsonString().ShouldContain("infra-etcd.service");
         adopted["newerDefaults"]!.AsArray().Select(newer => $"{newer!["field"]}")
             .ShouldBe(["addOns.volumes", "addOns.networkPolicies", "addOns.loadBalancers"]);
     }
@@ -81,7 +81,7 @@ public sealed class StoredSpecsTests : IAsyncLifetime
     {
         await StoreAsync("demo", Small, ReleasedDefaults.OfFormat0(Small, "demo"));
         _server.Services.GetRequiredService<ClusterSecrets>().SaveCertificates("demo", CertificateHolders.People,
-            new Dictionary<string, IssuedCertificate> { [CertificateProfiles.SuperAdmin] = new("certificate", "key") });
+            new Dictionary<string, IssuedCertificate> { [CertificateProfiles.SuperAdmin] = new CertificateFactory(TimeProvider.System).CreateAuthority("old") });
         (await PostAsync("/api/clusters/demo/plan", [], HttpStatusCode.OK))["warnings"]!.ToString().ShouldContain("restarts etcd");
     }
 

@@ -12,7 +12,8 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
     {
         var there = await ListAsync(bucket, cluster, cancellationToken);
         var here = (await backups.ListAsync(cluster, cancellationToken)).ToDictionary(backup => backup.Id);
-        var kept = NewestFirst(here.Keys.Union(Whole(there)), clock.GetUtcNow()).Take(keep).ToList();
+        var all = NewestFirst(here.Keys.Union(Whole(there)), clock.GetUtcNow()).ToLookup(id => backups.IsKept(cluster, id));
+        var kept = all[false].Take(keep).Concat(all[true]).ToList();
         var copied = here.Keys.Intersect(kept).Except(Whole(there)).ToList();
         // The manifest of the latest backup is written again, with the records of now.
         foreach (var id in copied.Union(kept.Where(id => here.GetValueOrDefault(id) is { IsBeforeRestore: false }).Take(1)))

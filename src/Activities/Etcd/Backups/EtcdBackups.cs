@@ -94,9 +94,20 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var latest = clock.GetUtcNow() + Skew;
         var whole = database.Backups.Where(row => row.Cluster == cluster && row.Snapshots != null);
-        await RemoveAsync(database, await whole.OrderBy(row => row.TakenAt > latest)
-            .ThenByDescending(row => row.TakenAt).Skip(keep).ToListAsync(cancellationToken), cancellationToken);
+        var newestFirst = await whole.OrderBy(row => row.TakenAt > latest).ThenByDescending(row => row.TakenAt)
+            .ToListAsync(cancellationToken);
+        await RemoveAsync(database, [.. newestFirst.Where(row => !IsKept(cluster, row.Id)).Skip(keep)], cancellationToken);
     }
+
+    /// <summary>Backups of a cluster that starts empty must not push out those with its data. Copies carry the mark along.</summary>
+    internal void KeepPresent(string cluster) => secrets.Write(
+        KeptBefore(cluster), Encoding.ASCII.GetBytes(clock.GetUtcNow().ToString("yyyyMMdd-HHmmss~", CultureInfo.InvariantCulture)));
+
+    /// <summary>Such a backup stays until the teardown, and does not count towards the number that the spec keeps.</summary>
+    internal bool IsKept(string cluster, string id) =>
+        secrets.Read(KeptBefore(cluster)) is { } mark && string.CompareOrdinal(id, Encoding.ASCII.GetString(mark)) < 0;
+
+    private static string KeptBefore(string cluster) => $"clusters/{cluster}/backups-kept-before";
 
     private EtcdBackup? Newest(IReadOnlyList<EtcdBackup> all) =>
         all.FirstOrDefault(backup => !backup.IsBeforeRestore && backup.TakenAt <= clock.GetUtcNow() + Skew);

@@ -40,6 +40,8 @@ public static class AddOnManifests
         var objects = templates.Select(template => Fill(template, placeholder => ValueOf(placeholder, plan, known))!.AsObject()).ToList();
         if (name == Ingress && plan.Spec.GuardsIngress())
             IngressGuard.AddTo(objects, known.GetValueOrDefault(IngressToken, ""));
+        if (name == CoreDns && plan.Spec.ImportsDnsZones())
+            CoreDnsImports.AddTo(objects);
         return objects;
     }
 

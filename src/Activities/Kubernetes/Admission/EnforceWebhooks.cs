@@ -10,6 +10,16 @@ public sealed class EnforceWebhooks : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        var open = await EnforceAsync(scope);
+        if (open.Count == 0 || !scope.Context.Get(Wait))
+            return Progress.Done;
+        return Progress.NotYet($"These webhooks have no ready backend, and still fail open: {string.Join(", ", open)}. "
+            + $"Once it is ready, `masterplan bootstrap {scope.Cluster}` lets them fail closed again");
+    }
+
+    /// <summary>Returns those that still fail open.</summary>
+    internal static async Task<IReadOnlyList<string>> EnforceAsync(ClusterScope scope)
+    {
         var api = await scope.AnyApiServerAsync();
         var open = new List<string>();
         foreach (var configuration in await WebhookConfiguration.ListAsync(api, scope.CancellationToken))
@@ -20,10 +30,7 @@ public sealed class EnforceWebhooks : ClusterActivity
             open.AddRange(away.Select(name => $"'{name}' of {configuration.Plural}/{configuration.Name}"));
         }
 
-        if (open.Count == 0 || !scope.Context.Get(Wait))
-            return Progress.Done;
-        return Progress.NotYet($"These webhooks have no ready backend, and still fail open: {string.Join(", ", open)}. "
-            + $"Once it is ready, `masterplan bootstrap {scope.Cluster}` lets them fail closed again");
+        return open;
     }
 
     private static async Task<List<string>> AwayAsync(ClusterScope scope, KubernetesApi api, WebhookConfiguration configuration)

@@ -29,6 +29,9 @@ internal static class NodeDrain
     private const string ReportedProperty = "StayingReported";
     private const int MostNamed = 3;
 
+    public static Change Eviction(V1Pod pod, string node) =>
+        new(ChangeKind.Api, $"Evicting pod '{pod.Namespace()}/{pod.Name()}' from '{node}'");
+
     public static async Task<V1Node> RegisteredAsync(ClusterScope scope, KubernetesApi api, string name) =>
         await api.NodeAsync(name, scope.CancellationToken)
         ?? throw new KubernetesException($"Node '{name}' is not registered with cluster '{scope.Cluster}'. "
@@ -53,7 +56,7 @@ internal static class NodeDrain
         string? refusal = null;
         foreach (var pod in leaving.Where(pod => pod.Metadata.DeletionTimestamp is null))
         {
-            var change = new Change(ChangeKind.Api, $"Evicting pod '{pod.Namespace()}/{pod.Name()}' from '{name}'");
+            var change = Eviction(pod, name);
             if (await scope.ChangeAsync([change], () => api.EvictAsync(pod, dryRun: false, scope.CancellationToken),
                 refused => refused is null) is { } refused)
                 refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {refused}";

@@ -99,6 +99,14 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
         return output.Contains("fetched", StringComparison.Ordinal);
     }
 
+    /// <summary>sudo would remove the variable.</summary>
+    public async Task<string?> ClientAddressAsync(CancellationToken cancellationToken = default)
+    {
+        const string Script = "echo \"$SSH_CLIENT\"";
+        var result = await connection.RunAsync(new(Script, null, "echo", NodeLimits.Command), cancellationToken);
+        return result.Output.Split(' ', StringSplitOptions.TrimEntries)[0] is { Length: > 0 } address ? address : null;
+    }
+
     /// <summary>curl does not send it to another host that the mirror redirects to.</summary>
     private static string Login(NodeArtifact artifact) =>
         artifact.Login is { } login ? $" --config - <<'END'\nheader = \"Authorization: {login.Basic()}\"\nEND" : "";

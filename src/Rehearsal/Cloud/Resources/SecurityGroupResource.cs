@@ -169,6 +169,17 @@ internal sealed class SecurityPolicy(CloudState state, IEnumerable<IFirewall> fi
             firewall.Apply(machines);
     }
 
+    internal IReadOnlyList<string> SshNetworksOf(Guid instance)
+    {
+        lock (state.Gate)
+        {
+            var groups = (state.Instances.Find(instance)?.SecurityGroups ?? []).Select(state.SecurityGroups.Find);
+            return [.. groups.SelectMany(group => group?.Rules ?? [])
+                .Where(rule => rule is { FlowDirection: "ingress", Protocol: "tcp", StartPort: <= 22, EndPort: >= 22 })
+                .Select(rule => rule.Network).OfType<string>()];
+        }
+    }
+
     private IEnumerable<AllowedTraffic> Allowed(InstanceRecord instance) =>
         from id in instance.SecurityGroups
         let @group = state.SecurityGroups.Find(id)

@@ -5,6 +5,9 @@ namespace Masterplan.Rehearsal.Nodes.Client;
 /// <summary>Gives access to simulated nodes over HTTP, in place of SSH.</summary>
 public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan faults)
 {
+    /// <summary>Null admits everybody.</summary>
+    internal SshFilter? Filter { get; init; }
+
     public void Map(IEndpointRouteBuilder routes)
     {
         var node = routes.MapGroup("/rehearsal/nodes/{address}");
@@ -15,6 +18,7 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
         node.MapPost("/write", Enter<NodeAccessMessages.Write>("write", Write));
         node.MapPost("/delete", Enter<string[]>("delete", Delete));
         node.MapPost("/fetch", Enter<NodeAccessMessages.Fetch>("fetch", Fetch));
+        node.MapPost("/client", Enter<string>("client", (machine, _) => machine.State.ClientAddress ?? ""));
     }
 
     private RequestDelegate Enter<T>(string verb, Func<SimulatedMachine, T, object> act) =>
@@ -49,7 +53,9 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
 
     /// <summary>A private address is reached only through a machine with a public one.</summary>
     private SimulatedMachine? Reach(string address, string through) =>
-        IsPublic(address) || through.Split(',').Any(way => IsPublic(way) && find(way)!.IsUp) ? find(address) : null;
+        IsOpen(address) || (!IsPublic(address) && through.Split(',').Any(IsOpen)) ? find(address) : null;
+
+    private bool IsOpen(string address) => IsPublic(address) && find(address) is { IsUp: true } machine && Filter?.Admits(machine) != false;
 
     private bool IsPublic(string address) =>
         find(address) is { } machine && machine.Address == address && !machine.Hardware.PrivateAddresses.Contains(address);

@@ -38,6 +38,9 @@ public sealed class RehearsalNode(
             new NodeAccessMessages.Fetch(artifact.Url, artifact.Sha512, artifact.Path, artifact.Mode, artifact.Login?.Basic()),
             cancellationToken);
 
+    public async Task<string?> ClientAddressAsync(CancellationToken cancellationToken = default) =>
+        await Send<string>("client", "", cancellationToken) is { Length: > 0 } client ? client : null;
+
     public ValueTask DisposeAsync()
     {
         leave?.Invoke();

@@ -12,6 +12,8 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
 
     public bool Has(string id) => release.Find(id) is not null;
 
+    public async Task<bool> IsEditedAsync(string id) => Has(id) && (await CompareAsync(id)).Edit == WorkflowEdit.Published;
+
     public async Task ProvideAsync(CancellationToken cancellationToken)
     {
         if ((await DecideAsync(release.Workflows)).Count > 0)

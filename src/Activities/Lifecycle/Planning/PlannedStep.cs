@@ -1,0 +1,83 @@
+using System.Text.RegularExpressions;
+
+namespace Masterplan.Activities.Lifecycle.Planning;
+
+/// <summary>
+/// One change of a run. Kind and text are as the run records them. The action is create, change, restart, revert or delete.
+/// The node is null for the cluster as a whole.
+/// </summary>
+public sealed record PlannedStep(string? Node, string Action, string Kind, string What)
+{
+    public const string Create = "create";
+    public const string Change = "change";
+    public const string Restart = "restart";
+    public const string Revert = "revert";
+    public const string Delete = "delete";
+
+    /// <summary>The fields that differ, for an existing Kubernetes object.</summary>
+    public IReadOnlyList<string> Fields { get; init; } = [];
+}
+
+/// <summary>Sorts the changes of a preview by node, and says what each does.</summary>
+internal sealed partial class StepReader(ClusterScope scope, bool onlyReverts)
+{
+    private const string Removed = " removed";
+
+    private readonly Dictionary<string, int> _order = scope.Plan.AllNodes.Index().ToDictionary(node => node.Item.Name, node => node.Index);
+
+    public IReadOnlyList<PlannedStep> Read(IEnumerable<Change> changes)
+    {
+        var all = changes.DistinctBy(change => (change.Kind, change.What)).ToList();
+        var texts = all.Select(change => change.What).ToHashSet(StringComparer.Ordinal);
+        var steps = from change in all
+                    let node = NodeOf(change)
+                    select new PlannedStep(node, ActionOf(change, node, texts), ChangeLog.Word(change.Kind), change.What)
+                    {
+                        Fields = change.Fields ?? [],
+                    };
+        return [.. steps.OrderBy(step => step.Node is null ? -1 : _order[step.Node]).ThenBy(step => step.Action != PlannedStep.Delete)];
+    }
+
+    private string? NodeOf(Change change)
+    {
+        var names = change.Kind == ChangeKind.Api
+            ? Quoted().Matches(change.What).Select(match => match.Groups[1].Value).Where(_ => !change.What.Contains(" group '"))
+            : [change.What.Split(':')[0]];
+        return names.FirstOrDefault(_order.ContainsKey);
+    }
+
+    private string ActionOf(Change change, string? node, HashSet<string> all)
+    {
+        var isNew = node is null ? scope.Plan.Masters.All(master => scope.IsAssumed(master.Name)) : scope.IsAssumed(node);
+        if (change.Kind == ChangeKind.Restart)
+            return isNew ? PlannedStep.Create : PlannedStep.Restart;
+        if (change.Kind == ChangeKind.Api)
+            return ActionOfCall(change, isNew);
+        // A static pod restarts by the removal and return of its manifest.
+        if (change.What.EndsWith(Removed, StringComparison.Ordinal))
+            return all.Contains(change.What[..^Removed.Length]) ? PlannedStep.Restart : PlannedStep.Delete;
+        if (isNew)
+            return PlannedStep.Create;
+        // Logins at registries change without the spec.
+        var hasLogins = change.What.EndsWith(NodePaths.RegistryLogins, StringComparison.Ordinal)
+            || change.What.Contains(NodePaths.MirrorsPrefix, StringComparison.Ordinal);
+        return hasLogins ? PlannedStep.Change : OfExisting();
+    }
+
+    private string ActionOfCall(Change change, bool isNew) => change.What.Split(' ')[0] switch
+    {
+        "Creating" or "Registering" or "Reserving" or "Opening" or "Adding" => PlannedStep.Create,
+        "Deleting" or "Removing" or "Releasing" or "Evicting" => PlannedStep.Delete,
+        "Applying" => change.Fields is null ? PlannedStep.Create : OfExisting(),
+        "Cordoning" => PlannedStep.Change,
+        _ when isNew => PlannedStep.Create,
+        "Starting" => PlannedStep.Restart,
+        "Labelling" or "Correcting" => OfExisting(),
+        _ => PlannedStep.Change,
+    };
+
+    private string OfExisting() => onlyReverts ? PlannedStep.Revert : PlannedStep.Change;
+
+    [GeneratedRegex("'([^']+)'")]
+    private static partial Regex Quoted();
+}

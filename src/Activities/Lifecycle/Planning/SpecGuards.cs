@@ -1,0 +1,82 @@
+using Masterplan.Activities.Cloud;
+
+namespace Masterplan.Activities.Lifecycle.Planning;
+
+/// <summary>Refuses what a bootstrap could not apply, before its spec is stored. The steps refuse the same when they get there.</summary>
+internal static class SpecGuards
+{
+    public static async Task CheckAsync(ClusterScope scope, ClusterSpec? current, bool startsEmpty)
+    {
+        var refusals = new List<ConfigurationException>();
+        foreach (var check in ChecksOf(scope, current, startsEmpty))
+        {
+            try
+            {
+                await check();
+            }
+            catch (ConfigurationException refusal)
+            {
+                refusals.Add(refusal);
+            }
+            catch (NodeException)
+            {
+                // The run may be what makes the node answer again.
+            }
+        }
+
+        if (refusals.Count == 1)
+            throw refusals[0];
+        if (refusals.Count > 1)
+            throw new ConfigurationException($"The plan of cluster '{scope.Cluster}'", [.. refusals.SelectMany(FaultsOf).Distinct()]);
+    }
+
+    private static IEnumerable<Func<Task>> ChecksOf(ClusterScope scope, ClusterSpec? current, bool startsEmpty)
+    {
+        var plan = scope.Plan;
+        yield return () => PreflightCloud.CheckMastersAsync(scope, startsEmpty);
+        // The steps of a stored spec report the rest themselves, and are retried when it is fixed.
+        if (current is not null && SpecChanges.Between(current, plan.Spec).Count == 0)
+            yield break;
+        yield return () => RegisterSshKey.AdvanceAsync(scope);
+        foreach (var name in plan.AntiAffinityGroups)
+            yield return () => CreateAntiAffinityGroup.AdvanceAsync(scope, name);
+        foreach (var group in plan.Groups)
+            yield return () => CreateSecurityGroup.AdvanceAsync(scope, group);
+        yield return () => CheckRangesAsync(scope, current);
+        if (current is null)
+            yield break;
+        foreach (var group in plan.Groups)
+            yield return () => ReconcileSecurityRules.AdvanceAsync(scope, group);
+        yield return () => ChangedMachines.FindAsync(scope, plan.Masters);
+        yield return () => CheckImageAsync(scope, current);
+    }
+
+    /// <summary>A fault without a field needs its subject.</summary>
+    private static IEnumerable<ConfigurationFault> FaultsOf(ConfigurationException refusal) =>
+        refusal.Faults is [{ Path: "" }] ? [new("", refusal.Message)] : refusal.Faults;
+
+    /// <summary>An overlap that the cluster already has stays, because its own ranges are fixed.</summary>
+    private static async Task CheckRangesAsync(ClusterScope scope, ClusterSpec? current)
+    {
+        var spec = scope.Plan.Spec;
+        var hasNetworks = spec.Network.Private.Length > 0 || spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0);
+        var networks = hasNetworks ? await scope.Cloud.PrivateNetworks.ListAsync(scope.CancellationToken) : [];
+        var instances = await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken);
+        var addresses = instances.Select(instance => instance.PublicIp ?? "").Where(address => address.Length > 0).ToList();
+        var known = current is null ? [] : AddressRanges.Faults(current, networks, addresses);
+        if (AddressRanges.Faults(spec, networks, addresses).Except(known).ToList() is { Count: > 0 } faults)
+            throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", faults);
+    }
+
+    /// <summary>A template is named after its version, and cannot be changed.</summary>
+    private static async Task CheckImageAsync(ClusterScope scope, ClusterSpec current)
+    {
+        var (before, after) = (current.OperatingSystem, scope.Plan.Spec.OperatingSystem);
+        var isOtherImage = before.ImageUrl != after.ImageUrl || before.ImageMd5 != after.ImageMd5;
+        if (!isOtherImage || await scope.FindAsync(ResourceKinds.Template, scope.Plan.TemplateName) is not { IsMade: true })
+            return;
+        var field = before.ImageUrl != after.ImageUrl ? "operatingSystem.imageUrl" : "operatingSystem.imageMd5";
+        throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", field,
+            $"The template '{scope.Plan.TemplateName}' is registered with the earlier image. Change operatingSystem.version as well.");
+    }
+}

@@ -1,0 +1,58 @@
+using Masterplan.Activities.Nodes.Artifacts;
+
+namespace Masterplan.Activities.Nodes;
+
+/// <summary>Gives an existing node the binaries of a changed spec. Running programs keep their old file until they restart.</summary>
+internal static class NodeBinaries
+{
+    /// <summary>Returns the marks of the units that must restart. They are on the node before the change counts as done.</summary>
+    public static async Task<IReadOnlyList<NodeFile>> UpdateAsync(ClusterScope scope, INode node, NodeConfiguration desired)
+    {
+        var marks = new List<NodeFile>();
+        foreach (var change in (await scope.DueAsync(node.Name)).Where(change => change != MachineChange.Replacement))
+        {
+            var unit = await InstallAsync(scope, node, change);
+            var due = desired.Units.Where(known => known.Name == unit).Select(known => known.RestartDue).ToList();
+            if (due.Count > 0)
+                await node.UploadAsync(due, scope.CancellationToken);
+            await scope.DoneAsync(node.Name, change);
+            marks.AddRange(due);
+        }
+
+        return marks;
+    }
+
+    /// <summary>Returns the unit that runs the binary, if any.</summary>
+    private static async Task<string?> InstallAsync(ClusterScope scope, INode node, MachineChange change)
+    {
+        var spec = scope.Plan.Spec;
+        switch (change)
+        {
+            case MachineChange.Etcd:
+                var programs = NodeArtifacts.EtcdPrograms.Select(program => $"{NodeArtifacts.EtcdFolder(spec)}/{program}");
+                await UnpackAsync(scope, node, NodeArtifacts.EtcdUrl(spec), [NodePaths.Binaries, "--strip-components=1", .. programs]);
+                return NodeUnits.InfraEtcd;
+            case MachineChange.Flannel:
+                await FetchAsync(scope, node, NodeArtifacts.FlanneldUrl(spec));
+                await FetchAsync(scope, node, NodeArtifacts.FlannelCniPluginUrl(spec));
+                return NodeUnits.Flanneld;
+            default:
+                var plugins = NodeArtifacts.CniPlugins.Select(plugin => $"./{plugin}");
+                await UnpackAsync(scope, node, NodeArtifacts.CniPluginsUrl(spec), [NodePaths.CniBinaries, .. plugins]);
+                return null;
+        }
+    }
+
+    private static async Task UnpackAsync(ClusterScope scope, INode node, string url, string[] folderAndMembers)
+    {
+        await FetchAsync(scope, node, url);
+        await node.MustRunAsync(scope.CancellationToken, ["tar", "-xzf", NodeArtifacts.Path(url), "-C", .. folderAndMembers]);
+    }
+
+    private static async Task FetchAsync(ClusterScope scope, INode node, string url)
+    {
+        var artifact = await PrepareNodes.ArtifactAsync(scope, url, NodeArtifacts.Path(url));
+        await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {artifact.Path}")],
+            () => (Task)node.FetchAsync(artifact, scope.CancellationToken));
+    }
+}

@@ -1,0 +1,83 @@
+namespace Masterplan.Activities.Records;
+
+internal enum MachineChange
+{
+    Replacement,
+    Etcd,
+    Flannel,
+    CniPlugins,
+}
+
+/// <summary>
+/// What a changed spec asks of the machines that exist at that time. It is stored with the spec and stays due until it is done, so an
+/// interrupted run is continued. A machine that differs from the spec without such a record was changed by somebody else.
+/// </summary>
+internal static class MachineChanges
+{
+    public static IEnumerable<(string Node, MachineChange Change)> Between(ClusterPlan current, ClusterPlan desired)
+    {
+        var (before, after) = (current.Spec, desired.Spec);
+        var machines = current.AllNodes.ToDictionary(node => node.Name, ShapeOf);
+        foreach (var node in desired.AllNodes.Where(node => machines.ContainsKey(node.Name)))
+        {
+            if (machines[node.Name] != ShapeOf(node))
+                yield return (node.Name, MachineChange.Replacement);
+            if (node.Role == NodeRole.Master && before.Etcd.Version != after.Etcd.Version)
+                yield return (node.Name, MachineChange.Etcd);
+            if (after.Network.IsFlannel() && FlannelOf(before) != FlannelOf(after))
+                yield return (node.Name, MachineChange.Flannel);
+            if (before.Network.CniPluginsVersion != after.Network.CniPluginsVersion)
+                yield return (node.Name, MachineChange.CniPlugins);
+        }
+
+        static (string, int, bool) ShapeOf(PlannedNode node) => (node.Pool.FullInstanceType(), node.Pool.DiskGib, node.HasPublicAddress);
+
+        static (string, string) FlannelOf(ClusterSpec spec) => (spec.Network.FlannelVersion, spec.Network.FlannelCniPluginVersion);
+    }
+
+    /// <summary>The caller saves them together with the spec. Each names its instance, so a later machine does not inherit it.</summary>
+    public static async Task AddAsync(ClusterDatabase database, ClusterSpec current, ClusterSpec desired, CancellationToken token)
+    {
+        var changes = Between(new(current), new(desired)).ToLookup(due => due.Node, due => due.Change);
+        if (changes.Count == 0)
+            return;
+        var instances = await database.Ledger.AsNoTracking()
+            .Where(row => row.Cluster == desired.Name && row.Kind == ResourceKinds.Instance && row.ResourceId != null).ToListAsync(token);
+        foreach (var instance in instances)
+        {
+            foreach (var name in changes[instance.Name].Select(change => NameOf(desired.Name, instance.Name, change)))
+            {
+                if (await database.Documents.FindAsync([name], token) is { } known)
+                    known.Json = JsonSerializer.Serialize(instance.ResourceId);
+                else
+                    database.Documents.Add(new() { Name = name, Json = JsonSerializer.Serialize(instance.ResourceId) });
+            }
+        }
+    }
+
+    public static async Task<IReadOnlyList<MachineChange>> DueAsync(this ClusterScope scope, string node)
+    {
+        var folder = $"{FolderOf(scope.Cluster)}{node}/";
+        var rows = await scope.Service<IDbContextFactory<ClusterDatabase>>().UseAsync(
+            async database => await RecordQueries.Of(database).Documents(database, folder).ToListAsync(scope.CancellationToken),
+            scope.CancellationToken);
+        if (rows.Count == 0 && scope.Preview is null)
+            return [];
+        if (await scope.FindInstanceAsync(node) is not { ResourceId: { } id } || scope.Preview?.IsAssumed(id) == true)
+            return [];
+        return [.. Enum.GetValues<MachineChange>().Where(change => scope.Preview?.Due.Contains((node, change)) == true
+            || rows.Exists(row => row.Name == NameOf(scope.Cluster, node, change) && row.Json == JsonSerializer.Serialize(id)))];
+    }
+
+    public static Task DoneAsync(this ClusterScope scope, string node, MachineChange change)
+    {
+        var name = NameOf(scope.Cluster, node, change);
+        return scope.Preview is not null ? Task.CompletedTask : scope.Service<IDbContextFactory<ClusterDatabase>>().UseAsync(
+            database => database.Documents.Where(row => row.Name == name).ExecuteDeleteAsync(scope.CancellationToken),
+            scope.CancellationToken);
+    }
+
+    public static string FolderOf(string cluster) => $"clusters/{cluster}/due/";
+
+    private static string NameOf(string cluster, string node, MachineChange change) => $"{FolderOf(cluster)}{node}/{change}";
+}

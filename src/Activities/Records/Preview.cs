@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Activities.Records;
+
+/// <summary>
+/// With a preview in its scope, a step decides as in a run, but its changes are only listed. The records and secrets that it would store
+/// are kept here, so that later steps decide as if the changes were made.
+/// </summary>
+internal sealed class Preview(IServiceProvider services)
+{
+    private readonly ConcurrentDictionary<(string Kind, string Name), LedgerEntry?> _entries = new();
+    private readonly ConcurrentDictionary<string, bool> _assumedIds = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Type, object> _parts = new();
+    private int _addresses;
+
+    public IServiceProvider Services { get; } = services;
+
+    public UnsavedSecrets Unsaved { get; } = new(services.GetRequiredService<ISecretStore>());
+
+    public ClusterSecrets Secrets => field ??= new(Unsaved, Services.GetRequiredService<CertificateFactory>());
+
+    public ConcurrentDictionary<string, NodeRow> Nodes { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>What the planned spec asks of existing machines.</summary>
+    public IReadOnlySet<(string Node, MachineChange Change)> Due { get; init; } = new HashSet<(string, MachineChange)>();
+
+    /// <summary>Machines that a run would start or adopt first. Their files cannot be read before.</summary>
+    public ConcurrentDictionary<string, string> Closed { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The nodes whose working machine a run would replace, in its order.</summary>
+    public List<string> Replaced { get; } = [];
+
+    public ConcurrentQueue<Change> Changes { get; } = new();
+
+    public ConcurrentQueue<string> Losses { get; } = new();
+
+    public ConcurrentQueue<string> Drift { get; } = new();
+
+    public ConcurrentQueue<string> Warnings { get; } = new();
+
+    /// <summary>The resources that a run would create.</summary>
+    public IEnumerable<LedgerEntry> Assumed => _entries.Values.OfType<LedgerEntry>().Where(entry => IsAssumed(entry.ResourceId));
+
+    /// <summary>What steps of a higher floor keep during the preview.</summary>
+    public T Part<T>() where T : class, new() => (T)_parts.GetOrAdd(typeof(T), _ => new T());
+
+    public bool IsAssumed(string? id) => id is not null && _assumedIds.ContainsKey(id);
+
+    public bool IsNew(string kind, string name) => IsAssumed(_entries.GetValueOrDefault((kind, name))?.ResourceId);
+
+    public bool IsGone(string kind, string name) => _entries.TryGetValue((kind, name), out var entry) && entry is null;
+
+    public LedgerEntry Assume(string kind, string name)
+    {
+        var id = Guid.NewGuid().ToString();
+        _assumedIds[id] = true;
+        var hasAddress = kind is ResourceKinds.Instance or ResourceKinds.ElasticIp;
+        var entry = new LedgerEntry(kind, name, id, hasAddress ? NextAddress() : null, "");
+        Put(kind, name, entry);
+        return entry;
+    }
+
+    /// <summary>From the range for benchmarks, so it differs from every real address. Nothing connects to it.</summary>
+    public string NextAddress()
+    {
+        var number = Interlocked.Increment(ref _addresses);
+        return $"198.18.{number / 256}.{number % 256}";
+    }
+
+    /// <summary>Null removes the entry.</summary>
+    public void Put(string kind, string name, LedgerEntry? entry) => _entries[(kind, name)] = entry;
+
+    public LedgerEntry? Over(string kind, string name, LedgerEntry? stored) => _entries.GetValueOrDefault((kind, name), stored);
+
+    public IReadOnlyList<LedgerEntry> Over(IEnumerable<LedgerEntry> stored) =>
+        [.. stored.Where(entry => !_entries.ContainsKey((entry.Kind, entry.Name))), .. _entries.Values.OfType<LedgerEntry>()];
+}
+
+/// <summary>Reads the stored secrets, and keeps every change in memory.</summary>
+internal sealed class UnsavedSecrets(ISecretStore stored) : ISecretStore
+{
+    private readonly ConcurrentDictionary<string, byte[]?> _changed = new(StringComparer.Ordinal);
+
+    public bool HasChanges => !_changed.IsEmpty;
+
+    public byte[]? Read(string name) => _changed.TryGetValue(name, out var content) ? content : stored.Read(name);
+
+    public IReadOnlyList<string> List(string prefix) =>
+    [
+        .. stored.List(prefix).Union(_changed.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)))
+            .Where(name => !_changed.TryGetValue(name, out var content) || content is not null),
+    ];
+
+    public void Write(string name, ReadOnlySpan<byte> content) => _changed[name] = content.ToArray();
+
+    public byte[] ReadOrAdd(string name, Func<byte[]> create) =>
+        Read(name) ?? _changed.AddOrUpdate(name, _ => create(), (_, known) => known ?? create())!;
+
+    public void DeleteAll(string prefix)
+    {
+        var name = prefix.TrimEnd('/');
+        foreach (var found in List(name).Where(found => found == name || found.StartsWith($"{name}/", StringComparison.Ordinal)))
+            _changed[found] = null;
+    }
+}

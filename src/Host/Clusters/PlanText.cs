@@ -1,0 +1,68 @@
+using Masterplan.Activities.Lifecycle.Planning;
+
+namespace Masterplan.Host.Clusters;
+
+/// <summary>A plan in words, for the terminal and the browser: losses first, then the changes by node.</summary>
+internal static class PlanText
+{
+    public static bool Differs(BootstrapPreview preview) =>
+        preview.Changes.Count + preview.Create.Count + preview.Steps.Count + preview.Drift.Count > 0;
+
+    public static IEnumerable<PlanSection> Sections(BootstrapPreview preview)
+    {
+        PlanSection[] before =
+        [
+            new("Lost for good:", preview.Losses),
+            new("A bootstrap would stop:", preview.Obstacles),
+            new("Not reached, so a bootstrap may change more:", preview.Unreached),
+        ];
+        PlanSection[] after =
+        [
+            new($"To create ({preview.Create.Count}):", [.. preview.Create.Select(resource => $"+ {resource}")]),
+            .. Steps(preview),
+            new("Differs from the spec, and stays:", preview.Drift),
+        ];
+        return
+        [
+            .. before.Where(section => section.Lines.Count > 0),
+            .. preview.Changes.Select(change => new PlanSection($"Change: {change}", [])),
+            .. after.Where(section => section.Lines.Count > 0),
+            new(Summary(preview), []),
+        ];
+    }
+
+    /// <summary>A new cluster has hundreds of steps that nobody needs to review.</summary>
+    private static IEnumerable<PlanSection> Steps(BootstrapPreview preview)
+    {
+        if (preview.Steps.All(step => step.Action == PlannedStep.Create) && preview.Create.Count > preview.Masters + preview.Workers)
+            return [];
+        return preview.Steps.GroupBy(step => step.Node)
+            .Select(steps => new PlanSection($"{steps.Key ?? "The cluster"}:", [.. Lines([.. steps])]));
+    }
+
+    private static IEnumerable<string> Lines(IReadOnlyList<PlannedStep> steps)
+    {
+        var setUp = steps.Where(step => step is { Node: not null, Action: PlannedStep.Create, Kind: not "api" }).ToList();
+        foreach (var step in steps.Except(setUp))
+        {
+            var what = step.What.StartsWith($"{step.Node}: ", StringComparison.Ordinal) ? step.What[(step.Node!.Length + 2)..] : step.What;
+            var fields = step.Fields.Count == 0 ? "" : $" ({string.Join(", ", step.Fields)})";
+            yield return $"{step.Action,-7}  {(step.Action == PlannedStep.Restart ? what.Replace(" removed", "") : what)}{fields}";
+        }
+
+        if (setUp.Count > 0)
+            yield return $"{PlannedStep.Create,-7}  {setUp.Count} files and units of the new machine";
+    }
+
+    private static string Summary(BootstrapPreview preview)
+    {
+        if (preview.Steps.Count == 0)
+            return preview.Unreached.Count + preview.Obstacles.Count + preview.Changes.Count == 0
+                ? "Every resource exists, and a bootstrap would change nothing."
+                : "No change of a resource, node or object was found.";
+        var counts = preview.Steps.CountBy(step => step.Action).OrderBy(count => count.Key, StringComparer.Ordinal);
+        return $"In all: {string.Join(", ", counts.Select(count => $"{count.Value} to {count.Key}"))}.";
+    }
+}
+
+internal sealed record PlanSection(string Title, IReadOnlyList<string> Lines);

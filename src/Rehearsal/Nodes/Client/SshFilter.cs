@@ -1,0 +1,22 @@
+namespace Masterplan.Rehearsal.Nodes.Client;
+
+/// <summary>
+/// Security groups in front of SSH. Every client of a rehearsal is on loopback, but a spec for Exoscale names other networks.
+/// So a node takes its first client to be in the first network that may connect, and expects that address from then on.
+/// </summary>
+internal sealed class SshFilter(Func<Guid, IReadOnlyList<string>> networksOf)
+{
+    public bool Admits(SimulatedMachine machine)
+    {
+        var networks = networksOf(machine.Hardware.Id).Select(IPNetwork.Parse).ToList();
+        if (networks.Count == 0)
+            return false;
+        if (machine.State.ClientAddress is null)
+        {
+            var first = networks.Exists(network => network.Contains(IPAddress.Loopback)) ? IPAddress.Loopback : networks[0].BaseAddress;
+            machine.State.Change(state => state.ClientAddress = $"{first}");
+        }
+
+        return networks.Exists(network => network.Contains(IPAddress.Parse(machine.State.ClientAddress!)));
+    }
+}

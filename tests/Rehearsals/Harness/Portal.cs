@@ -1,0 +1,56 @@
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
+using Masterplan.Exoscale;
+using Masterplan.Exoscale.Http;
+using Masterplan.Exoscale.Instances;
+using Masterplan.Exoscale.Operations;
+
+namespace Masterplan.Rehearsals.Harness;
+
+/// <summary>What a person does in Exoscale's portal. Each call returns when its operation is finished.</summary>
+public sealed class Portal(Stage stage) : IDisposable
+{
+    public ExoscaleApi Cloud { get; } = stage.Cloud();
+
+    public async Task<Instance> InstanceAsync(string name) =>
+        await Cloud.Instances.GetAsync((await Cloud.Instances.ListAsync()).Single(instance => instance.Name == name).Id);
+
+    public async Task DeleteAsync(params IEnumerable<string> names)
+    {
+        foreach (var name in names)
+            await FinishAsync(await Cloud.Instances.DeleteAsync((await InstanceAsync(name)).Id));
+    }
+
+    public Task ResizeAsync(string name, int diskGib) => ChangeStoppedAsync(name, "resize-disk", new() { ["disk-size"] = diskGib });
+
+    public async Task ScaleAsync(string name, string type)
+    {
+        var id = (await Cloud.InstanceTypes.ListAsync()).Single(offered => offered.Name == type).Id;
+        await ChangeStoppedAsync(name, "scale", new() { ["instance-type"] = new JsonObject { ["id"] = id } });
+    }
+
+    public async Task FinishAsync(Operation operation) =>
+        await new OperationWaiter(Cloud.Operations, TimeProvider.System, stage.Rehearsal.Speed).WaitAsync(operation, "In the portal");
+
+    public void Dispose() => Cloud.Dispose();
+
+    private async Task ChangeStoppedAsync(string name, string action, JsonObject change)
+    {
+        var id = (await InstanceAsync(name)).Id;
+        await FinishAsync(await Cloud.Instances.StopAsync(id));
+
+        var (rehearsal, body) = (stage.Rehearsal, change.ToJsonString());
+        var address = new Uri($"{rehearsal.Endpoint}/instance/{id}:{action}");
+        var expires = TimeProvider.System.GetUtcNow().AddMinutes(10).ToUnixTimeSeconds();
+        using var http = new HttpClient();
+        http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization",
+            RequestSignature.Authorization(rehearsal.ApiKey, rehearsal.ApiSecret, "PUT", address, Encoding.UTF8.GetBytes(body), expires));
+        using var content = new StringContent(body, Encoding.UTF8, "application/json");
+        using var answer = (await http.PutAsync(address, content)).EnsureSuccessStatusCode();
+        var operation = (Guid)(await answer.Content.ReadFromJsonAsync<JsonObject>())!["id"]!;
+        await FinishAsync(await Cloud.Operations.GetAsync(operation));
+
+        await FinishAsync(await Cloud.Instances.StartAsync(id));
+    }
+}
