@@ -49,7 +49,8 @@ internal static class IncidentRemedy
         [nameof(BucketException)] = Bucket,
         [nameof(SecretException)] = "Restore the key ring and the database that belong to this cluster.",
         [nameof(Runtime.Activities.ChildFailedException)] = "Look at the child run that the message names.",
-        [nameof(Runtime.Definitions.Expressions.ExpressionException)] = "Correct the expression in Studio. This run keeps its version, so cancel it and start a new one.",
+        [nameof(Runtime.Definitions.Expressions.ExpressionException)] =
+            "Correct the expression in Studio. This run keeps its version, so cancel it and start a new one.",
     };
 
     private static readonly Dictionary<string, string> OfWaits = new(StringComparer.Ordinal)
