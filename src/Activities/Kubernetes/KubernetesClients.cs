@@ -71,7 +71,7 @@ public interface IKubernetesClients
 public static class ClusterScopeExtensions
 {
     public static async Task<KubernetesApi> ApiServerAsync(this ClusterScope scope, string master) =>
-        scope.Context.GetRequiredService<IKubernetesClients>()
+        scope.Service<IKubernetesClients>()
             .At(scope.Cluster, (await scope.InstanceAsync(master)).SshAddress!, scope.Plan.Spec.Kubernetes.ApiPort);
 
     public static Task DeleteNodeObjectAsync(this ClusterScope scope, KubernetesApi api, string name) =>
