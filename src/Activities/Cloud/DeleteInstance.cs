@@ -9,8 +9,8 @@ public sealed class DeleteInstance : CloudNodeActivity
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
-        var ours = (await CloudResources.InstancesAsync(scope, node.Name)).FirstOrDefault(instance => instance.Name == node.Name);
-        if (ours is not null)
+        // The ledger's instance counts under any name.
+        if (await CloudResources.InstancesAsync(scope, node.Name) is [var ours, ..])
             return await AdvanceAsync(scope, ours);
         await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         await scope.Registry.ForgetNodeAsync(scope.Plan, node, scope.CancellationToken);

@@ -44,7 +44,8 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
             scope.Preview?.Closed.TryAdd(node.Name, "Its instance is not running. A run starts it, and compares its files then.");
         return instance.State switch
         {
-            InstanceState.Running when (instance.PublicIp ?? privateAddress) is { Length: > 0 } => CloudStep.Settled,
+            InstanceState.Running when (instance.PublicIp ?? privateAddress) is { Length: > 0 } =>
+                entry?.Address is null ? CloudStep.Settled : await InstanceGroups.AdvanceAsync(scope, node, instance),
             InstanceState.Stopped when network is not null && instance.PrivateNetworks.All(one => one.Id != network.Id) =>
                 await AttachPrivateNetworks.AttachAsync(scope, node, network, instance.Id),
             InstanceState.Stopped => await StartAsync(scope, node, instance.Id),

@@ -12,16 +12,17 @@ public sealed class ReserveElasticIp : CloudActivity
         var name = scope.Plan.ElasticIpDescription;
         var ours = (await CloudResources.ElasticIpsAsync(scope))
             .FirstOrDefault(ip => ip.Description?.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal) != true);
+        var check = HealthCheck(scope.Plan.Spec.Kubernetes.ApiPort);
+        if (ours?.Healthcheck is { } found && (found.Mode, found.Port, found.Uri) != (check.Mode, check.Port, check.Uri))
+            return await CloudStep.ChangeAsync(scope, "Correcting the health check of the elastic IP",
+                () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ours.Id, check, scope.CancellationToken));
         if (ours is { Ip.Length: > 0 })
             return await CloudStep.FoundAsync(scope, ResourceKinds.ElasticIp, name, ours.Id.ToString(), ours.Ip);
         if (ours is not null)
             return CloudStep.Waiting("The elastic IP has no address yet");
-        var desired = new NewElasticIp
-        {
-            Description = name,
-            Labels = Labels.Of(scope),
-            Healthcheck = HealthCheck(scope.Plan.Spec.Kubernetes.ApiPort),
-        };
+        if (await scope.FindAsync(ResourceKinds.ElasticIp, name) is { Address: { } lost })
+            scope.Warn($"The elastic IP {lost} was deleted, so the API gets a new address. Create kubeconfigs again, and change DNS.");
+        var desired = new NewElasticIp { Description = name, Labels = Labels.Of(scope), Healthcheck = check };
         return await CloudStep.CreateAsync(scope, ResourceKinds.ElasticIp, name, "Reserving the elastic IP",
             () => scope.Cloud.ElasticIps.CreateAsync(desired, scope.CancellationToken));
     }

@@ -6,6 +6,12 @@ namespace Masterplan.Activities.Kubernetes;
     + "changes static pods on a node. A new pod starts only when the old one and its ports are gone.", DisplayName = "Push manifest")]
 public sealed class PushManifest : ClusterActivity
 {
+    private static readonly (string Group, string Kind)[] KindsOfUsers =
+    [
+        ("/api/v1", "secrets"), ("/api/v1", "configmaps"), ("/api/v1", "persistentvolumeclaims"), ("/api/v1", "services"),
+        ("/apis/apps/v1", "deployments"), ("/apis/apps/v1", "statefulsets"), ("/apis/apps/v1", "daemonsets"),
+    ];
+
     [Required]
     [Input(DisplayName = "Manifest", Description = "The name of an add-on "
         + "or static pod, as in coredns or kube-apiserver. Static pods separated by commas change at the same time.")]
@@ -107,10 +113,28 @@ public sealed class PushManifest : ClusterActivity
         if (manifest == AddOnManifests.Volumes)
             await CheckUnusedAsync(scope, api);
         foreach (var path in paths.AsEnumerable().Reverse())
-            if (IsOurs(await api.GetAsync(path, scope.CancellationToken)))
+            if (await api.GetAsync(path, scope.CancellationToken) is { } live && IsOurs(live) && !await HoldsOthersAsync(scope, api, live))
                 await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting {path}")], () => api.DeleteAsync(path, scope.CancellationToken),
                     isMade => isMade);
         return Progress.Done;
+    }
+
+    /// <summary>The deletion of a namespace would take a user's objects along.</summary>
+    private static async Task<bool> HoldsOthersAsync(ClusterScope scope, KubernetesApi api, JsonObject live)
+    {
+        if ((string?)live["kind"] != "Namespace")
+            return false;
+        var (space, others) = ($"{live["metadata"]!["name"]}", new List<string>());
+        foreach (var (group, kind) in KindsOfUsers)
+        {
+            var items = await api.ItemsAsync($"{group}/namespaces/{space}/{kind}", scope.CancellationToken);
+            others.AddRange(items.Where(item => !IsOurs(item.AsObject())).Select(item => $"{kind}/{item["metadata"]!["name"]}"));
+        }
+
+        others.Remove("configmaps/kube-root-ca.crt");
+        if (others.Count > 0)
+            scope.Warn($"The namespace '{space}' stays, because it holds other objects: {string.Join(", ", others)}.");
+        return others.Count > 0;
     }
 
     /// <summary>Without the driver, nobody could use or delete existing volumes.</summary>

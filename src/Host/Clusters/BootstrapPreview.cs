@@ -58,8 +58,7 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
     /// <summary>With <paramref name="onlyChanged"/>, a cluster whose spec stays the same is not looked at.</summary>
     public async Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken)
     {
-        var cluster = input.Text(ClusterWorkflows.Cluster);
-        var checks = new ClusterChecks(services, input, cancellationToken);
+        var (cluster, checks) = (input.Text(ClusterWorkflows.Cluster), new ClusterChecks(services, input, cancellationToken));
         await checks.SameCloudAsync();
         await checks.SecretsAsync();
         var plan = await checks.BootstrapAsync();
@@ -75,8 +74,9 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
             : await planner.PlanAsync(plan, startsEmpty, cancellationToken);
         var policies = current is { AddOns.NetworkPolicies: false } && plan.Spec.AddOns.NetworkPolicies
             ? await PoliciesAsync(plan, cancellationToken) : [];
+        var launches = found.Created.Any(resource => resource.StartsWith($"{ResourceKinds.Instance} ", StringComparison.Ordinal));
         return new(plan.Name, plan.Spec.Zone, known?.Version ?? plan.Spec.Kubernetes.Version, plan.Masters.Count, plan.Workers.Count,
-            found.Created, found.Created.Count == 0 ? [] : Chain(plan))
+            found.Created, launches ? Chain(plan) : [])
         {
             Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
             CostPerMonth = ClusterCost.PerMonth(plan),
@@ -86,14 +86,16 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
             Steps = found.Steps,
             Drift = found.Drift,
             Unreached = found.Unreached,
-            Obstacles = found.Obstacles,
-            Warnings =
-            [
-                .. problems, .. after.Warnings(), .. UpdateWarnings(current, plan.Spec), .. Warnings(plan, found.Replaced, policies),
-                .. found.Warnings, .. await EditsAsync(),
-            ],
+            Obstacles = [.. await ConflictsAsync(cluster, cancellationToken), .. found.Obstacles],
+            Warnings = [.. problems, .. after.Warnings(), .. UpdateWarnings(current, plan.Spec),
+                .. Warnings(plan, found.Replaced, policies), .. found.Warnings, .. await EditsAsync()],
         };
     }
+
+    private async Task<IReadOnlyList<string>> ConflictsAsync(string cluster, CancellationToken cancellationToken) =>
+        (await services.GetRequiredService<ActiveRuns>().ReadAsync(cluster, cancellationToken)).Obstacle("cluster-bootstrap") is { } run
+            ? [$"Run {run.Id} of '{run.Workflow}' is active. A new bootstrap starts only after its end."]
+            : [];
 
     private async Task<IReadOnlyList<string>> EditsAsync()
     {

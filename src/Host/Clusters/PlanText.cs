@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Masterplan.Activities.Lifecycle.Planning;
 
 namespace Masterplan.Host.Clusters;
 
 /// <summary>A plan in words, for the terminal and the browser: losses first, then the changes by node.</summary>
-internal static class PlanText
+internal static partial class PlanText
 {
     public static bool Differs(BootstrapPreview preview) =>
         preview.Changes.Count + preview.Create.Count + preview.Steps.Count + preview.Drift.Count > 0;
@@ -36,9 +37,13 @@ internal static class PlanText
     {
         if (preview.Steps.All(step => step.Action == PlannedStep.Create) && preview.Create.Count > preview.Masters + preview.Workers)
             return [];
-        return preview.Steps.GroupBy(step => step.Node)
+        return Shown(preview).GroupBy(step => step.Node)
             .Select(steps => new PlanSection($"{steps.Key ?? "The cluster"}:", [.. Lines([.. steps])]));
     }
+
+    /// <summary>A static pod's manifest is removed for its restart, which has a step of its own.</summary>
+    private static IEnumerable<PlannedStep> Shown(BootstrapPreview preview) =>
+        preview.Steps.Where(step => step is not { Action: PlannedStep.Restart, Kind: "file" });
 
     private static IEnumerable<string> Lines(IReadOnlyList<PlannedStep> steps)
     {
@@ -47,7 +52,8 @@ internal static class PlanText
         {
             var what = step.What.StartsWith($"{step.Node}: ", StringComparison.Ordinal) ? step.What[(step.Node!.Length + 2)..] : step.What;
             var fields = step.Fields.Count == 0 ? "" : $" ({string.Join(", ", step.Fields)})";
-            yield return $"{step.Action,-7}  {(step.Action == PlannedStep.Restart ? what.Replace(" removed", "") : what)}{fields}";
+            var subject = ObjectPath().Replace(what, "${kind} ${space}${name}");
+            yield return $"{step.Action,-7}  {subject}{fields}";
         }
 
         if (setUp.Count > 0)
@@ -60,9 +66,12 @@ internal static class PlanText
             return preview.Unreached.Count + preview.Obstacles.Count + preview.Changes.Count == 0
                 ? "Every resource exists, and a bootstrap would change nothing."
                 : "No change of a resource, node or object was found.";
-        var counts = preview.Steps.CountBy(step => step.Action).OrderBy(count => count.Key, StringComparer.Ordinal);
+        var counts = Shown(preview).CountBy(step => step.Action).OrderBy(count => count.Key, StringComparer.Ordinal);
         return $"In all: {string.Join(", ", counts.Select(count => $"{count.Value} to {count.Key}"))}.";
     }
+
+    [GeneratedRegex(@"\A(Applying|Deleting) /apis?/(?:[^/]+/)?v[^/]+/(?:namespaces/(?<space>[^/]+/))?(?<kind>[^/]+)/(?<name>[^/]+)\z")]
+    private static partial Regex ObjectPath();
 }
 
 internal sealed record PlanSection(string Title, IReadOnlyList<string> Lines);

@@ -27,7 +27,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, string w
         if (!MayAsk && !asksForMore)
             return null;
         var known = await FindClusterAsync(cancellationToken);
-        var preview = known is not null && asksForMore ? await PreviewAsync(request, cancellationToken) : null;
+        var preview = known is not null && (asksForMore || !IsUnderWay(known)) ? await PreviewAsync(request, cancellationToken) : null;
         foreach (var warning in preview?.Warnings ?? [])
             await Console.Error.WriteLineAsync($"Warning: {warning}");
         if (!MayAsk || IsUnderWay(known))
@@ -83,7 +83,9 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, string w
     {
         try
         {
-            return await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan?onlyChanged=true"), request, cancellationToken);
+            // A stored spec can have losses too: those that a cancelled run has left.
+            var path = parsed.ClusterPath(MayAsk ? "/plan" : "/plan?onlyChanged=true");
+            return await host.PostAsync<BootstrapPreview>(path, request, cancellationToken);
         }
         catch (CommandException exception) when (exception.ExitCode == ExitCodes.BadInput)
         {

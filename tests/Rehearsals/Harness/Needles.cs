@@ -22,7 +22,7 @@ public static class Needles
 
     private static IEnumerable<string> OfText(string text)
     {
-        if (IsApiSecret(text))
+        if (IsApiSecret(text) || IsToken(text))
             return [text, Convert.ToBase64String(Encoding.UTF8.GetBytes(text))];
         if (!text.Contains(PrivateKey, StringComparison.Ordinal))
             return IsBareKey(text) ? [text, Convert.ToHexStringLower(Convert.FromBase64String(text))] : [];
@@ -49,6 +49,8 @@ public static class Needles
     }
 
     private static bool IsApiSecret(string text) => text.Length == 43 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_');
+
+    private static bool IsToken(string text) => text.Length == 48 && text.All(char.IsAsciiHexDigitLower);
 
     private static bool IsBareKey(string text)
     {

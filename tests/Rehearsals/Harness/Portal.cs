@@ -30,6 +30,9 @@ public sealed class Portal(Stage stage) : IDisposable
         await ChangeStoppedAsync(name, "scale", new() { ["instance-type"] = new JsonObject { ["id"] = id } });
     }
 
+    public Task DetachGroupAsync(Guid group, Guid instance) =>
+        PutAsync($"security-group/{group}:detach", new() { ["instance"] = new JsonObject { ["id"] = instance } });
+
     public async Task FinishAsync(Operation operation) =>
         await new OperationWaiter(Cloud.Operations, TimeProvider.System, stage.Rehearsal.Speed).WaitAsync(operation, "In the portal");
 
@@ -39,9 +42,14 @@ public sealed class Portal(Stage stage) : IDisposable
     {
         var id = (await InstanceAsync(name)).Id;
         await FinishAsync(await Cloud.Instances.StopAsync(id));
+        await PutAsync($"instance/{id}:{action}", change);
+        await FinishAsync(await Cloud.Instances.StartAsync(id));
+    }
 
+    private async Task PutAsync(string path, JsonObject change)
+    {
         var (rehearsal, body) = (stage.Rehearsal, change.ToJsonString());
-        var address = new Uri($"{rehearsal.Endpoint}/instance/{id}:{action}");
+        var address = new Uri($"{rehearsal.Endpoint}/{path}");
         var expires = TimeProvider.System.GetUtcNow().AddMinutes(10).ToUnixTimeSeconds();
         using var http = new HttpClient();
         http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization",
@@ -50,7 +58,5 @@ public sealed class Portal(Stage stage) : IDisposable
         using var answer = (await http.PutAsync(address, content)).EnsureSuccessStatusCode();
         var operation = (Guid)(await answer.Content.ReadFromJsonAsync<JsonObject>())!["id"]!;
         await FinishAsync(await Cloud.Operations.GetAsync(operation));
-
-        await FinishAsync(await Cloud.Instances.StartAsync(id));
     }
 }

@@ -34,6 +34,20 @@ public sealed class TunedAddOnsTests
         await stage.ShouldHaveNothingToDoAsync();
     }
 
+    [Fact]
+    public async Task The_namespace_of_a_removed_add_on_stays_while_it_holds_objects_of_the_user()
+    {
+        await using var stage = new Stage();
+        var spec = stage.Spec(1, 1, "addOns: { coreDns: false, metricsServer: false, volumes: false, networkPolicies: false }");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", spec, "--speed", Stage.Speed)).ShouldSucceed();
+        await stage.CreateConfigMapAsync("mine", "nginx-ingress");
+
+        (await stage.ShouldRunAsPlannedAsync("--spec", stage.Spec())).Texts("warnings").ShouldHaveSingleItem().ShouldEndWith(": configmaps/mine.");
+
+        (await stage.KubectlAsync("delete", "-n", "nginx-ingress", "configmap/mine")).ShouldSucceed();
+        (await stage.ShouldRunAsPlannedAsync()).Steps().ShouldBe(["api: Deleting /api/v1/namespaces/nginx-ingress"]);
+    }
+
     private static async Task<string> KubectlAsync(Stage stage, params string[] arguments) =>
         (await stage.KubectlAsync(["-n", "kube-system", .. arguments])).ShouldSucceed().Output.Trim();
 }

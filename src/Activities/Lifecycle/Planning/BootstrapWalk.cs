@@ -119,6 +119,12 @@ internal sealed class BootstrapWalk(ClusterScope scope)
         var pods = await api.PodsOnAsync(name, scope.CancellationToken);
         foreach (var loss in DrainPlan.Losses(pods))
             scope.Preview!.Losses.Enqueue(loss);
+        foreach (var pod in DrainPlan.Leaving(pods))
+        {
+            if (await api.EvictAsync(pod, dryRun: true, scope.CancellationToken) is { } refusal)
+                scope.Warn($"The drain of '{name}' waits while pod '{pod.Metadata.Name}' may not leave: {refusal}");
+        }
+
         await scope.ChangeAsync([.. DrainPlan.Leaving(pods).Select(pod => NodeDrain.Eviction(pod, name))], () => Task.CompletedTask);
         await scope.DeleteNodeObjectAsync(api, name);
         await scope.ChangeAsync([LabelNodes.Labelling(name)], () => Task.CompletedTask);

@@ -35,7 +35,7 @@ internal sealed partial class StepReader(ClusterScope scope, bool onlyReverts)
                     {
                         Fields = change.Fields ?? [],
                     };
-        return [.. steps.OrderBy(step => step.Node is null ? -1 : _order[step.Node]).ThenBy(step => step.Action != PlannedStep.Delete)];
+        return [.. steps.OrderBy(step => step.Node is null ? -1 : _order[step.Node])];
     }
 
     private string? NodeOf(Change change)
@@ -72,7 +72,7 @@ internal sealed partial class StepReader(ClusterScope scope, bool onlyReverts)
         "Cordoning" => PlannedStep.Change,
         _ when isNew => PlannedStep.Create,
         "Starting" => PlannedStep.Restart,
-        "Labelling" or "Correcting" => OfExisting(),
+        "Labelling" or "Correcting" or "Returning" => OfExisting(),
         _ => PlannedStep.Change,
     };
 

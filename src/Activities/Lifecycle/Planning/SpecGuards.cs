@@ -42,6 +42,8 @@ internal static class SpecGuards
             yield return () => CreateAntiAffinityGroup.AdvanceAsync(scope, name);
         foreach (var group in plan.Groups)
             yield return () => CreateSecurityGroup.AdvanceAsync(scope, group);
+        yield return () => CloudResources.InstancesAsync(scope);
+        yield return () => CloudResources.ElasticIpsAsync(scope);
         yield return () => CheckRangesAsync(scope, current);
         if (current is null)
             yield break;
