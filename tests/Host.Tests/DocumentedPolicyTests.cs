@@ -26,6 +26,7 @@ public sealed partial class DocumentedPolicyTests
         ISecurityGroupApi.DeleteAsync delete-security-group
         ISecurityGroupApi.AddRuleAsync add-rule-to-security-group
         ISecurityGroupApi.DeleteRuleAsync delete-rule-from-security-group
+        ISecurityGroupApi.AttachAsync attach-instance-to-security-group
         AntiAffinityGroupApi.ListAsync list-anti-affinity-groups
         AntiAffinityGroupApi.CreateAsync create-anti-affinity-group
         AntiAffinityGroupApi.DeleteAsync delete-anti-affinity-group

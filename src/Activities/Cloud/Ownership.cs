@@ -25,12 +25,25 @@ internal static class Ownership
     public static async Task<bool> OwnsAsync(this ClusterScope scope, Exoscale.SshKeys.SshKey key)
     {
         var isKnown = await scope.FindAsync(ResourceKinds.SshKey, key.Name) is not null;
-        if (scope.Secrets.FindSshKey(scope.Cluster) is not { } ours || key.Fingerprint?.Split(':').Length != MD5.HashSizeInBytes)
+        if (PublicKeyOf(scope) is not { } ours || key.Fingerprint?.Split(':').Length != MD5.HashSizeInBytes)
             return isKnown;
 #pragma warning disable CA5351 // The API shows this fingerprint; it protects nothing.
-        var fingerprint = Convert.ToHexString(MD5.HashData(Convert.FromBase64String(ours.PublicKey.Split(' ')[1])));
+        var fingerprint = Convert.ToHexString(MD5.HashData(Convert.FromBase64String(ours.Split(' ')[1])));
 #pragma warning restore CA5351
         return fingerprint.Equals(key.Fingerprint.Replace(":", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Null without the key ring, which a teardown must not need.</summary>
+    private static string? PublicKeyOf(ClusterScope scope)
+    {
+        try
+        {
+            return scope.Secrets.FindSshKey(scope.Cluster)?.PublicKey;
+        }
+        catch (SecretException)
+        {
+            return null;
+        }
     }
 
     /// <summary>An earlier release took over groups by their name. Their nodes are in them, so they are used but never deleted.</summary>

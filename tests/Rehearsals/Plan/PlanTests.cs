@@ -50,7 +50,7 @@ public sealed class PlanTests
         await using var stage = new Stage();
         await stage.BootstrapAsync();
         await stage.InjectAsync("etcd-full");
-        (await stage.RunAsync("plan", "demo", "--exit-code")).ShouldExitWith(18).Texts("obstacles").ShouldHaveSingleItem().ShouldContain("compact demo");
+        (await stage.RunAsync("plan", "demo", "--exit-code")).ShouldExitWith(18).Texts("obstacles").ShouldHaveSingleItem().ShouldContain("kubernetes-etcd: 0 of 1 members are healthy");
     }
 
     private static async Task CompareAsync(IEnumerable<int> seeds, int kinds)
