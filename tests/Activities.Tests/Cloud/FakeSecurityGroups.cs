@@ -51,7 +51,11 @@ internal sealed class FakeSecurityGroups(FakeCloud cloud) : ISecurityGroupApi
 
     public Task<Operation> DeleteAsync(Guid id, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
-    public Task<Operation> AttachAsync(Guid groupId, Guid instanceId, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+    public Task<Operation> AttachAsync(Guid groupId, Guid instanceId, CancellationToken cancellationToken = default) => Task.FromResult(cloud.Begin(instanceId, () =>
+    {
+        var index = cloud.Machines.All.FindIndex(instance => instance.Id == instanceId);
+        cloud.Machines.All[index] = cloud.Machines.All[index] with { SecurityGroups = [new(groupId)] };
+    }));
 
     private Task<Operation> Change(Guid id, Func<IReadOnlyList<SecurityGroupRule>, IReadOnlyList<SecurityGroupRule>> apply, Func<IReadOnlyList<SecurityGroupRule>, IReadOnlyList<SecurityGroupRule>> undo)
     {
