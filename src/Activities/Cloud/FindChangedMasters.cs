@@ -1,0 +1,15 @@
+namespace Masterplan.Activities.Cloud;
+
+[Activity("Masterplan", "Cloud", "Finds the masters for which a changed spec asks for another type or disk. "
+    + "Warns of masters that somebody changed in the portal.", DisplayName = "Find changed masters")]
+public sealed class FindChangedMasters : ClusterActivity
+{
+    [Output(DisplayName = "Changed", Description = "The masters' names.")]
+    public Output<ICollection<string>> Changed { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        scope.Context.Set(Changed, (await ChangedMachines.FindAsync(scope, scope.Plan.Masters)).Select(node => node.Name).ToList());
+        return Progress.Done;
+    }
+}
