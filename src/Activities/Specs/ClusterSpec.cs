@@ -7,9 +7,11 @@ public sealed record ClusterSpec
 {
     [Description("The cluster's name: lower-case letters, digits and dashes, at most 40 characters. Nodes are called <name>-master-1, "
         + "<name>-worker-1 and so on.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string Name { get; init; } = "";
 
     [Description("The Exoscale zone that holds all of the cluster.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string Zone { get; init; } = "ch-gva-2";
 
     [Description("The nodes that run the control plane and both etcd clusters: 1, 3 or 5.")]
@@ -54,6 +56,7 @@ public sealed record ClusterSpec
 
     [Description("Which of Masterplan's flags, units and configuration files the nodes get: 1 to 3. A cluster keeps its own until you "
         + "name a higher one or adopt newer defaults.")]
+    [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public int SettingsVersion { get; init; } = SettingsVersions.Newest;
 
     /// <summary>Masters come first.</summary>
@@ -74,13 +77,16 @@ public sealed record AccessSpec
 {
     [Description("Networks from which SSH to the nodes is allowed. The default serves rehearsals only; on Exoscale, write your own "
         + "address here.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<string> OperatorCidrs { get; init; } = ["127.0.0.0/8"];
 
     [Description("Networks from which the API server can be reached. On Exoscale a port behind a managed elastic IP must be open to all: a "
         + "narrower list can cut the elastic IP off.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<string> ApiCidrs { get; init; } = ["0.0.0.0/0"];
 
     [Description("Networks from which ports 80 and 443 of the workers can be reached.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<string> IngressCidrs { get; init; } = ["0.0.0.0/0"];
 
     [Description("Sign-in with kubectl at an identity provider (OpenID Connect).")]
@@ -90,45 +96,57 @@ public sealed record AccessSpec
 public sealed record OidcSpec
 {
     [Description("The provider's address, as in https://id.example.org. Empty: people have certificates only.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public string Issuer { get; init; } = "";
 
     [Description("The id of kubectl there.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public string ClientId { get; init; } = "";
 
     [Description("The certificates (PEM) of the provider's private authority. Empty: the system's authorities are trusted.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public string CertificateAuthority { get; init; } = "";
 
     [Description("The claim with a person's name. Kubernetes knows them as oidc:NAME.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public string UsernameClaim { get; init; } = "email";
 
     [Description("The claim with a person's groups. Kubernetes knows them as oidc:GROUP.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public string GroupsClaim { get; init; } = "groups";
 }
 
 public sealed record AddOnsSpec
 {
     [Description("Cluster DNS.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public bool CoreDns { get; init; } = true;
 
     [Description("Resource metrics for kubectl top and autoscaling.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public bool MetricsServer { get; init; } = true;
 
     [Description("The ingress controller behind the workers' ports 80 and 443: nginx (F5 NGINX Ingress Controller) or none.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public string Ingress { get; init; } = "nginx";
 
     [Description("Persistent volumes on Exoscale's block storage, and their snapshots. Masterplan's own API key must be allowed to manage "
         + "IAM roles and API keys.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public bool Volumes { get; init; } = true;
 
     [Description("Network policies are enforced, by kube-network-policies. Without it, they have no effect. Cilium always enforces "
         + "them itself.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public bool NetworkPolicies { get; init; } = true;
 
     [Description("Services of type LoadBalancer get a managed elastic IP each, while Masterplan's server runs.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public bool LoadBalancers { get; init; } = true;
 
     [Description("Host and port at which pods reach Masterplan's server, as in masterplan.example.org:8443. It installs cluster-autoscaler "
         + "for the pools that have limits (autoscale).")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public string Autoscaler { get; init; } = "";
 }
 
@@ -138,65 +156,80 @@ public sealed record ArtifactsSpec
 
     [Description("Base address that replaces the upstream hosts, for networks without internet; the path behind it is <host>/<path> of the "
         + "upstream address. Empty downloads from upstream.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Mirror { get; init; } = "";
 
     [Description("Mirrors of image registries, as in registry.k8s.io: https://mirror.example.org/v2/k8s. Nodes ask the registry itself if "
         + "its mirror fails. The name _default means all other registries.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyDictionary<string, string> Registries { get; init; } = new Dictionary<string, string>();
 
     [Description("SHA-512 in hexadecimal by upstream address. An address that is missing here is downloaded once by Masterplan, checked "
         + "against the checksum file beside it, and pinned for the cluster.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public IReadOnlyDictionary<string, string> Checksums { get; init; } = new Dictionary<string, string>();
 }
 
 public sealed record BackupSpec
 {
     [Description("A backup is taken when the last one is older than this many hours, 0 to 720; 0 takes none by schedule.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int EveryHours { get; init; } = 24;
 
     [Description("How many backups are kept, 1 to 100; the oldest go.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int Keep { get; init; } = 7;
 
     [Description("A bucket (S3) that gets an encrypted copy of every backup, with all that a new Masterplan needs to take over the "
         + "cluster. Empty: backups are only in Masterplan's database.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Bucket { get; init; } = "";
 
     [Description("The address of the bucket's server, as in https://s3.example.org. Empty: Exoscale's object storage in the "
         + "cluster's zone.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Endpoint { get; init; } = "";
 }
 
 public sealed record EtcdSpec
 {
     [Description("etcd version as v3.MINOR.PATCH, 3.6 or 3.7; 3.7 needs Kubernetes 1.37 or later.")]
+    [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public string Version { get; init; } = SupportedVersions.Etcd;
 }
 
 public sealed record KubernetesSpec
 {
     [Description("Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.")]
+    [OnChange(ChangeEffect.NeedsUpgrade, ChangedBy.Operator)]
     public string Version { get; init; } = SupportedVersions.Kubernetes;
 
     [Description("The services' addresses; the first is the API server's, the tenth the cluster DNS's.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string ServiceCidr { get; init; } = "10.100.0.0/16";
 
     [Description("The cluster's DNS domain.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string ClusterDomain { get; init; } = "cluster.local";
 
     [Description("The API servers' port, on masters and on the elastic IP.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public int ApiPort { get; init; } = 6443;
 
     [Description("A DNS name that points at the elastic IP, put into certificates and kubeconfigs; empty uses the address.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public string EndpointName { get; init; } = "";
 
     [Description("More issuers of service account tokens, as in https://id.example.org/prod. New tokens name the first. Tokens of the "
         + "others and of https://kubernetes.default.svc.<clusterDomain> stay valid.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<string> ServiceAccountIssuers { get; init; } = [];
 }
 
 public sealed record MaintenanceSpec
 {
     [Description("The time zone of both windows, as in Europe/Zurich.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public string TimeZone { get; init; } = "UTC";
 
     [Description("When masters may be rebooted.")]
@@ -206,40 +239,50 @@ public sealed record MaintenanceSpec
     public MaintenanceWindowSpec Workers { get; init; } = new() { Start = "05:00" };
 
     [Description("How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int MaxUnavailable { get; init; } = 1;
 }
 
 public sealed record MaintenanceWindowSpec
 {
     [Description("The time of day at which the window opens, every day, as in 04:00.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public string Start { get; init; } = "";
 
     [Description("How many minutes it stays open, 15 to 1440. No node is begun that would not be done before its end.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int Minutes { get; init; } = 60;
 }
 
 public sealed record NetworkSpec
 {
     [Description("What connects the pods: flannel or cilium. It cannot be changed for existing clusters.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string Plugin { get; init; } = "flannel";
 
     [Description("An existing private network of Exoscale with DHCP, over which the nodes reach each other. Empty: they use their public "
         + "addresses. It cannot be changed for existing clusters.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string Private { get; init; } = "";
 
     [Description("The pods' addresses; each node takes a /24 of it.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string PodCidr { get; init; } = "10.244.0.0/16";
 
     [Description("flannel version.")]
+    [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public string FlannelVersion { get; init; } = SupportedVersions.Flannel;
 
     [Description("Version of the containernetworking plugins.")]
+    [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public string CniPluginsVersion { get; init; } = SupportedVersions.CniPlugins;
 
     [Description("Version of flannel's own CNI plugin.")]
+    [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public string FlannelCniPluginVersion { get; init; } = SupportedVersions.FlannelCniPlugin;
 
     [Description("UDP port of the vxlan between nodes.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public int VxlanPort { get; init; } = 8472;
 
     /// <summary>flannel is part of the nodes. Cilium is an add-on, and needs nothing on them.</summary>
@@ -249,24 +292,31 @@ public sealed record NetworkSpec
 public record NodePoolSpec
 {
     [Description("How many nodes.")]
+    [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
     public int Count { get; init; }
 
     [Description("Exoscale instance type as family.size; a bare size is of the standard family.")]
+    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
     public string InstanceType { get; init; } = "";
 
     [Description("Root disk in GiB, 10 to 51200.")]
+    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
     public int DiskGib { get; init; }
 
     [Description("Labels of the Kubernetes nodes.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
     [Description("Taints of the Kubernetes nodes, as in gpu=true:NoSchedule.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public IReadOnlyList<string> Taints { get; init; } = [];
 
     [Description("Whether Exoscale places the nodes on different hosts. It cannot be changed for existing nodes.")]
+    [OnChange(ChangeEffect.FixedForExistingNodes, ChangedBy.Operator)]
     public bool AntiAffinity { get; init; } = true;
 
     [Description("Existing private networks of Exoscale, in the cluster's zone, to which the nodes are attached.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public IReadOnlyList<string> PrivateNetworks { get; init; } = [];
 
     public string FullInstanceType() => InstanceType.Contains('.') ? InstanceType : $"standard.{InstanceType}";
@@ -275,9 +325,11 @@ public record NodePoolSpec
 public record WorkersSpec : NodePoolSpec
 {
     [Description("Numbers that no worker has. `worker-remove --node` adds those of the workers that it removes.")]
+    [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
     public IReadOnlyList<int> Skip { get; init; } = [];
 
     [Description("Whether the workers have public addresses. Without them, they need network.private and a way to the internet there.")]
+    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
     public bool PublicAddress { get; init; } = true;
 
     [Description("The limits within which cluster-autoscaler adds and removes workers. They need addOns.autoscaler.")]
@@ -287,9 +339,11 @@ public record WorkersSpec : NodePoolSpec
 public sealed record AutoscaleSpec
 {
     [Description("The lowest number of workers.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int Min { get; init; }
 
     [Description("The highest number of workers. 0 switches autoscaling off for the pool.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int Max { get; init; }
 
     public bool IsOn() => Max > 0;
@@ -300,21 +354,26 @@ public sealed record WorkerPoolSpec : WorkersSpec
     public WorkerPoolSpec() => (Count, InstanceType, DiskGib) = (1, "standard.large", 100);
 
     [Description("The pool's name: lower-case letters and digits, at most 20.")]
+    [OnChange(ChangeEffect.FixedForExistingNodes, ChangedBy.Operator)]
     public string Name { get; init; } = "";
 }
 
 public sealed record OperatingSystemSpec
 {
     [Description("Flatcar Container Linux version, registered as a custom template when the zone does not have it yet.")]
+    [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Operator)]
     public string Version { get; init; } = SupportedVersions.OperatingSystem;
 
     [Description("Address of the qcow2 image; empty takes Flatcar's own for the version.")]
+    [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Admin)]
     public string ImageUrl { get; init; } = "";
 
     [Description("MD5 of the image in hexadecimal, as the Exoscale API asks for it; empty reads it from the DIGESTS file "
         + "beside the image.")]
+    [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Admin)]
     public string ImageMd5 { get; init; } = "";
 
     [Description("How new instances boot the image: uefi or legacy. Change it only if they do not boot.")]
+    [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Operator)]
     public string BootMode { get; init; } = "uefi";
 }

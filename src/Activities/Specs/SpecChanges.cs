@@ -15,6 +15,32 @@ public static class SpecChanges
     public static IReadOnlyList<string> OfSettings(ClusterSpec current, ClusterSpec desired) =>
         [.. SettingsVersions.Between(current.SettingsVersion, desired.SettingsVersion)];
 
+    /// <summary>The paths of the changed fields that only an admin may change.</summary>
+    public static IReadOnlyList<string> ForAdmins(ClusterSpec current, ClusterSpec desired)
+    {
+        var held = SpecField.AllOf(current).ToLookup(field => field.Key, StringComparer.Ordinal);
+        var paths = new List<string>();
+        foreach (var (field, ofRelease) in SpecField.AllOf(desired).Zip(SpecField.DefaultsOf(desired)))
+        {
+            // A new pool is compared with the defaults.
+            var before = held[field.Key].FirstOrDefault() ?? ofRelease;
+            if (NeedsAdmin(field, before, ofRelease))
+                paths.Add(field.Path);
+        }
+
+        return paths;
+    }
+
+    private static bool NeedsAdmin(SpecField field, SpecField before, SpecField ofRelease) => field.OnChange.ChangedBy switch
+    {
+        ChangedBy.Operator => false,
+        ChangedBy.AdminUnlessDefault => Differ(field, before) && Differ(field, ofRelease),
+        _ => Differ(field, before),
+    };
+
+    private static bool Differ(SpecField one, SpecField other) =>
+        JsonSerializer.Serialize(one.Value) != JsonSerializer.Serialize(other.Value);
+
     private static IEnumerable<(string Path, string Value)> Members(object value, string path) => value switch
     {
         IReadOnlyList<WorkerPoolSpec> pools => pools.SelectMany(pool => Members(pool, $"{path}[{pool.Name}]")),

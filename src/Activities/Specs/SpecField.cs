@@ -30,9 +30,10 @@ internal sealed record SpecField(string Path, string Key, object Owner, Property
     /// <summary>Selects software. Such a field keeps its value when a spec stops naming it.</summary>
     public bool IsVersion => IsImage || Member.Name.EndsWith("Version", StringComparison.Ordinal);
 
-    /// <summary>Cannot change once the cluster is built.</summary>
-    public bool IsFixed => Path is "zone" or "network.plugin" or "network.private" or "network.podCidr" or "network.vxlanPort"
-        or "kubernetes.serviceCidr" or "kubernetes.clusterDomain" or "kubernetes.apiPort";
+    public OnChangeAttribute OnChange => Member.GetCustomAttribute<OnChangeAttribute>()
+        ?? throw new InvalidOperationException($"The field {Path} has no attribute [OnChange].");
+
+    public bool IsFixed => OnChange.Effect == ChangeEffect.Fixed;
 
     /// <summary>Leaves out the names of the cluster and its pools, which have no default.</summary>
     public static List<SpecField> AllOf(ClusterSpec spec)
