@@ -1,4 +1,4 @@
-# Two hosts on PostgreSQL for Exoscale: ./ops/make-secrets, then docker compose up; see docs/server.md.
+# Two hosts on PostgreSQL for Exoscale: ./ops/make-secrets, then docker compose up; see docs/tasks/many-hosts.md.
 # One host with a simulated cloud, without an account: docker compose --profile rehearsal up.
 services:
   postgres:

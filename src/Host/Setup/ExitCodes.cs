@@ -1,6 +1,6 @@
 namespace Masterplan.Host.Setup;
 
-/// <summary>docs/operations.md lists them.</summary>
+/// <summary>docs/reference/exit-codes.md lists them.</summary>
 internal static class ExitCodes
 {
     public const int Success = 0;

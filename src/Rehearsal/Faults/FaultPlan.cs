@@ -50,7 +50,7 @@ public sealed class FaultPlan
         XxHash64.HashToUInt64(Encoding.UTF8.GetBytes($"{name}\n{subject}\n{count}"), Seed) / (ulong.MaxValue + 1.0);
 }
 
-/// <summary>docs/getting-started.md describes each fault.</summary>
+/// <summary>docs/reference/faults.md describes each fault.</summary>
 public static class FaultNames
 {
     public const string Api5xx = "api-5xx";
