@@ -41,7 +41,7 @@ public sealed class ChooseNodesToRenew : ClusterActivity
         var busy =
             from run in await scope.OtherRunsAsync()
             from node in run.BusyNodes
-            where node.Workflow != "node-reboot"
+            where node.Workflow != WorkflowIds.NodeReboot
             select (Node: node.Name, Run: run.Id);
         return busy.ToLookup(pair => pair.Node, pair => pair.Run, StringComparer.Ordinal);
     }

@@ -12,7 +12,7 @@ public sealed class FindAddedWorkers : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if ((await scope.OtherRunsAsync()).FirstOrDefault(run => run.Workflow == "worker-add") is { } adding)
+        if ((await scope.OtherRunsAsync()).FirstOrDefault(run => run.Workflow == WorkflowIds.WorkerAdd) is { } adding)
             return Progress.NotYet($"Run '{adding.Id}' is adding workers");
         var workers = (await NodeSurvey.BuiltAsync(scope)).Where(node => node.Role == NodeRole.Worker).Select(node => node.Name);
         scope.Context.Set(Added, workers.Except(scope.Context.Get(Known) ?? []).ToList());

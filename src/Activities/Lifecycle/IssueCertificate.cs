@@ -59,7 +59,7 @@ public sealed class FindEndingCertificates : FindClusters
         DefaultValue = "30.00:00:00")]
     public Input<TimeSpan> RenewBefore { get; set; } = new(IssueCertificate.UsualRenewBefore);
 
-    private protected override string Workflow => "certificate-renewal";
+    private protected override string Workflow => WorkflowIds.Renewal;
 
     protected override Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
         CancellationToken cancellationToken) => Task.FromResult(

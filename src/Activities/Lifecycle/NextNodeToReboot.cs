@@ -144,7 +144,7 @@ public sealed class RebootNode : NodeActivity
     DisplayName = "Find open windows")]
 public sealed class FindOpenWindows : FindClusters
 {
-    private protected override string Workflow => "os-maintenance";
+    private protected override string Workflow => WorkflowIds.Maintenance;
 
     /// <summary>A run without need would keep people from starting theirs.</summary>
     protected override async Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,

@@ -15,7 +15,7 @@ public interface IClusterRuns
 
 public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOnlyList<BusyNode> BusyNodes)
 {
-    public bool IsBackup => Workflow is "cluster-backup" or "etcd-backup";
+    public bool IsBackup => Workflow is WorkflowIds.Backup or WorkflowIds.ScheduledBackup;
 }
 
 /// <summary>A node on which a child run of this workflow has begun and not ended.</summary>

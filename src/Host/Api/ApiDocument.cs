@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Operations;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.OpenApi;
 
@@ -26,16 +27,16 @@ internal static class ApiDocument
             };
             document.Servers?.Clear();
             var definitions = context.ApplicationServices.GetRequiredService<IWorkflowDefinitions>();
-            foreach (var id in ClusterWorkflows.DefinitionIds)
-                if (await definitions.FindAsync(id, VersionOptions.Published, cancellationToken) is { } definition)
-                    document.Paths.Add($"/workflows/{id}", Start(ClusterWorkflows.Find(id)!, definition.Document));
+            foreach (var operation in Operation.All)
+                if (await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken) is { } definition)
+                    document.Paths.Add($"/workflows/{operation.Id}", Start(operation, definition.Document));
         });
     });
 
     private static string Needs(AccessRole role) =>
         $"For {role.ToString().ToLowerInvariant()}s{(role == AccessRole.Admin ? "" : " and above")}.";
 
-    private static OpenApiPathItem Start(ClusterWorkflow workflow, JsonObject definition)
+    private static OpenApiPathItem Start(Operation workflow, JsonObject definition)
     {
         var key = new OpenApiParameter
         {
@@ -61,10 +62,10 @@ internal static class ApiDocument
 
     private static OpenApiResponse Response(string description) => new() { Description = description };
 
-    private static OpenApiSchema Inputs(ClusterWorkflow workflow, JsonObject definition) => new()
+    private static OpenApiSchema Inputs(Operation workflow, JsonObject definition) => new()
     {
         Type = JsonSchemaType.Object,
-        Required = workflow.Required.Select(RunInputReader.Path).ToHashSet(),
+        Required = RunInputReader.Required(workflow).Select(RunInputReader.Path).ToHashSet(),
         Properties = RunInputReader.Offered(definition["inputs"] as JsonArray)
             .ToDictionary(input => RunInputReader.Path((string)input["name"]!), IOpenApiSchema (input) => new OpenApiSchema
             {

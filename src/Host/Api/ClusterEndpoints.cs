@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Api;
@@ -38,8 +39,7 @@ internal static class ClusterEndpoints
         known.MapGet("/certificates", CertificatesAsync)
             .Answers<IReadOnlyList<CertificateLine>>("The certificates of a cluster, the first to end first.", 404);
         known.MapGet("/backups", BackupsAsync).Answers<IReadOnlyList<EtcdBackup>>("The backups of a cluster, newest first.", 404);
-        known.MapGet("/losses", LossesQuery.AnswerAsync).Demand(AccessRole.Operator)
-            .Answers<IReadOnlyList<string>>("What a run would destroy. Checks the input as a start does. Changes nothing.", 400, 404, 409);
+        known.MapLosses();
         known.MapGet("/volumes", VolumesAsync)
             .Answers<IReadOnlyList<ClusterVolume>>("The volumes and snapshots that a cluster has in the cloud.", 404);
         known.MapDelete("/locks/{holder}", UnlockAsync).Audited("Release a lock", AccessRole.Operator)
@@ -109,8 +109,10 @@ internal static class ClusterEndpoints
         CancellationToken cancellationToken)
     {
         context.Concerns(name);
-        var input = RunInput.Of(name, (ClusterWorkflows.Spec, request.ToYaml()), (ClusterWorkflows.AdoptDefaults, request.AdoptDefaults),
-            (ClusterWorkflows.StartEmpty, request.StartEmpty));
+        var input = RunInput.Of(name,
+            (BootstrapOperation.Spec, request.ToYaml()),
+            (BootstrapOperation.AdoptDefaults, request.AdoptDefaults),
+            (BootstrapOperation.StartEmpty, request.StartEmpty));
         return Results.Ok(await previews.ReadAsync(input, onlyChanged == true, cancellationToken));
     }
 

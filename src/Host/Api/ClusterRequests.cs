@@ -1,10 +1,12 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Api;
 
 /// <summary>Checks input before the run starts, so that bad input starts none. A repeated request gets the same answer. With
 /// <c>rejoin=true</c>, a run under way with the same input is the answer.</summary>
 internal sealed class ClusterRequests(ClusterRuns runs, IWorkflowDefinitions definitions)
 {
-    public async Task<IResult> AnswerAsync(ClusterWorkflow workflow, StartRequest start, HttpRequestData request, HttpContext context)
+    public async Task<IResult> AnswerAsync(Operation workflow, StartRequest start, HttpRequestData request, HttpContext context)
     {
         var declared = (await definitions.FindByVersionIdAsync(start.DefinitionVersionId!,
             context.RequestAborted))?.Document["inputs"] as JsonArray ?? [];
@@ -18,15 +20,15 @@ internal sealed class ClusterRequests(ClusterRuns runs, IWorkflowDefinitions def
         }
     }
 
-    private async Task<IResult> AnswerAsync(ClusterWorkflow workflow, StartRequest start, RunInput input, JsonArray declared,
+    private async Task<IResult> AnswerAsync(Operation workflow, StartRequest start, RunInput input, JsonArray declared,
         HttpContext context)
     {
-        var cluster = input.Text(ClusterWorkflows.Cluster);
+        var cluster = input.Cluster;
         context.Concerns(cluster);
         try
         {
             var same = context.Request.Query["rejoin"] == "true"
-                ? await runs.SameAsync(workflow.DefinitionId, input, context.RequestAborted) : null;
+                ? await runs.SameAsync(workflow.Id, input, context.RequestAborted) : null;
             var run = same ?? await StartAsync(start, input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
             context.Concerns(cluster, run);
             return Accepted(workflow, cluster, run, same is not null);
@@ -57,10 +59,10 @@ internal sealed class ClusterRequests(ClusterRuns runs, IWorkflowDefinitions def
         return await runs.StartAsync(start with { Input = start.Input.Concat(input.Values).ToDictionary() }, cancellationToken);
     }
 
-    private static IResult Accepted(ClusterWorkflow workflow, string cluster, string run, bool isRejoined)
+    private static IResult Accepted(Operation workflow, string cluster, string run, bool isRejoined)
     {
         var links = RunLinks.Of(run, cluster);
-        return Results.Accepted(links.Run, new { run, definition = workflow.DefinitionId, cluster, rejoined = isRejoined, links });
+        return Results.Accepted(links.Run, new { run, definition = workflow.Id, cluster, rejoined = isRejoined, links });
     }
 
     /// <summary>Names the member of the request: a path that is no input belongs to the spec.</summary>
@@ -68,7 +70,7 @@ internal sealed class ClusterRequests(ClusterRuns runs, IWorkflowDefinitions def
     {
         var names = declared.Select(input => RunInputReader.Path((string?)input?["name"] ?? "")).ToList();
         if (path == "name")
-            return RunInputReader.Path(ClusterWorkflows.Cluster);
+            return RunInputReader.Path(RunInput.ClusterName);
         return names.Contains("spec") && !names.Contains(path.Split('.')[0]) ? $"spec.{path}" : path;
     }
 }

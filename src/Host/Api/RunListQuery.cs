@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Host.Clusters.Operations;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Masterplan.Host.Api;
@@ -46,7 +47,7 @@ internal sealed record RunListQuery
     {
         CorrelationId = Text(Cluster),
         DefinitionId = Text(Definition),
-        Idle = IncludesIdle || Text(Definition) is not null ? null : new(IsIdle: false, ClusterWorkflows.DefinitionIds),
+        Idle = IncludesIdle || Text(Definition) is not null ? null : new(IsIdle: false, Operation.Ids),
         SearchTerm = Text(Search),
         Skip = (int)Math.Min((long)Number * Size, int.MaxValue),
         Take = Size,

@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Runs;
 using Masterplan.Runtime.Execution.Triggers;
 
@@ -18,7 +19,7 @@ internal sealed class WorkflowRequests(
 
     private static IResult Missing(PathString path, HttpContext context) =>
         HttpMethods.IsPost(context.Request.Method) && context.User.IsAtLeast(AccessRole.Viewer)
-            && ClusterWorkflows.Find(path.ToString().Trim('/')) is { DefinitionId: var id }
+            && Operation.Find(path.ToString().Trim('/')) is { Id: var id }
             ? Problems.Of(StatusCodes.Status404NotFound, $"The workflow '{id}' is retracted, or no longer answers at this path. "
                 + $"Publish it in Studio, or take the shipped version: masterplan workflows take {id}", exitCode: ExitCodes.BadInput)
             : Results.NotFound();
@@ -35,7 +36,7 @@ internal sealed class WorkflowRequests(
         if (Refusal(context.User, found.Route.Role) is { } refusal)
             return refusal;
         var request = await RequestReader.ReadAsync(context.Request, found.Values, IdentityGenerator.GenerateId());
-        if (ClusterWorkflows.Find(found.Start.DefinitionId) is { } workflow)
+        if (Operation.Find(found.Start.DefinitionId) is { } workflow)
             return await clusters.AnswerAsync(workflow, Start(found.Start, request, context.Request), request, context);
         return await answers.AnswerAsync(context, request.Id,
             () => first.StartAsync(Start(found.Start, request, context.Request), context.RequestAborted, found.Route.Timeout));

@@ -25,11 +25,11 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         foreach (var run in await ListAsync(cluster, cancellationToken))
             lines.Add(RunLine.Of(run, (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count));
         var complete = await services.GetRequiredService<RunClouds>().CompleteAsync(lines, cancellationToken);
-        return [.. complete.OrderBy(line => line.Definition is "cluster-backup" or RunConflicts.ScheduledBackup)];
+        return [.. complete.OrderBy(line => line.Definition is WorkflowIds.Backup or WorkflowIds.ScheduledBackup)];
     }
 
     public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken) =>
-        (await ListAsync(cluster, cancellationToken)).Any(run => run.DefinitionId != RunConflicts.ScheduledBackup);
+        (await ListAsync(cluster, cancellationToken)).Any(run => run.DefinitionId != WorkflowIds.ScheduledBackup);
 
     public async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken) =>
         (await ReadAsync(cluster, cancellationToken)).Obstacle(workflow) is null;
@@ -59,7 +59,7 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
     private async Task<bool> RenewsEveryNodeAsync(CancellationToken cancellationToken)
     {
         var definitions = services.GetRequiredService<IWorkflowDefinitions>();
-        var published = await definitions.FindAsync(RunConflicts.Renewal, VersionOptions.Published, cancellationToken);
+        var published = await definitions.FindAsync(WorkflowIds.Renewal, VersionOptions.Published, cancellationToken);
         return published?.Document.ToJsonString().Contains($"Masterplan.{nameof(ChooseNodesToRenew)}", StringComparison.Ordinal) != true;
     }
 

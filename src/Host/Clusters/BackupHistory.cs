@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Clusters;
 
 /// <summary>A cluster's backups with their reasons, which follow from the runs that took them.</summary>
@@ -27,10 +29,8 @@ internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances inst
         var reason = (await instances.FindAsync(backup.Run, cancellationToken))?.DefinitionId switch
         {
             null => null,
-            RunConflicts.ScheduledBackup => "scheduled",
-            "cluster-backup" => "manual",
-            "cluster-upgrade" => "before an upgrade",
-            var workflow => $"by the workflow {workflow}",
+            WorkflowIds.ScheduledBackup => "scheduled",
+            var workflow => Operation.Find(workflow)?.BackupReason ?? $"by the workflow {workflow}",
         };
         return backup with { Reason = reason };
     }

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Pki;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters;
 
@@ -51,24 +52,26 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
     private const string Incomparable =
         "The stored spec cannot be read, so changes cannot be shown. Check that this is the cluster's spec.";
 
+    private static readonly string Bootstrap = Operation.Of<BootstrapOperation>().Id;
+
     /// <summary>The workflows whose steps the planner previews.</summary>
     private static readonly string[] Previewed =
-        ["cluster-bootstrap", "node-launch", "master-configure", "worker-configure", "master-replace", "worker-replace"];
+        [Bootstrap, "node-launch", "master-configure", "worker-configure", Operation.Of<MasterReplaceOperation>().Id, "worker-replace"];
 
     /// <summary>With <paramref name="onlyChanged"/>, a cluster whose spec stays the same is not looked at.</summary>
     public async Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken)
     {
-        var (cluster, checks) = (input.Text(ClusterWorkflows.Cluster), new ClusterChecks(services, input, cancellationToken));
+        var (cluster, checks) = (input.Cluster, new ClusterChecks(services, input, cancellationToken));
         await checks.SameCloudAsync();
         await checks.SecretsAsync();
-        var plan = await checks.BootstrapAsync();
+        var plan = await BootstrapOperation.CheckedPlanAsync(new(services, input, cancellationToken));
         var known = await services.GetRequiredService<ClusterRegistry>().FindAsync(cluster, cancellationToken);
         var current = known?.ReadSpec().LastKnown;
-        var next = SpecRevision.Revise(known, cluster, checks.Request);
+        var next = SpecRevision.Revise(known, cluster, BootstrapOperation.RequestOf(input));
         var after = new StoredSpec(cluster, next.Yaml, next.Resolved, plan.Spec.Kubernetes.Version);
         var problems = new[] { after.Problem, known is not null && current is null ? Incomparable : null }.OfType<string>();
         var changes = current is null ? [] : SpecChanges.Between(current, plan.Spec);
-        var startsEmpty = input.Flag(ClusterWorkflows.StartEmpty);
+        var startsEmpty = input.Flag(BootstrapOperation.StartEmpty);
         var found = onlyChanged && changes.Count == 0 && !startsEmpty
             ? new([], [], [])
             : await planner.PlanAsync(plan, startsEmpty, cancellationToken);
@@ -93,7 +96,7 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
     }
 
     private async Task<IReadOnlyList<string>> ConflictsAsync(string cluster, CancellationToken cancellationToken) =>
-        (await services.GetRequiredService<ActiveRuns>().ReadAsync(cluster, cancellationToken)).Obstacle("cluster-bootstrap") is { } run
+        (await services.GetRequiredService<ActiveRuns>().ReadAsync(cluster, cancellationToken)).Obstacle(Bootstrap) is { } run
             ? [$"Run {run.Id} of '{run.Workflow}' is active. A new bootstrap starts only after its end."]
             : [];
 

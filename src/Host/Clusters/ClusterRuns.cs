@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Host.Clusters;
@@ -9,19 +10,21 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
 {
     public async Task CheckAsync(string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
-        var cluster = input.Text(ClusterWorkflows.Cluster);
-        var work = await active.ReadAsync(cluster, cancellationToken);
+        var operation = Operation.Find(definitionId)!;
+        var work = await active.ReadAsync(input.Cluster, cancellationToken);
         if (work.Obstacle(definitionId) is { } other)
-            throw new AlreadyRunningException(definitionId, cluster, other.Id, other.Workflow);
+            throw new AlreadyRunningException(definitionId, input.Cluster, other.Id, other.Workflow);
+
         var checks = new ClusterChecks(services, input, cancellationToken);
         await checks.SameCloudAsync();
-        if (definitionId != "cluster-teardown")
+        if (operation.NeedsSecrets)
             await checks.SecretsAsync();
-        IReadOnlyList<ConfigurationFault> faults =
-            [.. await LackingAsync(definitionId, input, cancellationToken), .. webhooks.Faults(input.Text(ClusterWorkflows.Webhook))];
+
+        var scope = new OperationScope(services, input, cancellationToken);
+        IReadOnlyList<ConfigurationFault> faults = [.. await LackingAsync(operation, scope), .. webhooks.Faults(input.Webhook)];
         try
         {
-            await ClusterWorkflows.Find(definitionId)!.CheckAsync(checks);
+            await operation.CheckAsync(scope);
         }
         catch (ConfigurationException refused) when (faults.Count > 0)
         {
@@ -29,14 +32,13 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         }
 
         Refuse(definitionId, faults);
-        if (definitionId == "worker-remove")
-            await RefuseBusyWorkersAsync(input, work, cancellationToken);
+        if (await operation.FindObstacleAsync(scope, work) is { } busy)
+            throw new AlreadyRunningException(definitionId, input.Cluster, busy.Id, busy.Workflow);
         if (!isAdmin)
             await checks.GuardedAsync();
     }
 
-    public void CheckForAll(string definitionId, RunInput input) =>
-        Refuse(definitionId, webhooks.Faults(input.Text(ClusterWorkflows.Webhook)));
+    public void CheckForAll(string definitionId, RunInput input) => Refuse(definitionId, webhooks.Faults(input.Webhook));
 
     public async Task<string> StartAsync(StartRequest request, CancellationToken cancellationToken)
     {
@@ -48,11 +50,9 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
 
     public async Task<StartRequest> OfClusterAsync(StartRequest request, CancellationToken cancellationToken)
     {
-        var input = new RunInput(request.Input);
-        var cluster = input.Text(ClusterWorkflows.Cluster);
-        var version = request.DefinitionId != "cluster-bootstrap" ? input.Text(ClusterWorkflows.Version)
-            : (await services.GetRequiredService<ClusterRegistry>().FindAsync(cluster, cancellationToken))?.Version
-                ?? ClusterSpecReader.Read(input.Text(ClusterWorkflows.Spec), cluster).Kubernetes.Version;
+        var scope = new OperationScope(services, new(request.Input), cancellationToken);
+        var cluster = scope.Cluster;
+        var version = await Operation.Find(request.DefinitionId)!.VersionAsync(scope);
         var cloud = CloudName.Of(services.GetRequiredService<HostSetup>().Cloud?.IsRehearsal);
         return request with
         {
@@ -65,12 +65,12 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
     /// <summary>Null if no run of this workflow is under way. Throws if the run has other input.</summary>
     public async Task<string?> SameAsync(string definitionId, RunInput input, CancellationToken cancellationToken)
     {
-        var cluster = input.Text(ClusterWorkflows.Cluster);
+        var cluster = input.Cluster;
         if ((await active.ListAsync(cluster, cancellationToken)).FirstOrDefault(run => run.DefinitionId == definitionId) is not { } same)
             return null;
         var asked = RunInput.Of(await instances.GetAsync(same.Id, cancellationToken));
-        var workflow = ClusterWorkflows.Find(definitionId)!;
-        return workflow.Required.Concat(workflow.Distinct).All(name => asked.Text(name) == input.Text(name))
+        var compared = Operation.Find(definitionId)!.Inputs.Where(one => !one.IsIgnoredOnRejoin);
+        return compared.All(one => asked.Text(one) == input.Text(one))
             ? same.Id
             : throw new AlreadyRunningException(definitionId, cluster, same.Id, same.DefinitionId);
     }
@@ -94,31 +94,23 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
     {
         var work = await active.ReadAsync(cluster, cancellationToken);
         var tolerated = work.Runs.Where(run => !RunConflicts.Excludes(definitionId, run, work.Built)).Select(run => run.Workflow);
-        var excluded = RunConflicts.Workflows.Where(other => RunConflicts.Excludes(definitionId, other)).Except(tolerated).ToList();
-        if (definitionId == "cluster-teardown")
-            excluded.Add(ServiceWatch.DefinitionId);
-        return excluded;
-    }
-
-    private async Task RefuseBusyWorkersAsync(RunInput input, ClusterWork work, CancellationToken cancellationToken)
-    {
-        var cluster = input.Text(ClusterWorkflows.Cluster);
-        var leaving = input.LeavingWorkers(await services.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, cancellationToken));
-        if (work.Runs.FirstOrDefault(run => run.BusyNodes.Any(node => leaving.Contains(node.Name))) is { } other)
-            throw new AlreadyRunningException("worker-remove", cluster, other.Id, other.Workflow);
+        var excluded = RunConflicts.Workflows.Where(other => RunConflicts.Excludes(definitionId, other)).Except(tolerated);
+        return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
     }
 
     /// <summary>A workflow that ignored the pool, for example, would change another one.</summary>
-    private async Task<IEnumerable<ConfigurationFault>> LackingAsync(
-        string definitionId, RunInput input, CancellationToken cancellationToken)
+    private static async Task<IEnumerable<ConfigurationFault>> LackingAsync(Operation operation, OperationScope scope)
     {
-        var workflow = ClusterWorkflows.Find(definitionId)!;
-        var asked = workflow.Later.Where(name => ClusterWorkflow.Matters(name, input.Text(name))).ToList();
-        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
-        if (asked.Count == 0 || await definitions.FindAsync(definitionId, VersionOptions.Published, cancellationToken) is not { } published)
+        var asked = operation.Inputs.Where(input => input.IsLater && input.Matters(scope.Input.Text(input))).ToList();
+        if (asked.Count == 0)
             return [];
+
+        var published = await scope.Get<IWorkflowDefinitions>().FindAsync(operation.Id, VersionOptions.Published, scope.CancellationToken);
+        if (published is null)
+            return [];
+
         var declared = RunInputReader.Offered(published.Document["inputs"] as JsonArray).Select(one => $"{one["name"]}");
-        return asked.Except(declared).Select(workflow.Lacks);
+        return asked.ExceptBy(declared, input => input.Name).Select(input => input.LackedBy(operation));
     }
 
     private static void Refuse(string definitionId, IReadOnlyList<ConfigurationFault> faults)

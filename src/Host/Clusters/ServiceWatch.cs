@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Clusters;
 
 /// <summary>Starts the workflow 'load-balancers' for clusters whose Services of type LoadBalancer have changed.</summary>
@@ -24,8 +26,8 @@ internal sealed class ServiceWatch(ClusterRegistry registry, ResourceLedger ledg
                     continue;
                 await runtime.StartAsync(new(DefinitionId)
                 {
-                    Input = { [ClusterWorkflows.Cluster] = cluster.Name }, CorrelationId = cluster.Name,
-                    Name = $"{DefinitionId} {cluster.Name}", ExclusiveWith = [DefinitionId, "cluster-teardown"],
+                    Input = { [RunInput.ClusterName] = cluster.Name }, CorrelationId = cluster.Name,
+                    Name = $"{DefinitionId} {cluster.Name}", ExclusiveWith = [DefinitionId, WorkflowIds.Teardown],
                 }, cancellationToken);
                 _begun[cluster.Name] = (work, clock.GetUtcNow());
             }

@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Clusters;
 
 /// <summary>Shows what the run's preflight would see.</summary>
@@ -5,7 +7,8 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
 {
     public async Task<UpgradeOutlook> ReadAsync(string cluster, string version, CancellationToken cancellationToken)
     {
-        await new ClusterChecks(services, RunInput.Of(cluster, (ClusterWorkflows.Version, version)), cancellationToken).UpgradeAsync();
+        var input = RunInput.Of(cluster, (UpgradeOperation.Version, version));
+        await Operation.Of<UpgradeOperation>().CheckAsync(new(services, input, cancellationToken));
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         // Resolved on use, because a host that only reads has no connections to nodes.
         var report = await services.GetRequiredService<UpgradeReview>().ReadAsync(plan, version, cancellationToken);

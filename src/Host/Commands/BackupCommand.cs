@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Commands;
 
 internal static class BackupCommand
@@ -8,18 +10,22 @@ internal static class BackupCommand
         "Fetch a backup from a bucket, such as https://sos-ch-gva-2.exo.io/my-backups; take none. A new machine needs only the bucket's "
             + "key and the key ring.");
 
-    public static Command Create()
+    private static readonly Option<string> Backup = InputOption.Option<string>(RestoreOperation.Backup);
+
+    public static OtherUse Use() => new(Operation.Of<BackupOperation>(), [List, Fetch, Backup], TryRun)
     {
-        var command = ClusterCommands.Starting("backup", "Take a backup of what a cluster stores, or list its backups.",
-            [List, Fetch, ClusterCommands.Backup], "cluster-backup", _ => [],
-            (parsed, token) => parsed.GetValue(Fetch) is { } url ? FetchAsync(parsed, url, token)
-                : parsed.GetValue(List) ? ListAsync(parsed, token) : null);
-        command.Validators.Add(result =>
+        Validate = result =>
         {
-            if (result.GetResult(ClusterCommands.Backup) is { Implicit: false } && result.GetResult(Fetch) is null)
+            if (result.GetResult(Backup) is { Implicit: false } && result.GetResult(Fetch) is null)
                 result.AddError("--backup belongs to --fetch: it names the backup to fetch.");
-        });
-        return command;
+        },
+    };
+
+    private static Task<int>? TryRun(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        if (parsed.GetValue(Fetch) is { } url)
+            return FetchAsync(parsed, url, cancellationToken);
+        return parsed.GetValue(List) ? ListAsync(parsed, cancellationToken) : null;
     }
 
     private static async Task<int> FetchAsync(ParseResult parsed, string url, CancellationToken cancellationToken)
@@ -28,7 +34,7 @@ internal static class BackupCommand
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
         host.Patience = TimeSpan.FromHours(1);
         var (id, isNew) = await host.PostAsync<FetchedBackup>(parsed.ClusterPath("/backups/fetch"),
-            new FetchRequest(url, parsed.GetValue(ClusterCommands.Backup)), cancellationToken);
+            new FetchRequest(url, parsed.GetValue(Backup)), cancellationToken);
         var more = !isNew ? ""
             : $", and so are the records and keys of cluster '{cluster}'. First make sure that no other Masterplan works on it";
         parsed.Print(new { backup = id, isNew }, $"Backup {id} is here{more}. Next: masterplan restore {cluster} --backup {id}");

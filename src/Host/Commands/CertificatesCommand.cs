@@ -1,28 +1,11 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Commands;
 
 internal static class CertificatesCommand
 {
-    private static readonly Option<bool> Renew =
-        CommonOptions.Of<bool>("--renew", null, "Renew those that end within 30 days, masters one at a time.");
-    private static readonly Option<bool> All = CommonOptions.Of<bool>("--all", null, "With --renew: renew all of them, as after a leak.");
-    private static readonly Option<bool> RotateKey = CommonOptions.Of<bool>("--rotate-encryption-key", null,
-        "Replace the key that encrypts Kubernetes Secrets in etcd. Masters restart three times, one at a time.");
-
-    public static Command Create()
-    {
-        var command = ClusterCommands.Starting("certificates", "Show the certificates of a cluster, or renew them.",
-            [Renew, All, RotateKey], "certificate-renewal", parsed => [("All", parsed.GetValue(All))],
-            (parsed, token) => parsed.GetValue(Renew) ? null
-                : parsed.GetValue(RotateKey) ? RunSession.RunAsync(parsed, "encryption-key-rotation", token) : ShowAsync(parsed, token));
-        command.Validators.Add(result =>
-        {
-            if (result.GetValue(All) && !result.GetValue(Renew))
-                result.AddError("--all says which certificates --renew renews; name both.");
-            if (result.GetValue(RotateKey) && result.GetValue(Renew))
-                result.AddError("--renew and --rotate-encryption-key are runs of their own; name one.");
-        });
-        return command;
-    }
+    public static OtherUse Use() =>
+        new(Operation.Of<RenewalOperation>(), [], ShowAsync) { Summary = "Show the certificates of a cluster, or renew them." };
 
     private static async Task<int> ShowAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
@@ -41,7 +24,7 @@ internal static class CertificatesCommand
             return;
         }
 
-        Output.PrintTable(["HOLDER", "HOLDS", "FIRST TO END", "ENDS", "DAYS"],
+        Output.PrintTable(["HOLDER", "HOLDS", "FIRST TO EXPIRE", "EXPIRES", "DAYS"],
             from one in held
             group one by one.Holder into all
             let first = all.First()

@@ -71,41 +71,39 @@ internal static class CommandRunner
 
 internal static class RootCommandFactory
 {
-    public static RootCommand Create() =>
-        new("Masterplan builds, grows, upgrades and looks after multi-master Kubernetes clusters on Exoscale, as durable workflows.")
-        {
-            ClusterCommands.Bootstrap(),
-            ClusterCommands.WorkerAdd(),
-            ClusterCommands.WorkerRemove(),
-            ClusterCommands.Upgrade(),
-            ClusterCommands.MasterReplace(),
-            ClusterCommands.Maintenance(),
-            CertificatesCommand.Create(),
-            BackupCommand.Create(),
-            ClusterCommands.Restore(),
-            ClusterCommands.Compact(),
-            ClusterCommands.Teardown(),
-            StatusCommand.Create(),
-            PlanCommand.Create(),
-            SpecCommand.Create(),
-            KubeconfigCommand.Create(),
-            KubeconfigCommand.SshKey(),
-            RunsCommand.Create(),
-            WorkflowsCommand.Create(),
-            RehearsalCommand.Create(),
-            ServeCommand.Create(),
-            AccessCommands.Users(),
-            AccessCommands.Keys(),
-            AuditCommand.Create(),
-            DataCommands.Migrate(),
-            DataCommands.Export(),
-            DataCommands.Import(),
-            PlanCommand.Artifacts(),
-            RegistryCommands.Login(),
-            RegistryCommands.Logout(),
-            CompletionCommand.Create(),
-            CommonOptions.Data,
-            CommonOptions.Json,
-            CommonOptions.Account,
-        };
+    private const string Description =
+        "Masterplan builds, grows, upgrades and looks after multi-master Kubernetes clusters on Exoscale, as durable workflows.";
+
+    public static RootCommand Create()
+    {
+        var root = new RootCommand(Description) { CommonOptions.Data, CommonOptions.Json, CommonOptions.Account };
+        var operations =
+            OperationCommand.All(UpgradeCheckCommand.Use(), UnlockCommand.Use(), CertificatesCommand.Use(), BackupCommand.Use());
+        foreach (var command in operations.Concat(Others()))
+            root.Subcommands.Add(command);
+        return root;
+    }
+
+    private static IEnumerable<Command> Others() =>
+    [
+        StatusCommand.Create(),
+        PlanCommand.Create(),
+        SpecCommand.Create(),
+        KubeconfigCommand.Create(),
+        KubeconfigCommand.SshKey(),
+        RunsCommand.Create(),
+        WorkflowsCommand.Create(),
+        RehearsalCommand.Create(),
+        ServeCommand.Create(),
+        AccessCommands.Users(),
+        AccessCommands.Keys(),
+        AuditCommand.Create(),
+        DataCommands.Migrate(),
+        DataCommands.Export(),
+        DataCommands.Import(),
+        PlanCommand.Artifacts(),
+        RegistryCommands.Login(),
+        RegistryCommands.Logout(),
+        CompletionCommand.Create(),
+    ];
 }

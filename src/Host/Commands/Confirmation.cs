@@ -1,28 +1,30 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>Asks in a terminal before a run destroys something or costs money.</summary>
-internal sealed class Confirmation(HostClient host, ParseResult parsed, string workflow, IReadOnlyDictionary<string, object?> input)
+internal sealed class Confirmation(HostClient host, ParseResult parsed, Operation operation, RunInput input)
 {
-    private string Cluster => parsed.GetValue(CommonOptions.Cluster)!;
+    private string Cluster => input.Cluster;
 
     private bool MayAsk => !parsed.GetValue(CommonOptions.Yes) && !parsed.GetValue(CommonOptions.Json) && Question.HasTerminal;
 
     public async Task<bool> IsGivenAsync(CancellationToken cancellationToken)
     {
-        if (workflow == "cluster-bootstrap")
+        if (operation.Consent == Consent.Plan)
             return await OfBootstrapAsync(cancellationToken) is not { } question || await question.AskAsync(cancellationToken);
-        if (RunLosses.Workflows.Contains(workflow) && MayAsk && !IsUnderWay(await FindClusterAsync(cancellationToken)))
+        if (operation.Consent != Consent.None && MayAsk && !IsUnderWay(await FindClusterAsync(cancellationToken)))
             return await AcceptsLossesAsync(cancellationToken);
-        if (workflow == "cluster-restore")
-            await Console.Error.WriteLineAsync($"During a restore: {string.Join(' ', ClusterWorkflows.EffectsOfRestore)}");
+        if (operation.StartNotice is { } notice)
+            await Console.Error.WriteLineAsync(notice);
         return true;
     }
 
     /// <summary>Null if there is nothing to ask. The warnings about a changed spec are printed in any case.</summary>
     private async Task<Question?> OfBootstrapAsync(CancellationToken cancellationToken)
     {
-        var spec = input.GetValueOrDefault(ClusterWorkflows.Spec) as string ?? "";
-        var request = new PlanRequest(spec, parsed.GetValue(SpecCommand.AdoptDefaults), parsed.GetValue(SpecCommand.StartEmpty));
+        var spec = input.Text(BootstrapOperation.Spec);
+        var request = new PlanRequest(spec, input.Flag(BootstrapOperation.AdoptDefaults), input.Flag(BootstrapOperation.StartEmpty));
         var asksForMore = spec.Length > 0 || request.AdoptDefaults || request.StartEmpty;
         if (!MayAsk && !asksForMore)
             return null;
@@ -48,7 +50,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, string w
         IReadOnlyList<string> accepted = [];
         while (await LossesAsync(cancellationToken) is var losses && losses.Except(accepted).Any())
         {
-            var question = new Question(losses) { Name = workflow == "cluster-teardown" ? Cluster : null };
+            var question = new Question(losses) { Name = operation.Consent == Consent.LossesByName ? Cluster : null };
             if (!await question.AskAsync(cancellationToken))
                 return false;
             accepted = [.. accepted, .. losses];
@@ -59,23 +61,23 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, string w
 
     /// <summary>The command rejoins that run, or is refused.</summary>
     private bool IsUnderWay(ClusterLine? cluster) =>
-        cluster is not null && cluster.Runs.Append(cluster.Run).Any(run => run?.Definition == workflow);
+        cluster is not null && cluster.Runs.Append(cluster.Run).Any(run => run?.Definition == operation.Id);
 
     private async Task<ClusterLine?> FindClusterAsync(CancellationToken cancellationToken) =>
         (await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken)).FirstOrDefault(known => known.Name == Cluster);
 
     private async Task<IReadOnlyList<string>> LossesAsync(CancellationToken cancellationToken)
     {
-        var fields = input.Where(pair => pair.Key is not (ClusterWorkflows.Cluster or ClusterWorkflows.Webhook) && pair.Value is not null)
-            .Select(pair => KeyValuePair.Create(RunInputReader.Path(pair.Key), pair.Value!.ToString()));
-        var query = QueryString.Create(fields).Add("workflow", workflow);
+        var given = operation.Inputs.Where(one => input.Values.ContainsKey(one.Name));
+        var fields = given.Select(one => KeyValuePair.Create(one.Path, (string?)input.Text(one)));
+        var query = QueryString.Create(fields).Add("workflow", operation.Id);
         try
         {
             return await host.GetAsync<IReadOnlyList<string>>(parsed.ClusterPath($"/losses{query}"), cancellationToken);
         }
         catch (CommandException exception) when (exception.IsUnknownRoute)
         {
-            return [$"'{workflow}' deletes data of cluster '{Cluster}'. The server is too old to list them."];
+            return [$"'{operation.Id}' deletes data of cluster '{Cluster}'. The server is too old to list them."];
         }
     }
 

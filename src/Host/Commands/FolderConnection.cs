@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Commands;
 
@@ -71,7 +72,7 @@ internal sealed class FolderConnection(
         {
             var underWay = await instances.ListAsync(new()
             {
-                DefinitionIds = ClusterWorkflows.DefinitionIds, Status = WorkflowStatus.Running, IsPaused = false, RootsOnly = true,
+                DefinitionIds = Operation.Ids, Status = WorkflowStatus.Running, IsPaused = false, RootsOnly = true,
             }, cancellationToken);
             if (underWay.Items.FirstOrDefault(run => !followed.Contains(run.Id) && !waited.Contains(run.Id)) is not { } left)
                 return;

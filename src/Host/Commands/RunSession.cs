@@ -1,5 +1,6 @@
 using System.Net.ServerSentEvents;
 using System.Threading.Channels;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Commands;
 
@@ -9,20 +10,18 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
 
     private bool IsJson => parsed.GetValue(CommonOptions.Json);
 
-    public static async Task<int> RunAsync(ParseResult parsed, string definitionId, CancellationToken cancellationToken,
-        params (string Name, object? Value)[] more)
+    public static async Task<int> RunAsync(ParseResult parsed, Operation operation, RunInput input, CancellationToken cancellationToken)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         var session = new RunSession(host, parsed);
-        var input = more.Prepend((ClusterWorkflows.Cluster, parsed.GetValue(CommonOptions.Cluster))).ToDictionary();
         if (parsed.GetValue(CommonOptions.Webhook) is { } webhook)
-            input[ClusterWorkflows.Webhook] = webhook;
-        if (!await new Confirmation(host, parsed, definitionId, input).IsGivenAsync(cancellationToken))
+            input.Values[RunInput.WebhookName] = webhook;
+        if (!await new Confirmation(host, parsed, operation, input).IsGivenAsync(cancellationToken))
             return ExitCodes.Cancelled;
-        var answer = await host.PostAsync<JsonObject>($"workflows/{definitionId}?rejoin=true",
-            input.ToDictionary(pair => RunInputReader.Path(pair.Key), pair => pair.Value), cancellationToken);
+        var answer = await host.PostAsync<JsonObject>($"workflows/{operation.Id}?rejoin=true",
+            input.Values.ToDictionary(pair => RunInputReader.Path(pair.Key), pair => pair.Value), cancellationToken);
         var (run, isRejoined) = (answer["run"]!.ToString(), answer["rejoined"]!.GetValue<bool>());
-        if (isRejoined && input.ContainsKey(ClusterWorkflows.Webhook))
+        if (isRejoined && input.Webhook.Length > 0)
             await Console.Error.WriteLineAsync(
                 $"masterplan: run {run} was under way already. It notifies the webhook that it was started with, if any.");
         return await session.FollowAsync(run, isRejoined, cancellationToken);

@@ -1,4 +1,5 @@
 using System.CommandLine.Completions;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Commands;
 
@@ -41,8 +42,9 @@ internal static class RunsCommand
                 await Console.Error.WriteLineAsync($"masterplan: there is nothing to {action.Name} in run {run}.");
             else
                 await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new { }, cancellationToken);
-            if (action.Name == "cancel" && detail.Run is { Definition: "cluster-restore", IsOver: false, Incidents: 0 })
-                await Console.Error.WriteLineAsync("masterplan: if the restore has stopped the control plane, it starts it again first.");
+            var cancelsWork = action.Name == "cancel" && detail.Run is { IsOver: false, Incidents: 0 };
+            if (cancelsWork && Operation.Find(detail.Run.Definition)?.CancelNotice is { } notice)
+                await Console.Error.WriteLineAsync($"masterplan: {notice}");
             var code = await new RunSession(host, parsed).FollowAsync(detail.Root ?? run, resumed: true, cancellationToken);
             // A cancelled child suspends its parent.
             var isCancelled = code == ExitCodes.Cancelled || (detail.Root is not null && code == ExitCodes.Suspended);

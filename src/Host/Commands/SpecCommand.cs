@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>Prints a cluster's spec, and reads the spec files of other commands.</summary>
@@ -8,14 +10,11 @@ internal static class SpecCommand
     private static readonly Option<bool> Resolved =
         CommonOptions.Of<bool>("--resolved", null, "Print every field, with the defaults that the cluster got.");
 
-    public static Option<FileInfo?> File { get; } = CommonOptions.Of<FileInfo?>("--spec", "FILE",
-        "The cluster's spec (YAML or JSON), or - for standard input; without it the one known, or the defaults.");
+    public static Option<FileInfo?> File { get; } = InputOption.Option<FileInfo?>(BootstrapOperation.Spec);
 
-    public static Option<bool> AdoptDefaults { get; } = CommonOptions.Of<bool>("--adopt-defaults", null,
-        "Take this release's versions and images where the spec names none. Without it, the cluster keeps its own.");
+    public static Option<bool> AdoptDefaults { get; } = InputOption.Option<bool>(BootstrapOperation.AdoptDefaults);
 
-    public static Option<bool> StartEmpty { get; } = CommonOptions.Of<bool>("--start-empty", null,
-        "If all masters are lost, start again without the cluster's objects. The earlier backups are kept.");
+    public static Option<bool> StartEmpty { get; } = InputOption.Option<bool>(BootstrapOperation.StartEmpty);
 
     public static Command Create() => CommonOptions.Create("spec", "Print a cluster's current spec, ready to apply again.",
         CommonOptions.Cluster, Resolved, CommonOptions.Server).Asking(PrintAsync);

@@ -1,7 +1,9 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Composition;
 
 /// <summary>Releases the locks and cordons of a run when it ends.</summary>
-internal sealed class CancellationCleanup(IServiceProvider services, DisruptionLock locks, DataFolder folder) : IWorkflowCancellationHandler
+internal sealed class CancellationCleanup(IServiceProvider services, DisruptionLock locks) : IWorkflowCancellationHandler
 {
     /// <summary>Resolved on use, because it needs node connections, which a host without a cloud does not have.</summary>
     private RunCleanup Cleanup => services.GetRequiredService<RunCleanup>();
@@ -17,30 +19,22 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     {
         if (MayHoldLocks(instance) && await locks.IsHeldByAsync(instance.Id, cancellationToken))
             await Cleanup.CleanAsync(instance.Id, cancellationToken);
-        if (instance is { ParentInstanceId: null, DefinitionId: "cluster-teardown", CorrelationId: { } cluster }
-            && File.Exists(folder.KubeconfigOf(cluster)))
-            File.Delete(folder.KubeconfigOf(cluster));
+        if (instance is { ParentInstanceId: null, CorrelationId: not null })
+            Operation.Find(instance.DefinitionId)?.OnEnded(ScopeOf(instance, cancellationToken));
     }
 
     public async Task<string?> MissedAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        if (instance.ParentInstanceId is not null
-            || instance.DefinitionId is not ("cluster-teardown" or "cluster-upgrade" or "worker-add" or "worker-remove"))
+        if (instance.ParentInstanceId is not null || Operation.Find(instance.DefinitionId) is not { } operation)
             return null;
-        var (registry, cluster, input) = (services.GetRequiredService<ClusterRegistry>(), instance.CorrelationId ?? "",
-            RunInput.Of(instance));
-        if (await registry.FindAsync(cluster, cancellationToken) is not { } known)
-            return null;
-        return instance.DefinitionId switch
-        {
-            "cluster-teardown" => $"cluster '{cluster}' is still known",
-            "cluster-upgrade" => known.Version == input.Text("Version") ? null
-                : $"cluster '{cluster}' still has Kubernetes {known.Version}",
-            "worker-remove" when WorkerRemoval.Names(input.Text("Nodes")) is { Length: > 0 } names =>
-                (await registry.PlanAsync(cluster, cancellationToken)).Workers.FirstOrDefault(node => names.Contains(node.Name)) is { } left
-                    ? $"cluster '{cluster}' still has {left.Name}" : null,
-            _ => (await registry.PlanAsync(cluster, cancellationToken)).WorkersOf(input.Text("Pool")).Count is var workers
-                && workers == input.Number("Workers") ? null : $"cluster '{cluster}' has {workers} workers",
-        };
+        var scope = ScopeOf(instance, cancellationToken);
+        return await scope.FindAsync() is null ? null : await operation.MissedAsync(scope);
+    }
+
+    private OperationScope ScopeOf(WorkflowInstance instance, CancellationToken cancellationToken)
+    {
+        var input = RunInput.Of(instance);
+        input.Values[RunInput.ClusterName] = instance.CorrelationId ?? "";
+        return new(services, input, cancellationToken);
     }
 }

@@ -41,7 +41,7 @@ internal static class HostServices
             IsExclusive = !settings.IsShared,
             FaultOnIncident = true,
             InheritedInput = ClusterScope.InheritedInput,
-            NamingInput = ClusterWorkflows.Node,
+            NamingInput = "Node",
             FiresSchedules = firesSchedules,
             Begin = begin ?? Task.CompletedTask,
             AllowPrivateAddresses = Settings.Read("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES") == "true",
@@ -68,7 +68,6 @@ internal static class HostServices
         .AddSingleton<ClusterStatusReader>()
         .AddSingleton<ClusterWatch>()
         .AddSingleton<BackupHistory>()
-        .AddSingleton<RunLosses>()
         .AddSingleton<RunClouds>()
         .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()

@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Pages;
 
 internal static class ActionPages
@@ -9,9 +11,9 @@ internal static class ActionPages
     {
         app.MapGet(New, (HttpContext context) => Show(context, NewCluster("", "", []))).Demand(AccessRole.Operator);
         app.MapPost(New, (Delegate)NewAsync).Audited("New cluster", AccessRole.Operator);
-        foreach (var action in ClusterAction.All)
+        foreach (var action in Operation.All)
         {
-            var path = $"/clusters/{{name}}/{action.Name}";
+            var path = $"/clusters/{{name}}/{action.Page}";
             app.MapGet(path, (string name, HttpContext context) => AskAsync(action, name, context, [])).Demand(AccessRole.Operator);
             app.MapPost(path, (string name, HttpContext context) =>
                 DoAsync(action, name, context, context.Request.Path, faults => AskAsync(action, name, context, faults)))
@@ -25,18 +27,18 @@ internal static class ActionPages
         var (name, spec) = (form["name"].ToString(), form["value"].ToString());
         IResult Again(IReadOnlyList<string> faults) => Show(context, NewCluster(name, spec, faults), StatusCodes.Status400BadRequest);
         return await context.RequestServices.GetRequiredService<ClusterRegistry>().FindAsync(name, context.RequestAborted) is null
-            ? await DoAsync(ClusterAction.All.Single(action => action.Name == ClusterAction.Bootstrap), name, context, New,
+            ? await DoAsync(Operation.Of<BootstrapOperation>(), name, context, New,
                 faults => Task.FromResult(Again(faults)))
             : Again([$"Cluster '{name}' exists. Choose another name, or change its spec on the page of clusters."]);
     }
 
-    private static async Task<IResult> AskAsync(ClusterAction action, string name, HttpContext context, IReadOnlyList<string> faults)
+    private static async Task<IResult> AskAsync(Operation action, string name, HttpContext context, IReadOnlyList<string> faults)
     {
         if (await context.RequestServices.GetRequiredService<ClusterRegistry>().FindAsync(name, context.RequestAborted) is null)
             return Results.NotFound();
         try
         {
-            var fields = await action.FieldsAsync(new(name, context.RequestServices, null, context.RequestAborted));
+            var fields = await action.FieldsAsync(new(context.RequestServices, RunInput.Of(name), context.RequestAborted));
             return Show(context, Form(action.Label, name, Html.Each(fields, Field), faults),
                 faults.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest);
         }
@@ -46,25 +48,26 @@ internal static class ActionPages
         }
     }
 
-    private static async Task<IResult> DoAsync(ClusterAction action, string name, HttpContext context, string path,
+    private static async Task<IResult> DoAsync(Operation action, string name, HttpContext context, string path,
         Func<IReadOnlyList<string>, Task<IResult>> ask)
     {
         context.Concerns(name);
         try
         {
-            var form = await context.Request.ReadFormAsync(context.RequestAborted);
-            var scope = new ActionScope(name, context.RequestServices, form, context.RequestAborted);
-            var plan = await action.PlanAsync(scope);
+            var posted = await context.Request.ReadFormAsync(context.RequestAborted);
+            var form = new FormValues(posted, isConfirmed: posted[Confirmed] == "yes");
+            var plan = await action.PlanAsync(new(context.RequestServices, RunInput.Of(name), context.RequestAborted), form);
             var runs = context.RequestServices.GetRequiredService<ClusterRuns>();
-            await runs.CheckAsync(plan.DefinitionId, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
-            if (!scope.IsConfirmed)
+            await runs.CheckAsync(plan.Operation.Id, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
+            if (!form.IsConfirmed)
             {
-                var losses = await scope.Services.GetRequiredService<RunLosses>().ReadAsync(plan.DefinitionId, plan.Input, scope.Stop);
-                plan = plan with { Lines = [.. losses, .. plan.Lines] };
-                return Show(context, Plan(path == New ? "Create" : action.Label, scope, plan, path));
+                var losses = await plan.Operation.LossesAsync(new(context.RequestServices, plan.Input, context.RequestAborted));
+                var lines = plan.Preview is null ? plan.Effects : Summary(plan.Preview);
+                plan = plan with { Effects = [.. losses, .. lines] };
+                return Show(context, Plan(path == New ? "Create" : action.Label, form, plan, path));
             }
 
-            var run = await runs.StartAsync(new StartRequest(plan.DefinitionId) { Input = plan.Input.Values }, context.RequestAborted);
+            var run = await runs.StartAsync(new StartRequest(plan.Operation.Id) { Input = plan.Input.Values }, context.RequestAborted);
             context.Concerns(name, run);
             context.Response.Headers.Location = $"/runs/{run}";
             return Results.StatusCode(StatusCodes.Status303SeeOther);
@@ -91,13 +94,23 @@ internal static class ActionPages
     private static Html List(IReadOnlyList<string> lines) =>
         lines.Count == 0 ? Html.Of($"") : Html.Of($"<ul>{Html.Each(lines, line => Html.Of($"<li>{line}</li>"))}</ul>");
 
+    private static IReadOnlyList<string> Summary(BootstrapPreview preview) =>
+    [
+        $"{preview.Masters} masters and {preview.Workers} workers with Kubernetes {preview.Version} in {preview.Zone}.",
+        .. preview.CostPerMonth is { } cost && preview.Cloud != CloudChoice.Rehearsal
+            ? new[] { $"About CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic)." } : [],
+        .. preview.Chain.Select(link => $"{link.Seconds:0} s: {link.What}."),
+        .. preview.Warnings.Select(warning => $"Warning: {warning}"),
+    ];
+
     private static (string Title, Html Body) Plan(
-        string label, ActionScope scope, ActionPlan plan, string path) => ($"{label}: {scope.Cluster}", Html.Of($"""
-        {Html.Each(plan.Sections, section => Html.Of($"<p>{section.Title}</p>{List(section.Lines)}"))}{List(plan.Lines)}
+        string label, FormValues form, OperationPlan plan, string path) => ($"{label}: {plan.Input.Cluster}", Html.Of($"""
+        {Html.Each(plan.Preview is null ? [] : PlanText.Sections(plan.Preview),
+            section => Html.Of($"<p>{section.Title}</p>{List(section.Lines)}"))}{List(plan.Effects)}
         <form class="action" method="post" action="{path}">
         <input type="hidden" name="name"
-        value="{scope.Cluster}">{Html.Each(scope.Fields,
-            field => Html.Of($"<textarea name=\"{field}\" hidden>{scope.Form(field)}</textarea>"))}
+        value="{plan.Input.Cluster}">{Html.Each(form.Names.Where(name => name != "name"),
+            field => Html.Of($"<textarea name=\"{field}\" hidden>{form[field]}</textarea>"))}
         <p><button name="{Confirmed}" value="yes">{label} now</button> <a href="{path}">Back</a></p>
         </form>
         """));

@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Pages;
 
 internal static class ClusterPicture
@@ -5,7 +7,7 @@ internal static class ClusterPicture
     private const int StepsShown = 6;
 
     public static Html Draw(
-        ClusterStatus cluster, IReadOnlyList<RunDetail> runs, IReadOnlyList<ClusterAction> actions, ClaimsPrincipal user)
+        ClusterStatus cluster, IReadOnlyList<RunDetail> runs, IReadOnlyList<Operation> actions, ClaimsPrincipal user)
     {
         var sections = Html.Each(runs, run => Run(run, user));
         if (cluster.Nodes.Count == 0)
@@ -72,12 +74,12 @@ internal static class ClusterPicture
         return ready == cluster.Nodes.Count ? Words.State("good", text) : Words.State(cluster.Run is null ? "warn" : "busy", text);
     }
 
-    private static Html Actions(ClusterStatus cluster, IReadOnlyList<ClusterAction> actions, ClaimsPrincipal user)
+    private static Html Actions(ClusterStatus cluster, IReadOnlyList<Operation> actions, ClaimsPrincipal user)
     {
         if (!user.IsAtLeast(AccessRole.Operator))
             return Html.Empty;
-        var links = Html.Each(actions, action => Html.Of($"<a href=\"/clusters/{cluster.Cluster}/{action.Name}\">{action.Label}</a>"));
-        var more = actions.Count < ClusterAction.All.Count
+        var links = Html.Each(actions, action => Html.Of($"<a href=\"/clusters/{cluster.Cluster}/{action.Page}\">{action.Label}</a>"));
+        var more = actions.Count < Operation.All.Count
             ? Html.Of($"<span class=\"quiet\">More actions are possible when the run has ended.</span>")
             : Html.Empty;
         var kubeconfig = user.IsAtLeast(AccessRole.Admin)

@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Pages;
@@ -29,7 +30,7 @@ internal sealed class ClustersPage(ClusterWatch watch, IRunHistory history, Chan
         foreach (var run in cluster.Runs)
             runs.Add(await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken));
         var work = runs.Count == 0 ? null : await active.ReadAsync(cluster.Cluster, cancellationToken);
-        var actions = ClusterAction.All.Where(action => work?.Obstacle(action.Workflow) is null).ToList();
+        var actions = Operation.All.Where(action => work?.Obstacle(action.Id) is null).ToList();
         return ClusterPicture.Draw(cluster, runs, actions, user);
     }
 

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Pages;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Tests.Web;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -18,8 +18,8 @@ public sealed class RestoreFormTests
         var good = await TakeAsync(server, "good", isBeforeRestore: false);
         var safety = await TakeAsync(server, "safe", isBeforeRestore: true);
 
-        var restore = ClusterAction.All.Single(action => action.Name == "restore");
-        var field = (await restore.FieldsAsync(new("demo", server.Services, null, Token))).ShouldHaveSingleItem();
+        var restore = Operation.Of<RestoreOperation>();
+        var field = (await restore.FieldsAsync(new(server.Services, RunInput.Of("demo"), Token))).ShouldHaveSingleItem();
         field.Value.ShouldBe(good);
         field.Labels[safety].ShouldEndWith("UTC, Kubernetes v1.36.5, before a restore)");
     }

@@ -12,7 +12,7 @@ public sealed class BackupEtcd : ClusterActivity
     {
         var runs = await scope.ActiveRunsAsync();
         // These two do not wait for a scheduled backup, which may be retrying because the masters are lost.
-        if (runs.FirstOrDefault(run => run.Id != scope.Run && run.Workflow is "cluster-restore" or "cluster-teardown") is { } other)
+        if (runs.FirstOrDefault(run => run.Id != scope.Run && run.Workflow is WorkflowIds.Restore or WorkflowIds.Teardown) is { } other)
         {
             scope.Context.AddExecutionLogEntry("Warning", $"No backup was taken, because run '{other.Id}' of '{other.Workflow}' began.");
             return Progress.Done;

@@ -61,7 +61,7 @@ public sealed class ChooseBackup : ClusterActivity
     + "older than their spec allows. Skips unfinished clusters, and those with a conflicting run.", DisplayName = "Find due backups")]
 public sealed class FindDueBackups : FindClusters
 {
-    private protected override string Workflow => "etcd-backup";
+    private protected override string Workflow => WorkflowIds.ScheduledBackup;
 
     private protected override bool NeedsLock => false;
 

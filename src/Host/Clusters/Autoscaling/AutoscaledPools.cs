@@ -1,5 +1,6 @@
-using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.InstanceTypes;
+using Masterplan.Exoscale.Instances;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Autoscaling;
 
@@ -14,7 +15,7 @@ internal sealed class AutoscaledPools(
     public async Task<IReadOnlyList<AutoscaledPool>> ListAsync(ClusterPlan plan, CancellationToken cancellationToken)
     {
         var work = await active.ReadAsync(plan.Name, cancellationToken);
-        var run = work.Runs.FirstOrDefault(run => run.Workflow is "worker-add" or "worker-remove");
+        var run = work.Runs.FirstOrDefault(run => Operation.Find(run.Workflow) is WorkerAddOperation or WorkerRemoveOperation);
         var whole = run is null ? null : await instances.GetAsync(run.Id, cancellationToken);
         return [.. plan.Spec.PoolsOfWorkers().Where(pool => pool.Pool.Autoscale.IsOn())
             .Select(pool => AutoscaledPool.Of(plan, pool.Name, pool.Pool, whole, work))];
@@ -57,8 +58,8 @@ internal sealed class AutoscaledPools(
         if (more < 1 || more > pool.Spec.Autoscale.Max - pool.Target)
             throw pool.Refuse($"It cannot get {more} more workers: it has {pool.Target} of at most {pool.Spec.Autoscale.Max}.");
         var total = pool.Target + more;
-        await StartAsync(pool, "worker-add", $"Grow pool {pool.Name} to {total}", cancellationToken, (ClusterWorkflows.Workers, total),
-            (ClusterWorkflows.Pool, pool.Name));
+        await StartAsync(pool, WorkflowIds.WorkerAdd, $"Grow pool {pool.Name} to {total}", cancellationToken,
+            (WorkerAddOperation.Workers, total), (WorkerAddOperation.Pool, pool.Name));
     }
 
     public async Task RemoveAsync(AutoscaledPool pool, IReadOnlyCollection<string> nodes, CancellationToken cancellationToken)
@@ -87,18 +88,20 @@ internal sealed class AutoscaledPools(
     private Task StartRemovalAsync(AutoscaledPool pool, IEnumerable<string> nodes, CancellationToken cancellationToken)
     {
         var names = string.Join(", ", nodes);
-        return StartAsync(pool, "worker-remove", $"Remove {names}", cancellationToken, (ClusterWorkflows.Nodes, names));
+        var removal = Operation.Of<WorkerRemoveOperation>();
+        return StartAsync(pool, removal.Id, $"Remove {names}", cancellationToken, (WorkerRemoveOperation.Nodes, names));
     }
 
     private async Task<IReadOnlyList<LedgerEntry>> HeldAsync(ClusterPlan plan, CancellationToken cancellationToken) =>
         [.. (await ledger.ListAsync(plan.Name, cancellationToken)).Where(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true })];
 
     private async Task StartAsync(AutoscaledPool pool, string definitionId, string what, CancellationToken cancellationToken,
-        params (string Name, object? Value)[] more)
+        params (OperationInput, object?)[] more)
     {
         var cluster = pool.Plan.Name;
+        var input = RunInput.Of(cluster, more);
         // A lost master is a warning in these runs. Suspended, they would stop all scaling.
-        var input = RunInput.Of(cluster, [.. more, ("Unattended", true)]);
+        input.Values["Unattended"] = true;
         // Two equal requests at the same time want one run.
         if (await runs.SameAsync(definitionId, input, cancellationToken) is not null)
             return;
@@ -141,20 +144,24 @@ internal sealed record AutoscaledPool(
     public static AutoscaledPool Of(ClusterPlan plan, string name, WorkersSpec spec, WorkflowInstance? run, ClusterWork work) =>
         Planned(plan, name, spec, run) with
         {
-            MayGrow = work.Obstacle("worker-add") is null,
-            MayShrink = work.Obstacle("worker-remove") is null,
+            MayGrow = work.Obstacle(WorkflowIds.WorkerAdd) is null,
+            MayShrink = work.Obstacle(Operation.Of<WorkerRemoveOperation>().Id) is null,
         };
 
     private static AutoscaledPool Planned(ClusterPlan plan, string name, WorkersSpec spec, WorkflowInstance? run)
     {
         var nodes = plan.WorkersOf(name).Select(node => node.Name).ToList();
-        if (run?.DefinitionId is not ("worker-add" or "worker-remove"))
+        if (run is null)
             return new(plan, name, spec, nodes.Count, nodes, []);
         var input = RunInput.Of(run);
-        var (workers, pool) = (input.Number(ClusterWorkflows.Workers), input.Text(ClusterWorkflows.Pool));
-        if (run.DefinitionId == "worker-add")
-            return new(plan, name, spec, ClusterPlan.PoolName(pool) == name ? workers ?? nodes.Count : nodes.Count, nodes, []);
-        var leaving = WorkerRemoval.Surplus(plan, workers, pool, input.Text(ClusterWorkflows.Nodes)).Intersect(nodes).ToList();
+        if (run.DefinitionId == WorkflowIds.WorkerAdd)
+        {
+            var isOfThisPool = ClusterPlan.PoolName(input.Text(WorkerAddOperation.Pool)) == name;
+            var total = isOfThisPool ? input.Number(WorkerAddOperation.Workers) : null;
+            return new(plan, name, spec, total ?? nodes.Count, nodes, []);
+        }
+
+        var leaving = WorkerRemoveOperation.Leaving(plan, input).Intersect(nodes).ToList();
         return new(plan, name, spec, nodes.Count - leaving.Count, nodes, leaving);
     }
 

@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IReadOnlyList<Incident> Incidents,
@@ -52,7 +54,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
 
     /// <summary>The node, else the cluster, else the workflow.</summary>
     public static string NodeOf(WorkflowInstance instance) =>
-        Input(instance, "Node") ?? RunLine.ClusterOf(instance) ?? Input(instance, ClusterWorkflows.Cluster) ?? instance.DefinitionId;
+        Input(instance, "Node") ?? RunLine.ClusterOf(instance) ?? Input(instance, RunInput.ClusterName) ?? instance.DefinitionId;
 
     public static string? Input(WorkflowInstance instance, string name) =>
         instance.Input.TryGetValue(name, out var value) && value?.ToString() is { Length: > 0 } text ? text : null;

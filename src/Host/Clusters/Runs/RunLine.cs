@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Runs;
 
@@ -42,11 +43,11 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     };
 
     /// <summary>The run that stands for a cluster where only one is named.</summary>
-    public static RunLine? Primary(IEnumerable<RunLine> runs) => runs.FirstOrDefault(run => run.Definition != RunConflicts.ScheduledBackup);
+    public static RunLine? Primary(IEnumerable<RunLine> runs) => runs.FirstOrDefault(run => run.Definition != WorkflowIds.ScheduledBackup);
 
     /// <summary>Whether the run is idle if it has dispatched no other run.</summary>
     public static bool MayBeIdle(WorkflowInstance run) =>
-        run is { CorrelationId: null, SubStatus: WorkflowSubStatus.Finished } && ClusterWorkflows.DefinitionIds.Contains(run.DefinitionId);
+        run is { CorrelationId: null, SubStatus: WorkflowSubStatus.Finished } && Operation.Ids.Contains(run.DefinitionId);
 
     public static string StatusOf(WorkflowInstance run, int incidents = 0) => run.SubStatus switch
     {
@@ -81,7 +82,7 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         var candidates = runs.Where(MayBeIdle).Select(run => run.Id).ToList();
         if (candidates.Count == 0)
             return [];
-        var filter = new InstanceFilter { Ids = candidates, Idle = new(true, ClusterWorkflows.DefinitionIds), Take = candidates.Count };
+        var filter = new InstanceFilter { Ids = candidates, Idle = new(true, Operation.Ids), Take = candidates.Count };
         return [.. (await instances.ListAsync(filter, cancellationToken)).Items.Select(run => run.Id)];
     }
 }

@@ -1,9 +1,9 @@
-using Masterplan.Rehearsal.Latencies;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances instances, IRunHistory history, ChangeLog changes,
-    ClusterRegistry registry, WebhookRuns webhooks, DataFolder folder, RunClouds clouds)
+    WebhookRuns webhooks, DataFolder folder, RunClouds clouds)
 {
     public async Task<RunSummary> ReadAsync(string id, CancellationToken cancellationToken)
     {
@@ -25,22 +25,10 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
         // Resolved on use, because a host that only reads has no cloud.
         var waits = services.GetService<CloudEndpoint>() is { } cloud
             ? await RunMarks.WaitsAsync(folder, cloud, run.Id, cancellationToken) : [];
-        if (waits.Count == 0)
+        if (waits.Count == 0 || Operation.Find(run.DefinitionId) is not { } operation)
             return 0;
-        var cluster = run.CorrelationId ?? "";
-        return Math.Round(run.DefinitionId switch
-        {
-            "os-maintenance" => waits.Where(wait => wait.Step == LatencySteps.Boot).Sum(wait => wait.Seconds),
-            "worker-remove" => WaitChain.OfRemoval(waits),
-            "cluster-teardown" => WaitChain.OfTeardown(
-                [.. waits.Select(wait => wait.Subject)
-                    .Where(name => name.StartsWith(cluster + "-master-", StringComparison.Ordinal)
-                        || name.StartsWith(cluster + "-worker-", StringComparison.Ordinal))], waits),
-            _ when (await registry.FindAsync(cluster, cancellationToken))?.ReadSpec() is not { Problem: null } => 0,
-            "cluster-upgrade" => WaitChain.OfUpgrade(await registry.PlanAsync(cluster, cancellationToken), waits),
-            "certificate-renewal" => WaitChain.OfRenewal(await registry.PlanAsync(cluster, cancellationToken), waits),
-            _ => WaitChain.OfBuild(await registry.PlanAsync(cluster, cancellationToken), waits),
-        }, 1);
+        var scope = new OperationScope(services, RunInput.Of(run.CorrelationId ?? ""), cancellationToken);
+        return Math.Round(await operation.WaitChainAsync(scope, waits), 1);
     }
 }
 
@@ -83,27 +71,25 @@ internal sealed record RunSummary(
             + "notifies it.",
     };
 
-    private string There => Server is null ? "" : $" --server {Server}";
+    [JsonIgnore]
+    public bool IsSuccess => Status == "succeeded";
+
+    /// <summary>The option that a hinted command needs to reach the same server.</summary>
+    [JsonIgnore]
+    public string There => Server is null ? "" : $" --server {Server}";
+
+    [JsonIgnore]
+    public string SeeWarnings => $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}";
 
     /// <summary>With an empty path, kubectl would use the user's default cluster. With a missing file, it fails.</summary>
     private string Kubectl =>
         $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" get nodes";
 
     [JsonIgnore]
-    public string Next => Status switch
+    public string Next => Operation.Find(Definition)?.ClosingText(this) ?? Status switch
     {
-        "succeeded" when Definition == "cluster-teardown" && Warnings.Count > 0 =>
-            $"Cluster '{Cluster}' is gone, but for what the warnings name.",
-        "succeeded" when Definition == "cluster-teardown" =>
-            $"Cluster '{Cluster}' is gone; neither the ledger nor the cloud lists anything of it.",
         "succeeded" when Definition == RunWebhooks.DefinitionId => "The webhook was notified.",
-        "succeeded" when Definition is "os-maintenance" or "certificate-renewal" && Warnings.Count > 0 =>
-            $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}",
-        "succeeded" when Definition == "os-maintenance" && Changes == 0 =>
-            "No node was rebooted. Either none waits for it, or the rest waits for the next window: "
-            + $"`./masterplan runs show {Run}{There}`.",
-        "succeeded" when Definition == "cluster-backup" => $"The backup is taken; "
-            + $"`./masterplan backup {Cluster} --list{There}` lists all, `./masterplan restore {Cluster}{There}` puts one back.",
+        "succeeded" when Cluster.Length == 0 => $"See what it did with: ./masterplan runs show {Run}{There}",
         "succeeded" when Changes == 0 => $"Nothing had to change. Next: {Kubectl}",
         "succeeded" => $"Next: {Kubectl}",
         "suspended" when Blocked is not null => $"{RunDetail.CancelAdvice(Run)}{There}",
@@ -112,9 +98,6 @@ internal sealed record RunSummary(
             + $"retry {Run}{There}   (or skip, or cancel; details: `./masterplan runs show {Run}{There}`)",
         "failed" when Missed is not null =>
             $"{Missed} If it was changed in Studio, open it there, choose \"Back to the shipped version\", and repeat the command.",
-        "cancelled" when Definition == "cluster-restore" && Changes > 0 =>
-            "The restore was cancelled, and its locks were released. "
-            + $"Bring the cluster to its spec with: ./masterplan bootstrap {Cluster}{There}",
         "cancelled" => "The run was cancelled, and its locks were released. The same command starts a new run.",
         _ => $"See what happened with: ./masterplan runs show {Run}{There}",
     };

@@ -1,4 +1,5 @@
 using System.Text.Encodings.Web;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Webhooks;
 
@@ -16,8 +17,8 @@ internal sealed class RunWebhooks(IWorkflowInstances instances) : IRunAnnouncer
         if (instance.Status == WorkflowStatus.Finished && !isRoot)
             return [];
         var run = isRoot ? instance : await instances.GetAsync(instance.RootInstanceId);
-        var url = RunInput.Of(run).Text(ClusterWorkflows.Webhook);
-        if (ClusterWorkflows.Find(run.DefinitionId) is null || url.Length == 0)
+        var url = RunInput.Of(run).Webhook;
+        if (Operation.Find(run.DefinitionId) is null || url.Length == 0)
             return [];
         return instance.Status == WorkflowStatus.Finished
             ? [Announcement(url, "end", WebhookNotice.OfEnd(run, incidents is [.., var cause] ? cause : null))]

@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Elsa.Runs;
@@ -79,7 +80,7 @@ internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clus
         if (IsInternal(definition))
             throw new ConfigurationException(
                 $"The workflow '{definitionId}'", "", $"It is a part of others, which check what is asked "
-                    + $"for and take the cluster's locks first. Start one of those: {string.Join(", ", ClusterWorkflows.DefinitionIds)}.");
+                    + $"for and take the cluster's locks first. Start one of those: {string.Join(", ", Operation.Ids)}.");
         var faults = definition.IsPublished ? [] : definitions.Validate(definition.Document.ToJsonString());
         if (faults.Count > 0)
             throw new DefinitionException(definitionId, faults);
@@ -91,10 +92,10 @@ internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clus
             TriggerActivityId = request.TriggerActivityId,
             Input = request.Values(),
         };
-        if (ClusterWorkflows.Find(definitionId) is not { } workflow)
+        if (Operation.Find(definitionId) is not { } workflow)
             return start;
         var input = new RunInput(start.Input);
-        if (workflow.ServesAll && input.Text(ClusterWorkflows.Cluster).Length == 0)
+        if (workflow.ServesAll && input.Cluster.Length == 0)
         {
             clusters.CheckForAll(definitionId, input);
             return start;

@@ -1,0 +1,140 @@
+using System.Reflection;
+using Masterplan.Rehearsal.Latencies;
+
+namespace Masterplan.Host.Clusters.Operations;
+
+/// <summary>A workflow that people start for a cluster. Its command, route, form and reference are derived from this class.</summary>
+internal abstract class Operation
+{
+    /// <summary>In the order of the help and of a cluster's buttons.</summary>
+    public static IReadOnlyList<Operation> All { get; } =
+    [
+        .. typeof(Operation).Assembly.GetCustomAttributes<OperationAttribute>()
+            .Select(declared => (Operation)Activator.CreateInstance(declared.Type)!)
+            .OrderBy(operation => operation.Rank)
+            .ThenBy(operation => operation.Id, StringComparer.Ordinal),
+    ];
+
+    public static IReadOnlyList<string> Ids { get; } = [.. All.Select(operation => operation.Id)];
+
+    /// <summary>The workflow's definition id. The route is <c>POST /workflows/ID</c>.</summary>
+    public abstract string Id { get; }
+
+    /// <summary>The name of the command.</summary>
+    public abstract string Command { get; }
+
+    /// <summary>The option that selects this operation, if its command has other uses too.</summary>
+    public virtual string? Switch => null;
+
+    /// <summary>The help of the command, or of the switch.</summary>
+    public abstract string Summary { get; }
+
+    /// <summary>The text of the button.</summary>
+    public abstract string Label { get; }
+
+    /// <summary>The form is at <c>/clusters/NAME/PAGE</c>.</summary>
+    public virtual string Page => Command;
+
+    public virtual int Rank => 100;
+
+    /// <summary>The inputs besides the cluster and the webhook, which every operation has.</summary>
+    public virtual IReadOnlyList<OperationInput> Inputs => [];
+
+    /// <summary>Without a cluster, a run serves all of them, as schedules start it.</summary>
+    public virtual bool ServesAll => false;
+
+    public virtual bool NeedsSecrets => true;
+
+    public virtual Sharing Sharing => Sharing.Disruptive;
+
+    public virtual Consent Consent => Consent.None;
+
+    /// <summary>The browser shows these sentences before the start.</summary>
+    public virtual IReadOnlyList<string> Effects => [];
+
+    /// <summary>The command prints this if it starts without a question.</summary>
+    public virtual string? StartNotice => null;
+
+    /// <summary>Printed when a working run is cancelled.</summary>
+    public virtual string? CancelNotice => null;
+
+    /// <summary>The reason that the list of backups gives for those that this operation took.</summary>
+    public virtual string? BackupReason => null;
+
+    /// <summary>Workflows that are no operations, and whose runs prevent a start.</summary>
+    public virtual IReadOnlyList<string> AlsoExcludes => [];
+
+    public static Operation? Find(string? id) => All.FirstOrDefault(operation => operation.Id == id);
+
+    public static T Of<T>() where T : Operation => All.OfType<T>().Single();
+
+    /// <summary>Refuses bad input before a run exists.</summary>
+    public virtual Task CheckAsync(OperationScope scope) => scope.KnownAsync();
+
+    /// <summary>Whether it may start while a run of <paramref name="other"/> waits or is halted.</summary>
+    public virtual bool StartsBesideResting(Operation other, ClusterProgress built) => false;
+
+    /// <summary>The active run that prevents a start with this input, although its workflow does not.</summary>
+    public virtual Task<ActiveRun?> FindObstacleAsync(OperationScope scope, ClusterWork work) => Task.FromResult<ActiveRun?>(null);
+
+    /// <summary>The things that a run would destroy, in sentences. The input has passed the checks.</summary>
+    public virtual Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
+
+    /// <summary>The Kubernetes version in the run's name, by which runs can be searched.</summary>
+    public virtual Task<string> VersionAsync(OperationScope scope) => Task.FromResult("");
+
+    /// <summary>The postcondition: null if it holds, else what a run has left undone. An edited workflow may lack steps.</summary>
+    public virtual Task<string?> MissedAsync(OperationScope scope) => Task.FromResult<string?>(null);
+
+    public virtual void OnEnded(OperationScope scope)
+    {
+    }
+
+    /// <summary>The last line of the command. Null leaves it to <see cref="RunSummary.Next"/>.</summary>
+    public virtual string? ClosingText(RunSummary summary) => null;
+
+    /// <summary>The seconds of the longest chain among the waits that a rehearsal imposed.</summary>
+    public virtual async Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
+        await scope.FindPlanAsync() is { } plan ? WaitChain.OfBuild(plan, waits) : 0;
+
+    public virtual Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope) => OperationForm.FieldsAsync(this, scope);
+
+    /// <summary>Reads a submitted form.</summary>
+    public virtual Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form) =>
+        Task.FromResult(new OperationPlan(this, OperationForm.Read(this, scope.Cluster, form), Effects));
+}
+
+/// <summary>Lists an operation. Searching the program's types instead would slow the start of every command.</summary>
+[AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
+internal sealed class OperationAttribute(Type type) : Attribute
+{
+    public Type Type { get; } = type;
+}
+
+/// <summary>Which other runs of the cluster may work at the same time.</summary>
+internal enum Sharing
+{
+    /// <summary>Only harmless ones.</summary>
+    Disruptive,
+
+    /// <summary>All but those that work alone, and another run of the same workflow.</summary>
+    Harmless,
+
+    /// <summary>None.</summary>
+    Alone,
+}
+
+/// <summary>What a person is asked before the start.</summary>
+internal enum Consent
+{
+    None,
+
+    /// <summary>To accept the plan, if it destroys something or costs money.</summary>
+    Plan,
+
+    /// <summary>To accept the losses.</summary>
+    Losses,
+
+    /// <summary>To accept the losses by typing the cluster's name.</summary>
+    LossesByName,
+}

@@ -1,0 +1,61 @@
+namespace Masterplan.Host.Clusters.Operations;
+
+/// <summary>An input of an operation's workflow: an option of the command, a field of the request, and maybe one of the form.</summary>
+internal sealed record OperationInput(string Name, InputKind Kind, string Description)
+{
+    /// <summary>The command's option, or without dashes, the name of its argument.</summary>
+    public string Option { get; init; } = $"--{JsonNamingPolicy.KebabCaseLower.ConvertName(Name)}";
+
+    /// <summary>The word for the value in the help.</summary>
+    public string? ValueName { get; init; }
+
+    public bool IsRequired { get; init; }
+
+    /// <summary>The value of a command that does not name one.</summary>
+    public string? Default { get; init; }
+
+    /// <summary>Not every release had this input, so an edited workflow may lack it.</summary>
+    public bool IsLater { get; init; }
+
+    /// <summary>A value that means the same as none.</summary>
+    public string? Neutral { get; init; }
+
+    /// <summary>A repeated command continues the active run, even if this input differs.</summary>
+    public bool IsIgnoredOnRejoin { get; init; }
+
+    /// <summary>Without a label, the form has no field for it.</summary>
+    public string? Label { get; init; }
+
+    public string FormName { get; init; } = JsonNamingPolicy.CamelCase.ConvertName(Name);
+
+    /// <summary>The values that the form offers.</summary>
+    public Func<OperationScope, Task<IReadOnlyList<string>>>? ChoicesAsync { get; init; }
+
+    /// <summary>Its name in a request.</summary>
+    public string Path => RunInputReader.Path(Name);
+
+    /// <summary>Whether the value asks for more than the workflow does without it.</summary>
+    public bool Matters(object? value)
+    {
+        var text = value?.ToString() ?? "";
+        if (text.Length == 0 || text == Neutral)
+            return false;
+        return Kind != InputKind.Flag || !text.Equals(bool.FalseString, StringComparison.OrdinalIgnoreCase);
+    }
+
+    public ConfigurationFault LackedBy(Operation operation) =>
+        new(Path, $"The published version of '{operation.Id}' does not have this input. Add it in Studio, or take the shipped version.");
+}
+
+internal enum InputKind
+{
+    Text,
+    Number,
+    Flag,
+
+    /// <summary>Names with commas between them. The option may be repeated.</summary>
+    Names,
+
+    /// <summary>A cluster's spec. The option names a file.</summary>
+    Spec,
+}

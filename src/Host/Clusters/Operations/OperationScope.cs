@@ -1,0 +1,49 @@
+using Masterplan.Activities.Nodes.Artifacts;
+
+namespace Masterplan.Host.Clusters.Operations;
+
+/// <summary>One request for an operation: its input, and its cluster as it is now.</summary>
+internal sealed class OperationScope(IServiceProvider services, RunInput input, CancellationToken cancellationToken)
+{
+    public IServiceProvider Services { get; } = services;
+
+    public RunInput Input { get; } = input;
+
+    public CancellationToken CancellationToken { get; } = cancellationToken;
+
+    public string Cluster => Input.Cluster;
+
+    public ClusterRegistry Registry => Get<ClusterRegistry>();
+
+    public T Get<T>() where T : notnull => Services.GetRequiredService<T>();
+
+    public Task<ClusterRow?> FindAsync() => Registry.FindAsync(Cluster, CancellationToken);
+
+    /// <summary>A run for a cluster without a usable spec would suspend, and block the bootstrap that repairs it.</summary>
+    public async Task<ClusterRow> KnownAsync()
+    {
+        var row = await FindAsync() ?? throw new ConfigurationException($"Cluster '{Cluster}'", "",
+            "No such cluster is known in this data folder. `masterplan status` lists those that are.");
+        _ = row.ReadSpec().Spec;
+        return row;
+    }
+
+    public async Task<ClusterPlan> PlanAsync()
+    {
+        await KnownAsync();
+        return await Registry.PlanAsync(Cluster, CancellationToken);
+    }
+
+    /// <summary>Null for a cluster that is unknown or has no usable spec.</summary>
+    public async Task<ClusterPlan?> FindPlanAsync() =>
+        (await FindAsync())?.ReadSpec() is { Problem: null } ? await Registry.PlanAsync(Cluster, CancellationToken) : null;
+
+    public async Task CheckPublishedAsync(ClusterSpec spec, string version, string subject, string path)
+    {
+        var url = NodeArtifacts.KubeletUrl(KubernetesVersion.Parse(version));
+        if (spec.Artifacts.Checksums.ContainsKey(url) || await Get<IArtifactSource>().IsPublishedAsync(url, CancellationToken))
+            return;
+        throw new ConfigurationException(subject, path,
+            $"Kubernetes {version} does not exist: '{url}' was not found. See https://kubernetes.io/releases for published versions.");
+    }
+}

@@ -1,0 +1,27 @@
+using Masterplan.Host.Clusters.Operations;
+
+namespace Masterplan.Host.Commands;
+
+internal static class UpgradeCheckCommand
+{
+    private static readonly Option<bool> Check =
+        CommonOptions.Of<bool>("--check", null, "Only show what to fix before the upgrade. Changes nothing.");
+
+    public static OtherUse Use() =>
+        new(Operation.Of<UpgradeOperation>(), [Check], (parsed, token) => parsed.GetValue(Check) ? CheckAsync(parsed, token) : null);
+
+    private static async Task<int> CheckAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
+        var version = parsed.GetValue(InputOption.Option<string>(UpgradeOperation.Version))!;
+        var path = parsed.ClusterPath($"/upgrade-outlook?version={Uri.EscapeDataString(version)}");
+        var (findings, losses) = await host.GetAsync<UpgradeOutlook>(path, cancellationToken);
+        foreach (var loss in losses)
+            parsed.Print(new { loss }, $"Loss: {loss}");
+        foreach (var finding in findings)
+            parsed.Print(new { finding }, finding);
+        if (findings.Count == 0 && !parsed.GetValue(CommonOptions.Json))
+            Console.WriteLine("Nothing has to be fixed before this upgrade.");
+        return findings.Count == 0 ? ExitCodes.Success : ExitCodes.BadInput;
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text.Json.Nodes;
+using Masterplan.Activities.Tests;
+using Masterplan.Host.Clusters.Operations;
+
+namespace Masterplan.Host.Tests.Clusters;
+
+public sealed class OperationTests
+{
+    [Fact]
+    public void Every_class_is_listed_with_an_id_and_a_page_of_its_own()
+    {
+        var classes = typeof(Operation).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Operation)));
+
+        Operation.All.Select(operation => operation.GetType()).ShouldBe(classes, ignoreOrder: true, "Add [assembly: Operation(…)].");
+        Operation.Ids.ShouldBeUnique();
+        Operation.All.Select(operation => operation.Page).ShouldBeUnique();
+    }
+
+    [Fact]
+    public void Every_workflow_has_the_inputs_and_the_route_of_its_operation()
+    {
+        foreach (var operation in Operation.All)
+        {
+            var workflow = JsonNode.Parse(File.ReadAllText(Repository.PathOf("workflows", $"{operation.Id}.json")))!;
+            var declared = RunInputReader.Offered(workflow["inputs"]!.AsArray()).Select(input => $"{input["name"]}: {input["type"]}");
+            var expected = operation.Inputs.Select(input => $"{input.Name}: {TypeOf(input.Kind)}");
+            var route = workflow["root"]!["activities"]!.AsArray().Single(step => $"{step!["type"]}" == "Elsa.HttpEndpoint")!;
+
+            declared.ShouldBe(["Cluster: String", "Webhook: String", .. expected], ignoreOrder: true, operation.Id);
+            $"{route["path"]!["expression"]!["value"]}".ShouldBe(operation.Id);
+        }
+    }
+
+    private static string TypeOf(InputKind kind) => kind switch
+    {
+        InputKind.Number => "Int32",
+        InputKind.Flag => "Boolean",
+        _ => "String",
+    };
+}
