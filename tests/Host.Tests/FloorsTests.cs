@@ -29,7 +29,8 @@ public sealed class FloorsTests
 
     [Fact]
     public void No_line_is_longer_than_140_characters() =>
-        Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)
+        Directory.EnumerateFiles(Repository.PathOf("src"), "*.cs", SearchOption.AllDirectories)
+            .Concat(Directory.EnumerateFiles(Repository.PathOf("tools"), "*.cs", SearchOption.AllDirectories))
             .Where(file => !file.Contains("/obj/", StringComparison.Ordinal))
             .SelectMany(file => File.ReadLines(file).Select((line, number) => (line.Length, Place: $"{file}:{number + 1}")))
             .Where(line => line.Length > 140).Select(line => line.Place).ShouldBeEmpty();

@@ -1,5 +1,4 @@
-using Masterplan.Lab;
-using Masterplan.Lab.Linux;
+using Masterplan.Lab.Tests;
 
 // One cluster of real nodes at a time.
 [assembly: Xunit.v3.Parallelization(MaxThreads = 1)]

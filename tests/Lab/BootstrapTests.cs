@@ -3,7 +3,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab;
+namespace Masterplan.Lab.Tests;
 
 /// <summary>The unchanged workflow on real Linux nodes, broken off again and again.</summary>
 public sealed class BootstrapTests

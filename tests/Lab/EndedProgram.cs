@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Masterplan.Lab;
+namespace Masterplan.Lab.Tests;
 
 /// <summary>What the program left: its exit code, the objects that it printed, and its errors.</summary>
 public sealed record EndedProgram(int Code, IReadOnlyList<JsonElement> Lines, string Error)

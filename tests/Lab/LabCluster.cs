@@ -5,7 +5,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 using Masterplan.Rehearsal.Machines;
 
-namespace Masterplan.Lab;
+namespace Masterplan.Lab.Tests;
 
 /// <summary>Three masters, booted from the user data that Masterplan renders and reached over its own SSH door; nothing is configured on them.</summary>
 public sealed class LabCluster : IAsyncLifetime

@@ -5,7 +5,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Lab;
+namespace Masterplan.Lab.Tests;
 
 /// <summary>Masterplan's own SSH door to nodes of the lab, with a key and a memory of host keys that are the tests'.</summary>
 public sealed class LabDoors : IAsyncDisposable

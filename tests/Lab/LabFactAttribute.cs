@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab;
+namespace Masterplan.Lab.Tests;
 
 /// <summary>A test on real Linux nodes; where no lab can be, it says why.</summary>
 [AttributeUsage(AttributeTargets.Method)]

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Masterplan.Lab;
+namespace Masterplan.Lab.Tests;
 
 /// <summary>Tells the lines that the program prints apart.</summary>
 internal static class Lines

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab;
+namespace Masterplan.Lab.Tests;
 
 /// <summary>The program at work, with what it has printed so far.</summary>
 internal sealed class RunningProgram : IDisposable

@@ -4,7 +4,7 @@ using System.Text;
 using Xunit.Sdk;
 using Xunit.v3;
 
-namespace Masterplan.Lab;
+namespace Masterplan.Lab.Tests;
 
 /// <summary>
 /// The order of the tests, which share a cluster: the same on every machine, where xunit's own depends on the path of the build.

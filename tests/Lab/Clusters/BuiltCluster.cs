@@ -4,7 +4,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>A cluster of three masters and three workers, built once by the unchanged workflows; each test leaves it healthy.</summary>
 public sealed class BuiltCluster : IAsyncLifetime

@@ -1,4 +1,4 @@
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 [CollectionDefinition]
 public sealed class BuiltClusterCollection : ICollectionFixture<BuiltCluster>;

@@ -5,7 +5,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>What a whole cluster on real nodes is and does.</summary>
 [Collection(typeof(BuiltClusterCollection))]

@@ -6,7 +6,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>Both etcd clusters of the masters, run by real etcds: whom they let in, and what is left of them when a member is lost.</summary>
 [Collection(typeof(BuiltClusterCollection))]

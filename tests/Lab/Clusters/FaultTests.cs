@@ -1,7 +1,7 @@
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>What real nodes do to a cluster in service, and what Masterplan makes of it.</summary>
 [Collection(typeof(BuiltClusterCollection))]

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>The way of a request from outside: a worker's haproxy, its NodePort, the ingress controller, the pod network, a service's pod.</summary>
 [Collection(typeof(BuiltClusterCollection))]

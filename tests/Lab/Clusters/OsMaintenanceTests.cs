@@ -5,7 +5,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>Reboots that go around six real nodes by themselves, in their windows of a calendar that is ahead, though the host is killed and a node loses its power on the way.</summary>
 [Collection(typeof(BuiltClusterCollection))]

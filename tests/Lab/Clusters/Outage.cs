@@ -1,4 +1,4 @@
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>Asks for something again and again, and measures from the first failure to the last.</summary>
 internal sealed class Outage : IAsyncDisposable

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>The program at work as a service, its calendar ahead of the machine's clock.</summary>
 internal sealed class ServingHost : IAsyncDisposable

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Clusters;
+namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>An upgrade of real nodes, with all that gets in its way.</summary>
 [Collection(typeof(BuiltClusterCollection))]

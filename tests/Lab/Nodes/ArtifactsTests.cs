@@ -6,7 +6,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Nodes;
+namespace Masterplan.Lab.Tests.Nodes;
 
 /// <summary>What a folder lacks for a cluster of real Kubernetes.</summary>
 public sealed class ArtifactsTests : IDisposable

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
 
-namespace Masterplan.Lab.Nodes;
+namespace Masterplan.Lab.Tests.Nodes;
 
 /// <summary>The door to a node, on real ones: OpenSSH, sudo, systemd, Ignition.</summary>
 public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster>

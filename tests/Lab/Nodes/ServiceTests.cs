@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Tests;
 using Masterplan.Lab.Linux;
 
-namespace Masterplan.Lab.Nodes;
+namespace Masterplan.Lab.Tests.Nodes;
 
 /// <summary>The unit of ops/systemd under a real systemd, installed with the commands of docs/installing.md.</summary>
 [Trait("Length", "long")]

@@ -1,0 +1,3 @@
+using Masterplan.Lab.Commands;
+
+return await LabCommand.RunAsync(args);
