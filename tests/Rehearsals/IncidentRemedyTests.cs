@@ -34,7 +34,8 @@ public sealed class IncidentRemedyTests
             (await node.RunAsync(new("systemctl", "reboot"), Token)).Succeeded.ShouldBeTrue();
         }
 
-        using var running = stage.Start("upgrade", "demo", "--to", "v1.37.1", "--speed", "2000");
+        // At a much higher speed, three slow attempts use up the deadline before the node has booted.
+        using var running = stage.Start("upgrade", "demo", "--to", "v1.37.1", "--speed", Stage.Speed);
         (await running.NextAsync(line => line.Event == "Waiting" && line["message"].Contains(heading, StringComparison.Ordinal))).ShouldNotBeNull();
         var suspended = stage.Note(await running.EndAsync()).ShouldExitWith(3);
         suspended.Incidents.ShouldHaveSingleItem().ShouldContain(heading);
