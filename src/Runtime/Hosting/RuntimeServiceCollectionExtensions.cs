@@ -90,6 +90,7 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<IRunHistory, RunHistory>();
         services.AddSingleton<IHttpWaits, HttpWaits>();
         services.AddSingleton<IEntryPoints, EntryPoints>();
+        services.AddSingleton<IScheduleControl, ScheduleControl>();
         services.AddSingleton<IWorkflowRuntime, WorkflowRuntime>();
         services.AddSingleton<IRunEvents>(provider => provider.GetRequiredService<RunEventHub>());
     }

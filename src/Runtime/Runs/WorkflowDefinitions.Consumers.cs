@@ -101,6 +101,10 @@ internal sealed partial class WorkflowDefinitions
     private static int Delete(WriteSession session, DefinitionRow row)
     {
         TriggerStatements.Remove(session, row);
-        return session.Execute("DELETE FROM Definitions WHERE Id=@p0", row.Id);
+        var deleted = session.Execute("DELETE FROM Definitions WHERE Id=@p0", row.Id);
+        session.Execute(
+            "DELETE FROM PausedSchedules WHERE DefinitionId=@p0 AND NOT EXISTS (SELECT 1 FROM Definitions WHERE DefinitionId=@p0)",
+            row.DefinitionId);
+        return deleted;
     }
 }

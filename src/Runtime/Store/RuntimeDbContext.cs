@@ -7,6 +7,8 @@ internal sealed class RuntimeDbContext(DbContextOptions<RuntimeDbContext> option
 
     public DbSet<TriggerRow> Triggers => Set<TriggerRow>();
 
+    public DbSet<PausedSchedule> PausedSchedules => Set<PausedSchedule>();
+
     public DbSet<InstanceRow> Instances => Set<InstanceRow>();
 
     public DbSet<InstancePart> Parts => Set<InstancePart>();
@@ -43,6 +45,7 @@ internal sealed class RuntimeDbContext(DbContextOptions<RuntimeDbContext> option
             table.HasIndex(row => new { row.Hash, row.Name });
             table.HasIndex(row => row.DueAt).HasFilter("\"DueAt\" IS NOT NULL");
         });
+        modelBuilder.Entity<PausedSchedule>().ToTable("PausedSchedules").HasKey(row => new { row.DefinitionId, row.ActivityId });
         modelBuilder.Entity<InstanceRow>(ConfigureInstances);
         modelBuilder.Entity<InstancePart>(table =>
         {

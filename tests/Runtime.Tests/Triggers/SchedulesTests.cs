@@ -3,6 +3,7 @@ using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
 using Microsoft.EntityFrameworkCore;
@@ -36,6 +37,29 @@ public sealed class SchedulesTests
         var days = (await RunsAsync(runtime)).Select(run => DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(Firing(run).DueAt, local).DateTime)).Order().ToList();
         days.Count.ShouldBe(4);
         days.Zip(days.Skip(1), (one, next) => next.DayNumber - one.DayNumber).ShouldAllBe(gap => gap == 1);
+    }
+
+    [Fact]
+    public async Task A_paused_schedule_starts_nothing_in_any_version_and_makes_up_for_nothing()
+    {
+        var time = new CountingTime(Noon);
+        await using var runtime = await TestRuntime.StartAsync(time);
+        var control = runtime.Services.GetRequiredService<IScheduleControl>();
+        await PublishAsync(runtime, "hourly", Cron("0 * * * *"));
+        var schedule = (await control.ListAsync(TestContext.Current.CancellationToken)).ShouldHaveSingleItem();
+
+        await control.SetPausedAsync(schedule, isPaused: true);
+        await PublishAsync(runtime, "hourly", Cron("30 * * * *"));
+        time.Advance(TimeSpan.FromHours(3));
+        await FiredAsync(runtime);
+        await control.SetPausedAsync(schedule, isPaused: false);
+        (await RunsAsync(runtime)).ShouldBeEmpty();
+
+        time.Advance(TimeSpan.FromMinutes(30));
+        await FiredAsync(runtime);
+        var run = (await RunsAsync(runtime)).ShouldHaveSingleItem();
+        Firing(run).DueAt.ShouldBe(Noon.AddHours(3.5));
+        (await control.ListAsync(TestContext.Current.CancellationToken)).ShouldHaveSingleItem().LastRun.ShouldBe(run.Id);
     }
 
     [Fact]

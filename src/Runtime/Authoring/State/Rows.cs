@@ -77,6 +77,9 @@ internal sealed record TriggerRow(
     string Id, string DefinitionId, string DefinitionVersionId, int Version, string ActivityId, string Name, string Hash, string? Payload,
     ActivationStrategy Activation, DateTimeOffset? DueAt);
 
+/// <summary>It is no part of the trigger's row, so that it outlasts new versions of the workflow.</summary>
+internal sealed record PausedSchedule(string DefinitionId, string ActivityId, DateTimeOffset PausedAt);
+
 internal enum WorkItemKind
 {
     /// <summary>Resumes the bookmark <c>TargetId</c>.</summary>

@@ -9,7 +9,10 @@ internal sealed class HttpWaits(RuntimeStore store) : IHttpWaits
             .OrderBy(trigger => trigger.DefinitionId).ToListAsync(cancellationToken);
         return triggers.ConvertAll(trigger => new HttpStart(
             trigger.DefinitionId, trigger.DefinitionVersionId, trigger.ActivityId,
-            RuntimeJson.Deserialize<HttpEndpointStimulus>(trigger.Payload!)!));
+            RuntimeJson.Deserialize<HttpEndpointStimulus>(trigger.Payload!)!)
+        {
+            Version = trigger.Version,
+        });
     }
 
     public async Task<IReadOnlyList<HttpWait>> WaitsAsync(
@@ -36,7 +39,10 @@ internal sealed class HttpWaits(RuntimeStore store) : IHttpWaits
     }
 }
 
-public sealed record HttpStart(string DefinitionId, string VersionId, string ActivityId, HttpEndpointStimulus Endpoint);
+public sealed record HttpStart(string DefinitionId, string VersionId, string ActivityId, HttpEndpointStimulus Endpoint)
+{
+    public int Version { get; init; }
+}
 
 public sealed record HttpWait(string BookmarkId, string InstanceId, int Runs, HttpEndpointStimulus Endpoint);
 

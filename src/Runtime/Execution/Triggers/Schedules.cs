@@ -8,6 +8,8 @@ namespace Masterplan.Runtime.Execution.Triggers;
 internal sealed class Schedules(
     RuntimeStore store, TriggerNotifications notifications, RuntimeOptions options, TimeProvider time, ILogger<Schedules> log)
 {
+    public static readonly string[] TriggerNames = ["Elsa.Cron", "Elsa.Timer", "Elsa.StartAt"];
+
     private const int Batch = 250;
 
     // After a shorter delay, every missed run starts. After a longer one, a single run replaces all of them.
@@ -54,6 +56,9 @@ internal sealed class Schedules(
     {
         if (session.Execute("UPDATE Triggers SET DueAt=@p2 WHERE Id=@p0 AND DueAt=@p1", trigger.Id, trigger.DueAt, next) == 0)
             return (false, null);
+        // The time of a paused schedule passes, so that no missed run starts when it is resumed.
+        if (ScheduleControl.IsPaused(session, trigger))
+            return (false, null);
         if (ActivationRule.FindBlocking(session, trigger.Activation, trigger.DefinitionId, correlationId: null) is { } running)
             return (true, running);
         session.Add(statements);
@@ -97,7 +102,7 @@ internal sealed class Schedules(
         }
     }
 
-    private static ISchedule Read(TriggerRow trigger) => trigger.Name switch
+    public static ISchedule Read(TriggerRow trigger) => trigger.Name switch
     {
         "Elsa.Cron" => RuntimeJson.Deserialize<CronStimulus>(trigger.Payload!)!,
         "Elsa.Timer" => RuntimeJson.Deserialize<TimerStimulus>(trigger.Payload!)!,
