@@ -124,12 +124,10 @@ internal static class Output
 
     public static void PrintTable(string[] columns, IEnumerable<string[]> rows)
     {
-        var table = new Table().Border(TableBorder.None).AddColumns(columns);
-        foreach (var row in rows)
-            table.AddRow([.. row.Select(cell => Markup.Escape(Printable.Line(cell)))]);
+        var table = new TextTable(columns, [.. rows.Select(row => Array.ConvertAll(row, cell => Printable.Line(cell)))]);
         // Programs such as grep need each row on one line.
-        if (Console.IsOutputRedirected)
-            AnsiConsole.Profile.Width = short.MaxValue;
-        AnsiConsole.Write(table);
+        var width = Console.IsOutputRedirected ? int.MaxValue : AnsiConsole.Profile.Width;
+        foreach (var line in table.Lines(width))
+            Console.WriteLine(line);
     }
 }

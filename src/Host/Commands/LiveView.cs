@@ -26,7 +26,7 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
         foreach (var (node, its) in nodes.Take(MostNodesAtEnd))
             AnsiConsole.MarkupLineInterpolated($"{Mark(its)} {Printable.Line(node)}  [grey]{Words(its)}[/]");
         if (nodes.Count > MostNodesAtEnd)
-            AnsiConsole.MarkupLineInterpolated($"[grey]… and {nodes.Count - MostNodesAtEnd} more nodes[/]");
+            AnsiConsole.MarkupLineInterpolated($"[grey]… and {Plural.Of(nodes.Count - MostNodesAtEnd, "more node")}[/]");
         foreach (var incident in summary.Incidents)
             WriteLabelled($"[red]incident at '{incident.DisplayName}'[/]", incident.Message);
         foreach (var warning in summary.Warnings)
@@ -34,7 +34,8 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
         var status = Markup.Escape(Printable.Line(summary.Status));
         var colour = summary.Status == "succeeded" ? "green" : "yellow";
         var cloud = Markup.Escape(Printable.Line(CloudName.Suffix(summary.Cloud)));
-        AnsiConsole.MarkupLine($"[{colour}]run {status}[/]: {summary.Changes} changes in {summary.Seconds:0.0} s{cloud}");
+        var changes = Plural.Of(summary.Changes, "change");
+        AnsiConsole.MarkupLine($"[{colour}]run {status}[/]: {changes} in {summary.Seconds:0.0} s{cloud}");
         if (summary.WebhookNote.Length > 0)
             Console.WriteLine(summary.WebhookNote);
         Console.WriteLine(summary.Next);
@@ -74,7 +75,7 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     {
         var took = steps.Now - _began;
         var left = expected is { } usual && usual > took ? $", about {Math.Ceiling((usual - took).TotalSeconds):0} s left" : "";
-        return $"  {steps.Done} steps done, {active} of {nodes} nodes active, {took.TotalSeconds:0} s{left}";
+        return $"  {Plural.Of(steps.Done, "step")} done, {active} of {Plural.Of(nodes, "node")} active, {took.TotalSeconds:0} s{left}";
     }
 
     private static IEnumerable<string> Wrapped(string text, int indent)

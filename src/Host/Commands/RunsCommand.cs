@@ -15,10 +15,17 @@ internal static class RunsCommand
     private static readonly Option<string> Search = CommonOptions.Of<string>("--search", "TEXT",
         "Only runs with this text in their id, workflow, cluster, version, nodes or incidents.");
     private static readonly Option<bool> All = CommonOptions.Of<bool>("--all", null, "Also list scheduled runs that had nothing to do.");
+    private static readonly Option<string> Cluster = CommonOptions.Of<string>("--cluster", "NAME", "Only runs of this cluster.");
+    private static readonly Option<string> Status = CommonOptions.Of<string>("--status", "STATUS",
+        "Only runs with this status: running, suspended, paused, succeeded, failed or cancelled.",
+        only: ["running", "under-way", "suspended", "paused", "succeeded", "failed", "cancelled"]);
 
     public static Command Create()
     {
-        var command = new Command("runs", "List runs, look into one, and steer it.") { Show(), CommonOptions.Server, Search, All };
+        Option[] filters = [Cluster, Status, Search, All, CommonOptions.Server];
+        var command = CommonOptions.Create("runs", "List runs, look into one, and steer it.", filters);
+        command.Subcommands.Add(CommonOptions.Create("list", $"List the newest {Shown} runs.", filters).Asking(ListAsync));
+        command.Subcommands.Add(Show());
         foreach (var action in RunAction.All)
             command.Subcommands.Add(Steer(action));
         return command.Asking(ListAsync);
@@ -61,9 +68,13 @@ internal static class RunsCommand
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
-        var search = Uri.EscapeDataString(parsed.GetValue(Search) ?? "");
-        var all = parsed.GetValue(All) ? "&all=true" : "";
-        var runs = (await host.GetAsync<RunList>($"api/runs?pageSize={Shown}&search={search}{all}", cancellationToken)).Runs;
+        var status = parsed.GetValue(Status);
+        var query = QueryString.Create("pageSize", $"{Shown}")
+            .Add("cluster", parsed.GetValue(Cluster) ?? "")
+            .Add("status", status == "running" ? "under-way" : status ?? "")
+            .Add("search", parsed.GetValue(Search) ?? "")
+            .Add("all", parsed.GetValue(All) ? "true" : "false");
+        var runs = (await host.GetAsync<RunList>($"api/runs{query}", cancellationToken)).Runs;
         parsed.Print(runs, () => Write(runs));
     }
 
@@ -109,7 +120,7 @@ internal static class RunDetailText
                 Console.WriteLine($"            {attempt}");
         }
 
-        Console.WriteLine($"{detail.Changes.Count} changes");
+        Console.WriteLine(Plural.Of(detail.Changes.Count, "change"));
         foreach (var warning in detail.Warnings)
             LiveView.WriteLabelled($"[yellow]warning[/]", warning);
         if (detail.Missed is { } missed)

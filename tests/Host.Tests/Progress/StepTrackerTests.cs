@@ -78,6 +78,23 @@ public sealed class StepTrackerTests
         nodes.Active.Select(step => step.Step).ShouldBe(["4", "2"]);
     }
 
+    [Fact]
+    public void A_log_gets_a_line_for_a_failure_a_long_wait_and_the_end()
+    {
+        var clock = new FakeTimeProvider(Start);
+        var view = new PlainView(new StepTracker(_ => "demo-worker-1", "run", clock));
+        view.Take(Event("Started")).ShouldBeEmpty();
+        view.Take(Event("Attempt failed") with { Data = new Dictionary<string, object?> { ["Error"] = "held" } }).ShouldHaveSingleItem();
+        view.Take(Event("Waiting") with { Data = new Dictionary<string, object?> { ["Waiting"] = "booting" } }).ShouldBeEmpty();
+        view.LongWaits().ShouldBeEmpty();
+
+        clock.Advance(TimeSpan.FromMinutes(1));
+        view.LongWaits().ShouldBe(["demo-worker-1  Launch node  waiting (60.0 s): booting"]);
+        clock.Advance(TimeSpan.FromMinutes(1));
+        view.LongWaits().ShouldBeEmpty();
+        view.Take(Event("Completed") with { Timestamp = clock.GetUtcNow() }).ShouldBe(["demo-worker-1  Launch node  done (120.0 s)"]);
+    }
+
     private StepState? Take(string name, double at = 0, Dictionary<string, object?>? data = null) =>
         tracker.Take(Event(name) with { Timestamp = Start.AddSeconds(at), Data = data });
 

@@ -1,0 +1,72 @@
+namespace Masterplan.Host.Commands;
+
+/// <summary>For logs. It prints a line when a step ends, an attempt fails, or a wait has become long.</summary>
+internal sealed class PlainView(StepTracker steps) : ProgressView
+{
+    private static readonly TimeSpan LongWait = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+
+    /// <summary>The last message that was printed for each step that has waited long.</summary>
+    private readonly Dictionary<StepState, (string Message, DateTimeOffset At)> _reported = [];
+    private readonly Lock _lock = new();
+
+    public override void Begin(bool resumed, string? cloud) =>
+        Console.WriteLine($"run {steps.Run} {(resumed ? "continues" : "started")}{CloudName.Suffix(cloud)}");
+
+    public override async Task ShowAsync(IAsyncEnumerable<RunEvent> events)
+    {
+        await using var timer = new Timer(_ => Print(LongWaits()), null, Period, Period);
+        await foreach (var happened in events)
+            Print(Take(happened));
+    }
+
+    public override void End(RunSummary summary)
+    {
+        foreach (var incident in summary.Incidents)
+            Console.WriteLine($"incident at '{incident.DisplayName}': {incident.Message}");
+        foreach (var warning in summary.Warnings)
+            Console.WriteLine($"warning: {warning}");
+        var changes = Plural.Of(summary.Changes, "change");
+        Console.WriteLine($"run {summary.Run} {summary.Status}: {changes} in {summary.Seconds:0.0} s{CloudName.Suffix(summary.Cloud)}");
+        if (summary.WebhookNote.Length > 0)
+            Console.WriteLine(summary.WebhookNote);
+        Console.WriteLine(summary.Next);
+    }
+
+    /// <summary>Returns the lines to print for an event.</summary>
+    public IReadOnlyList<string> Take(RunEvent happened) =>
+        steps.Take(happened) is { } step && (step.EndedAt is not null || happened.EventName == "Attempt failed") ? [Line(step)] : [];
+
+    /// <summary>Returns a line for each step that has waited long for something new, at most one a minute.</summary>
+    public IReadOnlyList<string> LongWaits()
+    {
+        lock (_lock)
+        {
+            var lines = new List<string>();
+            foreach (var step in steps.Active.Where(step => step is { Status: "waiting", IsError: false }))
+            {
+                var (message, at) = _reported.GetValueOrDefault(step, ("", step.StartedAt));
+                if (step.Message == message || steps.Now - at < LongWait)
+                    continue;
+                _reported[step] = (step.Message, steps.Now);
+                lines.Add(Line(step));
+            }
+
+            return lines;
+        }
+    }
+
+    private static void Print(IReadOnlyList<string> lines)
+    {
+        foreach (var line in lines)
+            Console.WriteLine(line);
+    }
+
+    private string Line(StepState step)
+    {
+        var attempts = step.IsError && step.Attempts > 1 ? $", attempt {step.Attempts}" : "";
+        var next = step.NextIn.Length > 0 ? $", next in {step.NextIn}" : "";
+        var message = step.Message.Length > 0 ? $": {step.Message}" : "";
+        return $"{step.Node}  {step.Step}  {step.Status} ({step.Elapsed(steps.Now)}{attempts}{next}){message}";
+    }
+}
