@@ -82,6 +82,9 @@ internal sealed record AuditEntry
 
     public required string What { get; init; }
 
+    /// <summary>The change in words, with the names, versions and values that <c>what</c> lacks.</summary>
+    public string? Detail { get; init; }
+
     public string? Cluster { get; init; }
 
     public string? Run { get; init; }

@@ -8,28 +8,14 @@ internal static class AuditTrail
 {
     private static readonly string[] Changing = [nameof(AccessRole.Operator), nameof(AccessRole.Admin)];
 
-    public static void UseAudit(this IApplicationBuilder app) => app.Use(async (context, next) =>
-    {
-        if (!IsRecorded(context))
-        {
-            await next(context);
-            return;
-        }
+    /// <summary>The details of the request that is being recorded.</summary>
+    private static readonly AsyncLocal<ConcurrentQueue<string>?> Details = new();
 
-        var log = context.RequestServices.GetRequiredService<AuditLog>();
-        var entry = Entry(context, log.Now);
-        var intent = await log.BeginAsync(entry);
-        var status = StatusCodes.Status500InternalServerError;
-        try
-        {
-            await next(context);
-            status = context.Response.StatusCode;
-        }
-        finally
-        {
-            await EndAsync(log, WithOutcome(entry, context, status), intent);
-        }
-    });
+    public static void UseAudit(this IApplicationBuilder app) =>
+        app.Use((context, next) => IsRecorded(context) ? RecordAsync(context, next) : next(context));
+
+    /// <summary>Adds words about a change to the entry of the current request. Outside of a recorded request, it does nothing.</summary>
+    public static void Describe(string detail) => Details.Value?.Enqueue(detail);
 
     public static void Concerns(this HttpContext context, string? cluster, string? run = null) =>
         context.Items[typeof(Subject)] = new Subject(cluster, run);
@@ -44,7 +30,27 @@ internal static class AuditTrail
             && endpoint.Metadata.GetOrderedMetadata<IAuthorizeData>().Any(demand => Changing.Contains(demand.Policy));
     }
 
-    private static async Task EndAsync(AuditLog log, AuditEntry entry, long intent)
+    private static async Task RecordAsync(HttpContext context, RequestDelegate next)
+    {
+        var log = context.RequestServices.GetRequiredService<AuditLog>();
+        var entry = Entry(context, log.Now);
+        var isRepeat = context.GetEndpoint()!.Metadata.GetMetadata<IAuditRepeats>() is { } repeats && await repeats.IsRepeatAsync(context);
+        long? intent = isRepeat ? null : await log.BeginAsync(entry);
+        var status = StatusCodes.Status500InternalServerError;
+        Details.Value = [];
+        try
+        {
+            await next(context);
+            status = context.Response.StatusCode;
+        }
+        finally
+        {
+            if (!isRepeat || status >= StatusCodes.Status400BadRequest)
+                await EndAsync(log, WithOutcome(entry, context, status), intent);
+        }
+    }
+
+    private static async Task EndAsync(AuditLog log, AuditEntry entry, long? intent)
     {
         try
         {
@@ -77,13 +83,29 @@ internal static class AuditTrail
         var subject = context.Items[typeof(Subject)] as Subject;
         return entry with
         {
+            Detail = Details.Value is { IsEmpty: false } details ? string.Join("; ", details) : NamedInRoute(context, subject),
             Cluster = subject?.Cluster,
             Run = subject?.Run,
             Outcome = status < 400 ? "done" : status < 500 ? $"refused ({status})" : $"failed ({status})",
         };
     }
 
+    /// <summary>The action with the user, key, lock or registry that its route names.</summary>
+    private static string? NamedInRoute(HttpContext context, Subject? subject)
+    {
+        if (context.GetEndpoint()!.Metadata.GetMetadata<AuditedAttribute>() is not { What: { } what, Names: null })
+            return null;
+        var names = context.Request.RouteValues.Values.Select(value => $"{value}").Except([subject?.Cluster, subject?.Run]).ToList();
+        return names.Count == 0 ? null : $"{what}: {string.Join(", ", names)}";
+    }
+
     private sealed record Subject(string? Cluster, string? Run);
+}
+
+/// <summary>Metadata of an endpoint whose requests often repeat the last recorded one. A repeat is recorded only if it fails.</summary>
+internal interface IAuditRepeats
+{
+    Task<bool> IsRepeatAsync(HttpContext context);
 }
 
 /// <summary>Records every call of an endpoint, even one that changes nothing.</summary>

@@ -21,8 +21,7 @@ internal static class AccessEndpoints
             .Audited("Remove a user").Does("Removes a user. Their sessions end.", 404);
         admins.MapGet("/keys", (Accounts accounts) => Named(accounts.List.Keys.Select(key => new NamedRole(key.Name, key.Role))))
             .Answers<IReadOnlyList<NamedRole>>("All API keys with their roles.");
-        admins.MapPost("/keys/{name}", async (string name, KeyRequest request, Accounts accounts) =>
-            Results.Ok(new NewKey(await accounts.AddKeyAsync(name, request.Role))))
+        admins.MapPost("/keys/{name}", AddKeyAsync)
             .Audited("Add an API key").Answers<NewKey>("Creates an API key. The answer is the only place where it can be read.", 400);
         admins.MapDelete("/keys/{name}", async (string name, Accounts accounts) =>
             DoneOrUnknown(await accounts.RemoveKeyAsync(name), "key", name))
@@ -42,7 +41,15 @@ internal static class AccessEndpoints
     private static async Task<IResult> AddUserAsync(string name, UserRequest request, Accounts accounts)
     {
         await accounts.AddUserAsync(name, request.Role, request.Password);
+        AuditTrail.Describe($"Add a user: {name} as {request.Role}");
         return Results.NoContent();
+    }
+
+    private static async Task<IResult> AddKeyAsync(string name, KeyRequest request, Accounts accounts)
+    {
+        var key = await accounts.AddKeyAsync(name, request.Role);
+        AuditTrail.Describe($"Add an API key: {name} as {request.Role}");
+        return Results.Ok(new NewKey(key));
     }
 
     private static IResult Named(IEnumerable<NamedRole> all) => Results.Ok(all.OrderBy(one => one.Name, StringComparer.Ordinal));

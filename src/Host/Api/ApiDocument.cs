@@ -90,6 +90,7 @@ internal static class ApiEndpoints
         ((IEndpointConventionBuilder)api).Finally(BoundBodies.Check);
         api.MapClusters();
         api.MapRuns();
+        api.MapSchedules();
         api.MapShippedWorkflows();
         api.MapAccess();
         api.MapGet("/host", (HostSetup setup) => Results.Ok(new HostView(setup.Cloud?.IsRehearsal)))

@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Schedules;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace Masterplan.Host.Api;
@@ -42,7 +43,7 @@ internal static class Problems
 
     private static int? StatusOf(Exception exception) => exception switch
     {
-        RunNotFoundException or DefinitionNotFoundException => StatusCodes.Status404NotFound,
+        RunNotFoundException or DefinitionNotFoundException or ScheduleNotFoundException => StatusCodes.Status404NotFound,
         AdminOnlyException => StatusCodes.Status403Forbidden,
         RunStateException or DefinitionInUseException => StatusCodes.Status409Conflict,
         StoreException or MasterplanException => StatusCodes.Status503ServiceUnavailable,

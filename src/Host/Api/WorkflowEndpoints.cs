@@ -18,10 +18,10 @@ internal static class WorkflowEndpoints
         api.MapGet("/workflows/{id}/shipped", CanRestoreAsync)
             .Answers<bool>("Whether a workflow differs from the one that comes with the program, and you may restore it.");
         api.MapPost("/workflows/{id}/shipped", (string id, HttpContext context, ShippedWorkflows shipped) =>
-                ChooseAsync(id, context, shipped, shipped.TakeAsync))
+                ChooseAsync(Take, id, context, shipped, shipped.TakeAsync))
             .AuditedWithId(Take).Does("Publishes a workflow as it comes with the program. Runs under way keep their version.", 404, 409);
         api.MapPost("/workflows/{id}/keep", (string id, HttpContext context, ShippedWorkflows shipped) =>
-                ChooseAsync(id, context, shipped, shipped.KeepAsync))
+                ChooseAsync(Keep, id, context, shipped, shipped.KeepAsync))
             .AuditedWithId(Keep).Does("Keeps an edited workflow, and ends the notice until a release changes the workflow again.", 404);
     }
 
@@ -46,11 +46,14 @@ internal static class WorkflowEndpoints
             && !await definitions.IsPublishedAsync(shipped.Document.ToJsonString(), cancellationToken);
 
     private static async Task<IResult> ChooseAsync(
-        string id, HttpContext context, ShippedWorkflows shipped, Func<string, CancellationToken, Task> choose)
+        string what, string id, HttpContext context, ShippedWorkflows shipped, Func<string, CancellationToken, Task> choose)
     {
         if (!shipped.Has(id))
             return Unknown(id);
         await choose(id, context.RequestAborted);
+        var definitions = context.RequestServices.GetRequiredService<IWorkflowDefinitions>();
+        if (await definitions.FindAsync(id, VersionOptions.Published, context.RequestAborted) is { } published)
+            AuditTrail.Describe($"{what}: {DefinitionAudit.Title(published)}");
         return Results.NoContent();
     }
 

@@ -38,6 +38,7 @@ internal sealed class WorkflowRequests(
         var request = await RequestReader.ReadAsync(context.Request, found.Values, IdentityGenerator.GenerateId());
         if (Operation.Find(found.Start.DefinitionId) is { } workflow)
             return await clusters.AnswerAsync(workflow, Start(found.Start, request, context.Request), request, context);
+        AuditTrail.Describe($"Start '{found.Start.DefinitionId}' version {found.Start.Version}");
         return await answers.AnswerAsync(context, request.Id,
             () => first.StartAsync(Start(found.Start, request, context.Request), context.RequestAborted, found.Route.Timeout));
     }

@@ -52,7 +52,9 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
     {
         var scope = new OperationScope(services, new(request.Input), cancellationToken);
         var cluster = scope.Cluster;
-        var version = await Operation.Find(request.DefinitionId)!.VersionAsync(scope);
+        var operation = Operation.Find(request.DefinitionId)!;
+        var version = await operation.VersionAsync(scope);
+        AuditTrail.Describe(await DescribeAsync(request, operation, scope));
         var cloud = CloudName.Of(services.GetRequiredService<HostSetup>().Cloud?.IsRehearsal);
         return request with
         {
@@ -96,6 +98,17 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         var tolerated = work.Runs.Where(run => !RunConflicts.Excludes(definitionId, run, work.Built)).Select(run => run.Workflow);
         var excluded = RunConflicts.Workflows.Where(other => RunConflicts.Excludes(definitionId, other)).Except(tolerated);
         return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
+    }
+
+    private static async Task<string> DescribeAsync(StartRequest request, Operation operation, OperationScope scope)
+    {
+        var filter = request.DefinitionVersionId is { } id
+            ? new DefinitionFilter { Ids = [id] }
+            : new DefinitionFilter { DefinitionIds = [operation.Id], Version = VersionOptions.Published };
+        var versions = (await scope.Get<IDefinitionCatalog>().ListAsync(filter, scope.CancellationToken)).Items;
+        var start = versions is [var one] ? $"Start '{operation.Id}' version {one.Version}" : $"Start '{operation.Id}'";
+        var changes = await operation.ChangesAsync(scope);
+        return changes.Count == 0 ? start : $"{start} with {string.Join(", ", changes)}";
     }
 
     /// <summary>A workflow that ignored the pool, for example, would change another one.</summary>

@@ -94,10 +94,11 @@ internal static class AuditCommand
             foreach (var entry in entries)
                 Console.WriteLine(RuntimeJson.Serialize(entry));
         else
-            Output.PrintTable(["TIME", "WHO", "WHAT", "CLUSTER", "RUN", "OUTCOME"], entries.Select(
-                entry => new[] { $"{entry.At:yyyy-MM-dd HH:mm:ss}", entry.Who, entry.What, entry.Cluster ?? "", entry.Run
-                    ?? "", entry.Outcome }));
+            Output.PrintTable(["TIME", "WHO", "WHAT", "CLUSTER", "RUN", "OUTCOME"], entries.Select(Row));
     }
+
+    private static string[] Row(AuditEntry entry) =>
+        [$"{entry.At:yyyy-MM-dd HH:mm:ss}", entry.Who, entry.Detail ?? entry.What, entry.Cluster ?? "", entry.Run ?? "", entry.Outcome];
 }
 
 internal static class RegistryCommands

@@ -92,6 +92,7 @@ internal static class RootCommandFactory
         KubeconfigCommand.Create(),
         KubeconfigCommand.SshKey(),
         RunsCommand.Create(),
+        SchedulesCommand.Create(),
         WorkflowsCommand.Create(),
         RehearsalCommand.Create(),
         ServeCommand.Create(),

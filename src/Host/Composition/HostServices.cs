@@ -1,4 +1,5 @@
 using Masterplan.Host.Clusters.Messaging;
+using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Runtime.Execution.Hosts;
@@ -69,6 +70,7 @@ internal static class HostServices
         .AddSingleton<ClusterWatch>()
         .AddSingleton<BackupHistory>()
         .AddSingleton<RunClouds>()
+        .AddSingleton<ScheduleBoard>()
         .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()
         .AddSingleton<ClusterLocks>()

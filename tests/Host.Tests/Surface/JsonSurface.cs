@@ -4,6 +4,7 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters;
 using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Clusters.Webhooks;
 using Masterplan.Host.Commands;
 using Masterplan.Host.Elsa.Definitions.Shipped;
@@ -31,6 +32,7 @@ internal static class JsonSurface
         ("rehearsal stop", Anonymous("stopped")),
         ("runs", typeof(RunLine)),
         ("runs show", typeof(RunDetail)),
+        ("schedules", typeof(ScheduleLine)),
         ("spec", typeof(PrintedSpec)),
         ("status", typeof(ListedCluster)),
         ("status NAME", typeof(ClusterStatus)),

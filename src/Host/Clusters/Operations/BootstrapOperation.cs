@@ -74,6 +74,17 @@ internal sealed class BootstrapOperation : Operation
     public override async Task<string> VersionAsync(OperationScope scope) =>
         (await scope.FindAsync())?.Version ?? ClusterSpecReader.Read(scope.Input.Text(Spec), scope.Cluster).Kubernetes.Version;
 
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var known = await scope.FindAsync();
+        var desired = SpecRevision.Revise(known, scope.Cluster, RequestOf(scope.Input)).Spec;
+        if (known?.ReadSpec().LastKnown is { } current)
+            return [.. await base.ChangesAsync(scope), .. SpecChanges.Between(current, desired)];
+
+        var plan = new ClusterPlan(desired);
+        return [Plural.Of(plan.Masters.Count, "master"), Plural.Of(plan.Workers.Count, "worker"), $"zone: {desired.Zone}"];
+    }
+
     public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope)
     {
         var known = await scope.FindAsync();

@@ -83,6 +83,13 @@ internal abstract class Operation
     /// <summary>The Kubernetes version in the run's name, by which runs can be searched.</summary>
     public virtual Task<string> VersionAsync(OperationScope scope) => Task.FromResult("");
 
+    /// <summary>The request in words, for the audit log.</summary>
+    public virtual Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var given = Inputs.Where(input => input.Kind != InputKind.Spec && input.Matters(scope.Input.Text(input)));
+        return Task.FromResult<IReadOnlyList<string>>([.. given.Select(input => $"{input.Path}: {scope.Input.Text(input)}")]);
+    }
+
     /// <summary>The postcondition: null if it holds, else what a run has left undone. An edited workflow may lack steps.</summary>
     public virtual Task<string?> MissedAsync(OperationScope scope) => Task.FromResult<string?>(null);
 

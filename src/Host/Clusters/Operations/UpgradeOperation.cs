@@ -48,6 +48,9 @@ internal sealed class UpgradeOperation : Operation
 
     public override Task<string> VersionAsync(OperationScope scope) => Task.FromResult(scope.Input.Text(Version));
 
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope) =>
+        [$"Kubernetes: {(await scope.KnownAsync()).Version} -> {scope.Input.Text(Version)}"];
+
     public override async Task<string?> MissedAsync(OperationScope scope)
     {
         var version = (await scope.FindAsync())!.Version;

@@ -64,6 +64,13 @@ internal sealed class WorkerAddOperation : Operation
         _ => other is MaintenanceOperation or RenewalOperation or KeyRotationOperation or UpgradeOperation,
     };
 
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var pool = ClusterPlan.PoolName(scope.Input.Text(Pool));
+        var held = (await scope.PlanAsync()).WorkersOf(pool).Count;
+        return [$"workers: {held} -> {scope.Input.Number(Workers)}", $"pool: {pool}"];
+    }
+
     public override Task<string?> MissedAsync(OperationScope scope) => MissedTotalAsync(scope);
 
     public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope)

@@ -86,6 +86,14 @@ internal sealed class WorkerRemoveOperation : Operation
         return [machines, .. await LiveLosses.OfDrainsAsync(scope, plan, leaving)];
     }
 
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var plan = await scope.PlanAsync();
+        var leaving = Leaving(plan, scope.Input);
+        var total = $"workers: {plan.Workers.Count} -> {plan.Workers.Count - leaving.Count}";
+        return leaving.Count == 0 ? [total] : [total, $"nodes: {string.Join(' ', leaving)}"];
+    }
+
     public override async Task<string?> MissedAsync(OperationScope scope)
     {
         var named = WorkerRemoval.Names(scope.Input.Text(Nodes));

@@ -4,8 +4,9 @@ internal static class DefinitionChangeEndpoints
 {
     public static void MapDefinitionChanges(this IEndpointRouteBuilder api)
     {
-        var admin = api.MapGroup("").Demand(AccessRole.Admin);
-        admin.MapPost("/workflow-definitions", SaveAsync);
+        var admin = api.MapGroup("").Demand(AccessRole.Admin).AddEndpointFilter(new DefinitionAudit());
+        var drafts = new DraftSaves();
+        admin.MapPost("/workflow-definitions", SaveAsync).WithMetadata(drafts).AddEndpointFilter(drafts);
         admin.MapPost("/workflow-definitions/import",
             (HttpRequest request, DefinitionModel models, ClaimsPrincipal user) => ImportAsync(null, request, models, user));
         admin.MapPut("/workflow-definitions/{definitionId}/import", (string definitionId,

@@ -92,12 +92,13 @@ internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clus
             TriggerActivityId = request.TriggerActivityId,
             Input = request.Values(),
         };
-        if (Operation.Find(definitionId) is not { } workflow)
-            return start;
         var input = new RunInput(start.Input);
-        if (workflow.ServesAll && input.Cluster.Length == 0)
+        var operation = Operation.Find(definitionId);
+        if (operation is null || (operation.ServesAll && input.Cluster.Length == 0))
         {
-            clusters.CheckForAll(definitionId, input);
+            if (operation is not null)
+                clusters.CheckForAll(definitionId, input);
+            AuditTrail.Describe($"Start {DefinitionAudit.Title(definition)}");
             return start;
         }
 

@@ -1,0 +1,114 @@
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Execution.Triggers;
+
+namespace Masterplan.Host.Clusters.Schedules;
+
+/// <summary>Lists and steers the schedules of all published workflows, shipped or not.</summary>
+internal sealed class ScheduleBoard(IScheduleControl control, IWorkflowInstances instances, IWorkflowRuntime runtime, HostSetup host)
+{
+    public async Task<IReadOnlyList<ScheduleLine>> ListAsync(CancellationToken cancellationToken)
+    {
+        var schedules = await control.ListAsync(cancellationToken);
+        var ids = schedules.Select(schedule => schedule.LastRun).OfType<string>().ToList();
+        var runs = ids.Count == 0
+            ? []
+            : (await RunLine.ListAsync(instances, new() { Ids = ids, Take = ids.Count }, cancellationToken)).Items;
+        var byId = runs.ToDictionary(run => run.Id, run => run.At(host), StringComparer.Ordinal);
+        return [.. Named(schedules).Select(named => Describe(named.Id, named.Schedule, byId))];
+    }
+
+    public async Task<ScheduleLine> SetPausedAsync(string name, bool isPaused, CancellationToken cancellationToken)
+    {
+        var (id, schedule) = await FindAsync(name, cancellationToken);
+        await control.SetPausedAsync(schedule, isPaused);
+        AuditTrail.Describe($"{(isPaused ? "Pause" : "Resume")} the schedule {Title(id, schedule)}");
+        return (await ListAsync(cancellationToken)).First(line => line.Id == id);
+    }
+
+    /// <summary>Starts the workflow as its schedule does, even if that is paused. Returns the run's id.</summary>
+    public async Task<string> RunNowAsync(string name, CancellationToken cancellationToken)
+    {
+        var (id, schedule) = await FindAsync(name, cancellationToken);
+        AuditTrail.Describe($"Run the schedule {Title(id, schedule)} now");
+        var start = new StartRequest(schedule.DefinitionId)
+        {
+            DefinitionVersionId = schedule.VersionId,
+            TriggerActivityId = schedule.ActivityId,
+        };
+        return await runtime.StartAsync(start, cancellationToken);
+    }
+
+    private static IEnumerable<(string Id, WorkflowSchedule Schedule)> Named(IEnumerable<WorkflowSchedule> schedules) =>
+        from ofWorkflow in schedules.GroupBy(schedule => schedule.DefinitionId, StringComparer.Ordinal)
+        from schedule in ofWorkflow
+        select (ofWorkflow.Count() == 1 ? schedule.DefinitionId : FullId(schedule), schedule);
+
+    private static string FullId(WorkflowSchedule schedule) => $"{schedule.DefinitionId}:{schedule.ActivityId}";
+
+    private static string Title(string id, WorkflowSchedule schedule) =>
+        string.IsNullOrEmpty(schedule.WorkflowName) ? $"'{id}'" : $"'{schedule.WorkflowName}' ({id})";
+
+    private ScheduleLine Describe(string id, WorkflowSchedule schedule, Dictionary<string, RunLine> runs) => new()
+    {
+        Id = id,
+        Definition = schedule.DefinitionId,
+        Name = string.IsNullOrEmpty(schedule.WorkflowName) ? schedule.DefinitionId : schedule.WorkflowName,
+        Rule = schedule.Rule,
+        ServesAll = Operation.Find(schedule.DefinitionId)?.ServesAll == true,
+        Last = schedule.LastRun is null ? null : runs.GetValueOrDefault(schedule.LastRun),
+        NextAt = schedule.PausedAt is null ? schedule.DueAt : null,
+        PausedAt = schedule.PausedAt,
+        IsServed = host.FiresSchedules,
+    };
+
+    /// <summary>Takes an id, or the name of a workflow that has one schedule.</summary>
+    private async Task<(string Id, WorkflowSchedule Schedule)> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        var all = Named(await control.ListAsync(cancellationToken)).ToList();
+        var found = all.FindAll(one => name == one.Schedule.DefinitionId || name == FullId(one.Schedule));
+        if (found.Count == 0)
+            found = all.FindAll(one => string.Equals(name, one.Schedule.WorkflowName, StringComparison.OrdinalIgnoreCase));
+        if (found.Count == 0)
+            throw new ScheduleNotFoundException(name);
+        if (found.Count == 1)
+            return found[0];
+
+        var ids = string.Join(", ", found.Select(one => one.Id));
+        throw new ConfigurationException($"The schedule '{name}'", "", $"Several have this name. Choose one of {ids}.");
+    }
+}
+
+/// <summary>The id is the workflow's. If that has several schedules, a colon and the activity's id follow.</summary>
+internal sealed record ScheduleLine
+{
+    public required string Id { get; init; }
+
+    public required string Definition { get; init; }
+
+    /// <summary>The workflow's name.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>A cron expression with its time zone, an interval or a time.</summary>
+    public required string Rule { get; init; }
+
+    /// <summary>Whether its runs work on every cluster that is due.</summary>
+    public bool ServesAll { get; init; }
+
+    public RunLine? Last { get; init; }
+
+    /// <summary>Null if it is paused or will not be due again.</summary>
+    public DateTimeOffset? NextAt { get; init; }
+
+    public DateTimeOffset? PausedAt { get; init; }
+
+    public bool IsPaused => PausedAt is not null;
+
+    /// <summary>Whether the host that answered starts scheduled runs. Only <c>masterplan serve</c> does.</summary>
+    public bool IsServed { get; init; }
+}
+
+internal sealed class ScheduleNotFoundException(string name)
+    : MasterplanException($"No schedule is called '{name}'. `masterplan schedules` lists them.", isTransient: false)
+{
+    public override int ExitCode => ExitCodes.BadInput;
+}
