@@ -12,10 +12,33 @@ public sealed partial class DocumentedCommandsTests
     {
         await using var stage = Stage.OfProcesses();
         (await stage.BashAsync("./masterplan rehearsal start --speed 100")).ShouldSucceed();
-        var page = await File.ReadAllTextAsync(Repository.PathOf("docs", "getting-started.md"), TestContext.Current.CancellationToken);
-        var script = string.Concat(Commands().Matches(page).Select(block => block.Groups[1].Value));
-        script.ShouldContain("teardown");
-        (await stage.BashAsync(script)).ShouldSucceed();
+        var page = await ReadAsync("getting-started.md");
+
+        (await stage.BashAsync(Script(page, "## Build a cluster", "## Break it"))).ShouldSucceed();
+        await BreakAndRepairAsync(stage, page);
+        (await stage.BashAsync(Script(page, "## Clean up", "Next: "))).ShouldSucceed();
+    }
+
+    /// <summary>Slow, because the step must reach its deadline of 30 simulated minutes.</summary>
+    [Fact]
+    public async Task The_tour_suspends_a_run_and_repairs_it()
+    {
+        await using var stage = Stage.OfProcesses();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(workers: 4), "--speed", Stage.Speed)).ShouldSucceed();
+        await BreakAndRepairAsync(stage, await ReadAsync("getting-started.md"));
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task An_ingress_with_a_certificate_can_be_created_in_a_rehearsal()
+    {
+        await using var stage = Stage.OfProcesses();
+        await stage.BootstrapAsync();
+        var script = Script(await ReadAsync("tasks/ingress-tls.md"), "## With your own", "## With cert-manager");
+
+        var ended = await stage.BashAsync($"export KUBECONFIG=\"$(./masterplan kubeconfig demo --path || echo no-kubeconfig)\"\n{script}");
+
+        ended.ShouldSucceed().Output.ShouldContain("80, 443");
     }
 
     [Fact]
@@ -24,13 +47,42 @@ public sealed partial class DocumentedCommandsTests
     {
         await using var stage = Stage.OfProcesses();
         (await stage.BashAsync("./masterplan rehearsal start --speed 100")).ShouldSucceed();
-        var page = await File.ReadAllTextAsync(Repository.PathOf("docs", "exoscale.md"), TestContext.Current.CancellationToken);
+        var page = await ReadAsync("exoscale.md");
         var spec = Spec().Match(page).Groups[1].Value;
         var commands = Lines().Matches(page).Select(line => line.Value).ToList();
         commands[0].ShouldStartWith("./masterplan plan");
         commands[^1].ShouldStartWith("./masterplan teardown");
         (await stage.BashAsync($"cat > prod.yaml <<'END'\n{spec}END\n{string.Join('\n', commands)}")).ShouldSucceed();
     }
+
+    private static async Task BreakAndRepairAsync(Stage stage, string page)
+    {
+        var broken = (await stage.BashAsync(Script(page, "## Break it", "A step retries"))).ShouldExitWith(3);
+        var id = SuspendedRun().Match(broken.Output).Groups[1].Value;
+        var withId = page.Replace(" ID\n", $" {id}\n", StringComparison.Ordinal);
+
+        var damage = (await stage.BashAsync(Script(withId, "A step retries", "## Repair it"))).ShouldSucceed();
+        damage.Output.ShouldContain("NOSPACE");
+        damage.Output.ShouldContain("database space exceeded");
+
+        var repaired = (await stage.BashAsync(Script(withId, "## Repair it", "## Clean up"))).ShouldSucceed();
+        repaired.Output.ShouldContain($"run {id} succeeded");
+    }
+
+    private static Task<string> ReadAsync(string page) =>
+        File.ReadAllTextAsync(Repository.PathOf("docs", page), TestContext.Current.CancellationToken);
+
+    /// <summary>The code blocks marked "bash" between two texts of a page.</summary>
+    private static string Script(string page, string from, string to)
+    {
+        var part = page[page.IndexOf(from, StringComparison.Ordinal)..page.IndexOf(to, StringComparison.Ordinal)];
+        var script = string.Concat(Commands().Matches(part).Select(block => block.Groups[1].Value));
+        script.ShouldNotBeEmpty();
+        return script;
+    }
+
+    [GeneratedRegex("run ([0-9a-f]+) suspended")]
+    private static partial Regex SuspendedRun();
 
     [GeneratedRegex("```yaml\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Spec();
