@@ -9,10 +9,17 @@ public sealed partial class DocumentationTests
     private const int LongestReadme = 120;
     private const int LongestParagraph = 6;
 
-    public static TheoryData<string> Pages => [.. new[] { "README.md", "CONTRIBUTING.md" }.Concat(Directory.GetFiles(Repository.PathOf("docs"), "*.md").Select(path => $"docs/{Path.GetFileName(path)}"))];
+    public static TheoryData<string> Pages => ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", .. ManualPages()];
 
     [Fact]
     public void The_readme_is_short() => File.ReadAllLines(Repository.PathOf("README.md")).Length.ShouldBeLessThanOrEqualTo(LongestReadme);
+
+    [Fact]
+    public void The_table_of_pages_lists_every_page()
+    {
+        var listed = Links().Matches(Text("docs/README.md")).Select(link => $"docs/{link.Groups[1].Value}");
+        ManualPages().Except(listed).ShouldBe(["docs/README.md"]);
+    }
 
     [Theory]
     [MemberData(nameof(Pages))]
@@ -60,6 +67,10 @@ public sealed partial class DocumentationTests
         var workflows = Directory.GetFiles(Repository.PathOf("workflows")).SelectMany(File.ReadLines);
         code.Concat(workflows).Concat(Pages.Select(page => page.Data).SelectMany(page => Text(page).Split('\n'))).Where(text => text.Contains(' ') && Stumbling().IsMatch(text)).ShouldBeEmpty();
     }
+
+    private static IEnumerable<string> ManualPages() =>
+        Directory.GetFiles(Repository.PathOf("docs"), "*.md", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(Repository.Root, path));
 
     private static string Text(string page) => File.ReadAllText(Repository.PathOf(page));
 

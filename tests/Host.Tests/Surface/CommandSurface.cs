@@ -58,9 +58,8 @@ internal static partial class CommandSurface
     {
         var code = Directory.GetFiles(Repository.PathOf("src"), "*.cs", SearchOption.AllDirectories)
             .Where(path => !path.Contains("/obj/", StringComparison.Ordinal)).Select(File.ReadAllText).ToList();
-        string[] pages = ["tasks/many-hosts.md", "tasks/users.md"];
-        var docs = pages.Select(page => File.ReadAllText(Repository.PathOf("docs", page)));
-        var settings = code.Concat(docs).SelectMany(text => Setting().Matches(text)).Select(match => $"setting {match.Value}");
+        var docs = File.ReadAllText(Repository.PathOf("docs", "reference", "settings.md"));
+        var settings = code.Append(docs).SelectMany(text => Setting().Matches(text)).Select(match => $"setting {match.Value}");
         return settings.Concat(code.SelectMany(text => Metric().Matches(text)).Select(match => $"metric {match.Groups[1].Value}"));
     }
 

@@ -1,0 +1,91 @@
+using Masterplan.Host.Clusters;
+using Masterplan.Host.Clusters.Operations;
+
+namespace Masterplan.Host.Tests.Manual;
+
+internal static class OperationReference
+{
+    private static readonly ClusterProgress Complete = new(HasMasters: true, HasWorkers: true);
+
+    public static Markdown Generate()
+    {
+        var page = new Markdown();
+        page.Table(["operation", "command", "route"], Operation.All.Select(Overview));
+        foreach (var operation in Operation.All)
+        {
+            page.Heading(2, operation.Id);
+            page.Paragraph(Markdown.Sentences(operation.Summary, ConsentOf(operation)));
+            page.Table(["field of the request", "on the command line", "type", "description"], operation.Inputs.Select(Row));
+        }
+
+        return page;
+    }
+
+    /// <summary>Lists the runs beside which each operation starts.</summary>
+    public static Markdown Conflicts()
+    {
+        var page = new Markdown();
+        page.Table(["this run", "starts beside", "also starts beside a resting"], Operation.All.Select(Neighbours));
+        return page;
+    }
+
+    private static string[] Overview(Operation operation) =>
+    [
+        $"[`{operation.Id}`](#{operation.Id})",
+        Markdown.Code($"{operation.Command} NAME {operation.Switch}".TrimEnd()),
+        $"`POST /workflows/{operation.Id}`",
+    ];
+
+    private static string? ConsentOf(Operation operation) => operation.Consent switch
+    {
+        Consent.Plan => "In a terminal, it asks first if its plan destroys something or costs money.",
+        Consent.Losses => "In a terminal, it shows the losses and asks first.",
+        Consent.LossesByName => "In a terminal, it shows the losses and asks for the cluster's name.",
+        _ => null,
+    };
+
+    private static string[] Row(OperationInput input)
+    {
+        var option = input.Option.StartsWith('-') ? input.Option : input.Option.ToUpperInvariant();
+        var description = Markdown.Sentences(input.Description, RequirementOf(input));
+        return [Markdown.Code(input.Path), Markdown.Code(option), TypeOf(input.Kind), description];
+    }
+
+    private static string? RequirementOf(OperationInput input) => input switch
+    {
+        { IsRequired: false } => null,
+        { Default: null } => "Required.",
+        _ => $"Required in a request; the command sends `{input.Default}`.",
+    };
+
+    private static string TypeOf(InputKind kind) => kind switch
+    {
+        InputKind.Number => "integer",
+        InputKind.Flag => "Boolean",
+        InputKind.Names => "string, with commas between the names",
+        InputKind.Spec => "object, or a string of YAML",
+        _ => "string",
+    };
+
+    private static string[] Neighbours(Operation starting)
+    {
+        var excluded = Operation.All.Where(active => RunConflicts.Excludes(starting.Id, active.Id)).ToList();
+        var resting = excluded.Where(active => starting.StartsBesideResting(active, Complete)).Select(active => Resting(starting, active));
+        return [Markdown.Code(starting.Id), AllExcept(excluded), string.Join(", ", resting)];
+    }
+
+    private static string AllExcept(List<Operation> excluded)
+    {
+        var allowed = Operation.All.Except(excluded).ToList();
+        if (allowed.Count == 0)
+            return "none";
+        if (allowed.Count < excluded.Count)
+            return Markdown.Codes(allowed.Select(operation => operation.Id));
+        return "all except " + Markdown.Codes(excluded.Select(operation => operation.Id));
+    }
+
+    private static string Resting(Operation starting, Operation active) =>
+        starting.StartsBesideResting(active, Complete with { HasWorkers = false })
+            ? Markdown.Code(active.Id)
+            : $"`{active.Id}` that has configured all workers";
+}
