@@ -10,20 +10,21 @@ public abstract partial class DurableActivity : Activity
     private static readonly TimeSpan DiagnosisPeriod = TimeSpan.FromMinutes(1);
     private static readonly Meter Meter = new("Masterplan.Activities");
     private static readonly Counter<long> Retries = Meter.CreateCounter<long>("masterplan.step.retries", null,
-        "Attempts after which another is needed, by step and by whether it failed or has to wait.");
+        "How often a step runs again, by step and by whether it failed or has to wait.");
 
     [Input(Category = "Retry", DisplayName = "Deadline", Description = "How long the step may take in all, "
         + "with retries and waits. Time in which the run was paused or no host worked on it does not count.", DefaultValue = "00:30:00")]
     public Input<TimeSpan> Deadline { get; set; } = new(TimeSpan.FromMinutes(30));
 
-    [Input(Category = "Retry", DisplayName = "First delay", Description = "The wait after the first attempt.", DefaultValue = "00:00:01")]
+    [Input(Category = "Retry", DisplayName = "First delay", Description = "The time before the first retry or check.",
+        DefaultValue = "00:00:01")]
     public Input<TimeSpan> FirstDelay { get; set; } = new(TimeSpan.FromSeconds(1));
 
     [Input(Category = "Retry", DisplayName = "Factor", Description = "How much longer each wait is than the one before.",
         DefaultValue = 1.5)]
     public Input<double> Factor { get; set; } = new(1.5);
 
-    [Input(Category = "Retry", DisplayName = "Longest delay", Description = "No wait between attempts is longer.",
+    [Input(Category = "Retry", DisplayName = "Longest delay", Description = "No time between two retries or checks is longer.",
         DefaultValue = "00:00:15")]
     public Input<TimeSpan> Ceiling { get; set; } = new(TimeSpan.FromSeconds(15));
 
@@ -60,10 +61,12 @@ public abstract partial class DurableActivity : Activity
     {
         KeepInputs(context);
         var clock = context.GetRequiredService<TimeProvider>();
-        var state = Read(context) ?? new AttemptState(TimeSpan.Zero, 0, 0, 0, "");
+        var state = Read(context) ?? new AttemptState(TimeSpan.Zero, 0, 0, "");
         var began = clock.GetTimestamp();
         var (progress, failure) = await TryAsync(context, clock);
-        state = state with { Attempts = state.Attempts + 1, Spent = state.Spent + Tempo.Of(context).CostOf(clock.GetElapsedTime(began)) };
+        state = state with { Spent = state.Spent + Tempo.Of(context).CostOf(clock.GetElapsedTime(began)) };
+        if (progress?.IsDone != true || state.Attempt > 1)
+            context.JournalData["Attempt"] = state.Attempt;
         if (progress?.IsDone != true)
             progress = await WaitAsync(context, state, progress, failure);
         if (progress?.IsDone == true)
@@ -112,7 +115,8 @@ public abstract partial class DurableActivity : Activity
         Journal(context, state, delay, failure is not null);
         Retries.Add(1, new KeyValuePair<string, object?>("step", context.Activity.Type),
             new KeyValuePair<string, object?>("reason", failure is null ? "waiting" : "failed"));
-        context.SetProperty(StateProperty, JsonSerializer.Serialize(state with { Spent = state.Spent + delay }));
+        var next = state with { Spent = state.Spent + delay, Attempt = failure is null ? state.Attempt : state.Attempt + 1 };
+        context.SetProperty(StateProperty, JsonSerializer.Serialize(next));
         context.DelayFor(Tempo.Of(context).ToReal(delay), ContinueAsync);
         return null;
     }
@@ -132,11 +136,11 @@ public abstract partial class DurableActivity : Activity
     private static void Journal(ActivityExecutionContext context, AttemptState state, TimeSpan delay, bool failed)
     {
         var changed = Read(context)?.Shown != state.Shown;
-        context.JournalData["Attempt"] = state.Attempts;
+        context.JournalData.Remove(failed ? "Waiting" : "Error");
         context.JournalData[failed ? "Error" : "Waiting"] = state.Shown;
         context.JournalData["NextIn"] = Words(delay);
         if (failed)
-            context.AddExecutionLogEntry("Attempt failed", $"Attempt {state.Attempts}: {state.Shown} Next attempt in {Words(delay)}.",
+            context.AddExecutionLogEntry("Attempt failed", $"Attempt {state.Attempt}: {state.Shown} Next attempt in {Words(delay)}.",
                 payload: context.JournalData.ToDictionary());
         else if (changed)
             context.AddExecutionLogEntry("Waiting", state.Shown, payload: context.JournalData.ToDictionary());
@@ -159,8 +163,11 @@ public sealed class NotInTimeException(string message, Exception? inner = null)
     : MasterplanException(message, isTransient: false, inner, exitCode: 9);
 
 /// <summary>Spent is in the cloud's time, without the time in which the host was down or the run was paused.</summary>
-internal sealed record AttemptState(TimeSpan Spent, int Attempts, int Failures, int Waits, string Last)
+internal sealed record AttemptState(TimeSpan Spent, int Failures, int Waits, string Last)
 {
+    /// <summary>The number of the current attempt. Only a failure ends an attempt; a wait is part of it.</summary>
+    public int Attempt { get; init; } = 1;
+
     public string Diagnosis { get; init; } = "";
 
     public TimeSpan DiagnosedAt { get; init; }

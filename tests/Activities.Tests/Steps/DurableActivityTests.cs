@@ -34,6 +34,20 @@ public sealed class DurableActivityTests
     }
 
     [Fact]
+    public async Task A_wait_is_not_counted_as_an_attempt()
+    {
+        await using var host = await TestHost.StartAsync();
+        host.Script.Acts = [Wait("booting"), Wait("booting"), Fail("one"), Wait("settling"), Wait("settling"), Fail("two"), () => Progress.Done];
+        var run = await host.RunAsync("Test.Probe");
+        await host.EndAsync(run);
+        var journal = (await host.Instances.JournalAsync(run, cancellationToken: Token)).Items;
+        journal.Where(entry => entry.EventName == "Attempt failed").Select(entry => entry.Message)
+            .ShouldBe(["Attempt 1: one Next attempt in 1 s.", "Attempt 2: two Next attempt in 1 s."]);
+        var step = (await host.Instances.ExecutionsAsync(run, cancellationToken: Token)).Single(one => one.ActivityType == "Test.Probe");
+        ((int)System.Text.Json.Nodes.JsonNode.Parse(step.Payload!)!["Attempt"]!).ShouldBe(3);
+    }
+
+    [Fact]
     public async Task Attempts_and_the_deadline_survive_a_restart_of_the_host()
     {
         await using var host = await TestHost.StartAsync();
