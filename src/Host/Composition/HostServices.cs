@@ -43,6 +43,7 @@ internal static class HostServices
             FaultOnIncident = true,
             InheritedInput = ClusterScope.InheritedInput,
             NamingInput = "Node",
+            PublishingCheck = ClusterSource.Check,
             FiresSchedules = firesSchedules,
             Begin = begin ?? Task.CompletedTask,
             AllowPrivateAddresses = Settings.Read("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES") == "true",

@@ -36,6 +36,9 @@ public sealed record RuntimeOptions
 
     public InheritedInput? InheritedInput { get; init; }
 
+    /// <summary>Applies when a version is published. Versions that are published already stay usable.</summary>
+    public StepCheck? PublishingCheck { get; init; }
+
     /// <summary>The input whose text becomes the name of a dispatched run.</summary>
     public string? NamingInput { get; init; }
 
@@ -54,3 +57,6 @@ public sealed record RuntimeOptions
 /// <summary>More input for an awaited child. It gets the names of the inputs that the child declares and that the step gives.</summary>
 public delegate IReadOnlyDictionary<string, string> InheritedInput(
     ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given);
+
+/// <summary>Returns why a step cannot work, or null. It gets the step's display name, and the names of the workflow's inputs.</summary>
+public delegate string? StepCheck(Activity step, string name, IEnumerable<string> inputs);

@@ -43,7 +43,7 @@ internal sealed partial class WorkflowDefinitions
         var document = DefinitionReader.Parse(consumer.Json, consumer.DefinitionId);
         if (!Repoint(document["root"], used))
             return [];
-        if (consumer.IsPublished && reader.TryRead(document).Faults is { Count: > 0 } faults)
+        if (consumer.IsPublished && PublishingFaults(document) is { Count: > 0 } faults)
             return [new(consumer.DefinitionId, faults)];
         var versions = await RowsAsync(consumer.DefinitionId, cancellationToken);
         var draft = await DraftAsync(versions, document);

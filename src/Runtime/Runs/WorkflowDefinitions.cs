@@ -9,6 +9,7 @@ internal sealed partial class WorkflowDefinitions(
     HostNotifications notifications,
     TriggerIndexer triggers,
     DueTimer timer,
+    RuntimeOptions options,
     TimeProvider time) : IWorkflowDefinitions, IDisposable
 {
     private readonly SemaphoreSlim _changing = new(1, 1);
@@ -19,7 +20,7 @@ internal sealed partial class WorkflowDefinitions(
     {
         var document = DefinitionReader.Parse(json, "?");
         reader.Workflows.Pin(document["root"]);
-        reader.Read(document);
+        ReadForPublishing(document);
         var versions = await RowsAsync(IdOf(document), cancellationToken);
         var published = versions.Find(row => row.IsPublished);
         if (published is { IsLatest: true }
@@ -116,7 +117,7 @@ internal sealed partial class WorkflowDefinitions(
     {
         try
         {
-            return reader.TryRead(DefinitionReader.Parse(json, "?")).Faults;
+            return PublishingFaults(DefinitionReader.Parse(json, "?"));
         }
         catch (DefinitionException e)
         {
@@ -135,6 +136,20 @@ internal sealed partial class WorkflowDefinitions(
     private static string IdOf(JsonObject document) => References.Text(document["definitionId"]) is { Length: > 0 } id
         ? id
         : throw new DefinitionException("?", [new DefinitionFault("definitionId", "The definition has no definitionId.")]);
+
+    private IReadOnlyList<DefinitionFault> PublishingFaults(JsonObject document)
+    {
+        var (graph, faults) = reader.TryRead(document);
+        return graph is null ? faults : PublishingChecks.Faults(document, graph, options.PublishingCheck);
+    }
+
+    private WorkflowGraph ReadForPublishing(JsonObject document)
+    {
+        var graph = reader.Read(document);
+        if (PublishingChecks.Faults(document, graph, options.PublishingCheck) is { Count: > 0 } faults)
+            throw new DefinitionException(IdOf(document), faults);
+        return graph;
+    }
 
     private async Task<T> ChangeAsync<T>(Func<Task<T>> change)
     {
@@ -188,9 +203,9 @@ internal sealed partial class WorkflowDefinitions(
         cancellationToken.ThrowIfCancellationRequested();
         var published = DefinitionDocuments.With(
             row, isLatest: true, isPublished: true, document => reader.Workflows.Pin(document["root"]));
-        var starts = await triggers.IndexAsync(
-            published, reader.Read(DefinitionReader.Parse(published.Json, published.DefinitionId)), cancellationToken);
-        var updatesConsumers = WorkflowActivityDescriptor.UpdatesConsumers(DefinitionReader.Parse(published.Json, published.DefinitionId));
+        var content = DefinitionReader.Parse(published.Json, published.DefinitionId);
+        var starts = await triggers.IndexAsync(published, ReadForPublishing(content), cancellationToken);
+        var updatesConsumers = WorkflowActivityDescriptor.UpdatesConsumers(content);
         var others = versions.Where(version => version.Id != row.Id && (version.IsPublished || version.IsLatest))
             .Select(version => DefinitionDocuments.With(version, false, false)).ToList();
         await store.WriteAsync(session =>

@@ -1,0 +1,32 @@
+namespace Masterplan.Runtime.Definitions;
+
+/// <summary>Faults that prevent publishing. Unlike those of the reader, they never keep a stored version from opening or running.</summary>
+internal static class PublishingChecks
+{
+    public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, StepCheck? check)
+    {
+        var faults = new List<DefinitionFault>();
+        // Such a workflow sees the inputs of the one that embeds it, and is checked there.
+        if (check is null || WorkflowActivityDescriptor.IsUsable(document))
+            return faults;
+        var inputs = graph.Workflow.Inputs.Select(input => input.Name).ToList();
+        foreach (var own in graph.OwnNodes)
+        {
+            foreach (var node in WithEmbedded(own))
+            {
+                if (check(node.Activity, NameOf(node), inputs) is { } reason)
+                    faults.Add(new(ActivityPath.Of(document, own.Activity.Id), reason));
+            }
+        }
+
+        return faults;
+    }
+
+    private static IEnumerable<ActivityNode> WithEmbedded(ActivityNode node) =>
+        node.Activity is WorkflowDefinitionActivity ? WorkflowGraph.Below(node).SelectMany(WithEmbedded) : [node];
+
+    private static string NameOf(ActivityNode node) =>
+        node.Activity.Metadata.TryGetValue("displayText", out var text) && text is string { Length: > 0 } shown
+            ? shown
+            : node.Descriptor.DisplayName;
+}
