@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes.AddOns;
+
 namespace Masterplan.Activities.Kubernetes;
 
 // Exoscale sends the traffic of a managed elastic IP to the workers' own addresses. kube-proxy accepts it there for a second Service with
@@ -102,12 +104,12 @@ public static class ExposedServices
             ["22/tcp"] = "SSH", ["10250/tcp"] = "the kubelet", [$"{plan.Spec.Network.VxlanPort}/udp"] = "the pod network",
             ["68/udp"] = "DHCP",
         };
-        if (plan.Spec.AddOns.Ingress != "none")
-            (taken["80/tcp"], taken["443/tcp"]) = ("the ingress controller", "the ingress controller");
-        if (!plan.Spec.Network.IsFlannel())
-            taken["4240/tcp"] = "Cilium";
-        else if (plan.Spec.AddOns.NetworkPolicies)
-            taken["9080/tcp"] = "kube-network-policies";
+        foreach (var addOn in AddOn.All.Where(addOn => addOn.IsWanted(plan.Spec)))
+        {
+            foreach (var port in addOn.Ports)
+                taken[port] = addOn.Title;
+        }
+
         return taken;
     }
 

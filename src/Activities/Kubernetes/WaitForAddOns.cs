@@ -6,46 +6,44 @@ namespace Masterplan.Activities.Kubernetes;
     DisplayName = "Wait for add-ons")]
 public sealed class WaitForAddOns : ClusterActivity
 {
-    /// <summary>The bootstrap of the first release has no steps for these.</summary>
-    private static readonly string[] Later = [AddOnManifests.Volumes, AddOnManifests.NetworkPolicies, AddOnManifests.ClusterAutoscaler];
-
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         if (scope.Plan.Workers.Count == 0)
             return Progress.Done;
         var api = await scope.AnyApiServerAsync();
-        var waiting = new List<string>();
-        var addOns = AddOnManifests.All.ToDictionary(name => name, name => AddOnManifests.Render(name, scope.Plan));
-        var missing = await MissingAsync(scope, api, addOns);
-        foreach (var desired in addOns.Keys.Except(missing).SelectMany(name => addOns[name])
-            .Where(manifest => manifest["kind"]!.GetValue<string>() == "Deployment"))
+        var (waiting, missing) = (new List<string>(), new List<string>());
+        foreach (var addOn in AddOn.All.Where(addOn => addOn.IsWanted(scope.Plan.Spec)))
         {
-            var live = await api.GetAsync(ObjectPath.Of(desired), scope.CancellationToken);
-            var (available, replicas) = (Count(live?["status"]?["availableReplicas"]), Count((live ?? desired)["spec"]!["replicas"]));
-            var name = desired["metadata"]!["name"];
-            if (available < replicas)
-                waiting.Add($"'{name}' has {available} of {replicas} replicas{await WhyAsync(scope, api, desired)}");
+            var objects = addOn.Render(scope.Plan);
+            // The workflow of an earlier release may have no step for the add-on.
+            if (await api.GetAsync(ObjectPath.Of(objects[0]), scope.CancellationToken) is null)
+                missing.Add(addOn.Name);
+            else
+                waiting.AddRange(await StartingAsync(scope, api, objects));
         }
 
         if (waiting.Count > 0)
             return Progress.NotYet($"Add-ons are starting: {string.Join(", ", waiting)}");
         foreach (var name in missing)
-            scope.Context.AddExecutionLogEntry("Warning", $"The spec asks for the add-on '{name}', but this workflow did not install it. "
+            scope.Warn($"The spec asks for the add-on '{name}', but this workflow did not install it. "
                 + "Take the shipped version of the workflow, or switch the add-on off.");
         return Progress.Done;
     }
 
-    private static async Task<List<string>> MissingAsync(
-        ClusterScope scope, KubernetesApi api, Dictionary<string, IReadOnlyList<JsonObject>> addOns)
+    private static async Task<List<string>> StartingAsync(ClusterScope scope, KubernetesApi api, IReadOnlyList<JsonObject> objects)
     {
-        var missing = new List<string>();
-        foreach (var name in Later.Where(name => addOns[name].Count > 0))
+        var starting = new List<string>();
+        foreach (var desired in objects.Where(item => (string?)item["kind"] == "Deployment"))
         {
-            if (await api.GetAsync(ObjectPath.Of(addOns[name][0]), scope.CancellationToken) is null)
-                missing.Add(name);
+            var live = await api.GetAsync(ObjectPath.Of(desired), scope.CancellationToken);
+            var (available, replicas) = (Count(live?["status"]?["availableReplicas"]), Count((live ?? desired)["spec"]!["replicas"]));
+            if (available >= replicas)
+                continue;
+            var (name, why) = (desired["metadata"]!["name"], await WhyAsync(scope, api, desired));
+            starting.Add($"'{name}' has {available} of {replicas} replicas{why}");
         }
 
-        return missing;
+        return starting;
     }
 
     private static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment)

@@ -18,8 +18,9 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
 
     public async Task<string> ReadAsync(ActivityExecutionContext context, string waiting, CancellationToken cancellationToken)
     {
-        if (context.Activity is not (ConfigureNode or PushManifest or JoinEtcd or WaitForNode or WaitForEtcdQuorum or WaitForApiServer
-            or WaitForControlPlane or WaitForNodesReady or DrainAndUpgradeNode or RebootNode or RelaxWebhooks or UpgradePreflight))
+        if (context.Activity is not (ConfigureNode or PushManifest or InstallAddOns or JoinEtcd or WaitForNode or WaitForEtcdQuorum
+            or WaitForApiServer or WaitForControlPlane or WaitForNodesReady or DrainAndUpgradeNode or RebootNode or RelaxWebhooks
+            or UpgradePreflight))
             return "";
         using var late = new CancellationTokenSource(Patience, context.GetRequiredService<TimeProvider>());
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);

@@ -31,10 +31,7 @@ public static class CertificateProfiles
     public static IReadOnlyList<CertificateProfile> ForCluster(ClusterPlan plan) =>
     [
         CertificateProfile.ForClient(SuperAdmin, CertificateAuthorityName.Kubernetes, "kubernetes-super-admin", "system:masters"),
-        new(MetricsServer, CertificateAuthorityName.Kubernetes, MetricsServer, "", KeyPurposes.Server,
-            ["metrics-server.kube-system.svc"], []),
-        .. plan.Spec.AddOns.Autoscaler.Length > 0 ? [CertificateProfile.ForClient(ClusterAutoscaler,
-            CertificateAuthorityName.Kubernetes, AutoscalerOf(plan.Name))] : Array.Empty<CertificateProfile>(),
+        .. AddOnCatalog.All.OfType<ICertificateHolder>().Select(addOn => addOn.CertificateFor(plan)).OfType<CertificateProfile>(),
     ];
 
     /// <summary>A node with a public address may have another in a private network.</summary>
@@ -128,4 +125,10 @@ public static class EtcdUsers
     public const string Root = "root";
 
     public const string Flanneld = "flanneld";
+}
+
+/// <summary>An add-on, which may have a certificate of the cluster.</summary>
+internal interface ICertificateHolder
+{
+    CertificateProfile? CertificateFor(ClusterPlan plan);
 }

@@ -51,11 +51,17 @@ public static class SpecRevision
                 + $"v1.{SupportedVersions.OldestNewMinor} or later, because {spec.Kubernetes.Version} gets no more security fixes soon.");
     }
 
-    /// <summary>CoreDNS and metrics-server can run on masters too.</summary>
-    public static bool RepelsAddOns(ClusterPlan plan, IEnumerable<string> leaving) =>
-        plan.Workers.ExceptBy(leaving, node => node.Name).ToList() is { Count: > 0 } workers && workers.TrueForAll(IsTainted)
-        && (plan.Spec.AddOns is { Ingress: not "none" } or { Volumes: true }
-            || (plan.Masters.All(IsTainted) && plan.Spec.AddOns is { CoreDns: true } or { MetricsServer: true }));
+    /// <summary>Whether taints would keep an add-on from starting once these workers have left.</summary>
+    public static bool RepelsAddOns(ClusterPlan plan, IEnumerable<string> leaving)
+    {
+        var workers = plan.Workers.ExceptBy(leaving, node => node.Name).ToList();
+        if (workers.Count == 0 || !workers.TrueForAll(IsTainted))
+            return false;
+        var placements = AddOnCatalog.All.Where(addOn => addOn.IsWanted(plan.Spec)).Select(addOn => addOn.Placement).ToList();
+        if (placements.Contains(AddOnPlacement.UntaintedWorker))
+            return true;
+        return placements.Contains(AddOnPlacement.UntaintedNode) && plan.Masters.All(IsTainted);
+    }
 
     private static bool IsTainted(PlannedNode node) =>
         node.Pool.Taints.Any(text => NodeTaint.Parse(text) is { Effect: not "PreferNoSchedule" });

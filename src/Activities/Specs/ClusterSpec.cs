@@ -116,40 +116,6 @@ public sealed record OidcSpec
     public string GroupsClaim { get; init; } = "groups";
 }
 
-public sealed record AddOnsSpec
-{
-    [Description("Cluster DNS.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public bool CoreDns { get; init; } = true;
-
-    [Description("Resource metrics for kubectl top and autoscaling.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public bool MetricsServer { get; init; } = true;
-
-    [Description("The ingress controller behind the workers' ports 80 and 443: nginx (F5 NGINX Ingress Controller) or none.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public string Ingress { get; init; } = "nginx";
-
-    [Description("Persistent volumes on Exoscale's block storage, and their snapshots. Masterplan's own API key must be allowed to manage "
-        + "IAM roles and API keys.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public bool Volumes { get; init; } = true;
-
-    [Description("Network policies are enforced, by kube-network-policies. Without it, they have no effect. Cilium always enforces "
-        + "them itself.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public bool NetworkPolicies { get; init; } = true;
-
-    [Description("Services of type LoadBalancer get a managed elastic IP each, while Masterplan's server runs.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public bool LoadBalancers { get; init; } = true;
-
-    [Description("Host and port at which pods reach Masterplan's server, as in masterplan.example.org:8443. It installs cluster-autoscaler "
-        + "for the pools that have limits (autoscale).")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public string Autoscaler { get; init; } = "";
-}
-
 public sealed record ArtifactsSpec
 {
     public const string OtherRegistries = "_default";

@@ -34,7 +34,7 @@ public static class ReleasedDefaults
         return stored.Problem is null ? stored.Keep().Resolved : Format0;
     }
 
-    /// <summary>An add-on is off even if its line was forgotten.</summary>
+    /// <summary>A later add-on needs no line: it is off, and gets the image of the release that switches it on.</summary>
     internal static object Of(SpecField field)
     {
         if (OfExistingClusters.TryGetProperty(field.KeyOfDefault, out var value))

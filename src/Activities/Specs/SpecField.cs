@@ -48,17 +48,15 @@ internal sealed record SpecField(string Path, string Key, object Owner, Property
         AllOf(new() { WorkerPools = [.. spec.WorkerPools.Select(pool => new WorkerPoolSpec { Name = pool.Name })] });
 
     /// <summary>False for the versions and images of parts that the cluster does not have.</summary>
-    public bool IsUsedBy(ClusterSpec spec) => Path switch
+    public bool IsUsedBy(ClusterSpec spec)
     {
-        "network.flannelVersion" or "network.flannelCniPluginVersion" => spec.Network.IsFlannel(),
-        "images.cilium" or "images.ciliumOperator" => !spec.Network.IsFlannel(),
-        "images.coreDns" => spec.AddOns.CoreDns,
-        "images.metricsServer" => spec.AddOns.MetricsServer,
-        "images.ingress" => spec.AddOns.Ingress != "none",
-        "images.networkPolicies" => spec.AddOns.NetworkPolicies && spec.Network.IsFlannel(),
-        "images.autoscaler" => spec.AddOns.Autoscaler.Length > 0,
-        _ => spec.AddOns.Volumes || !Path.StartsWith("images.volume", StringComparison.Ordinal),
-    };
+        if (Member.Name is nameof(NetworkSpec.FlannelVersion) or nameof(NetworkSpec.FlannelCniPluginVersion))
+            return spec.Network.IsFlannel();
+        if (!IsImage)
+            return true;
+        var addOns = AddOnCatalog.All.Where(addOn => addOn.Images.Contains(Path)).ToList();
+        return addOns.Count == 0 || addOns.Exists(addOn => addOn.IsWanted(spec));
+    }
 
     /// <summary>Only for a spec that is still being read.</summary>
     public void Set(object value) => Member.SetValue(Owner, value);

@@ -13,10 +13,19 @@ public sealed class ReleasedDefaultsTests
 
     private static readonly List<SpecField> Fields = SpecField.AllOf(new() { WorkerPools = [new() { Name = "gpu" }] });
 
+    /// <summary>The order in which the hashes below have them.</summary>
+    private static readonly string[] ReleasedAddOns =
+        ["access", "cilium", "coredns", "metrics-server", "ingress", "volumes", "network-policies", "cluster-autoscaler"];
+
+    /// <summary>A later add-on is off on existing clusters, so its switch and its images need none.</summary>
     [Fact]
-    public void Every_field_has_a_value_for_existing_clusters() =>
-        Fields.Select(field => field.KeyOfDefault).Except(ReleasedDefaults.OfExistingClusters.EnumerateObject().Select(line => line.Name))
+    public void Every_field_has_a_value_for_existing_clusters()
+    {
+        var laterImages = AddOn.All.ExceptBy(ReleasedAddOns, addOn => addOn.Name).SelectMany(addOn => addOn.Images);
+        var needed = Fields.Where(field => field is not { Owner: AddOnsSpec, Value: bool }).Select(field => field.KeyOfDefault);
+        needed.Except(laterImages).Except(ReleasedDefaults.OfExistingClusters.EnumerateObject().Select(line => line.Name))
             .ShouldBeEmpty("Append the value that leaves existing clusters as they are to src/Activities/Specs/existing-clusters.json.");
+    }
 
     [Fact]
     public void The_released_values_never_change() =>
@@ -47,7 +56,7 @@ public sealed class ReleasedDefaultsTests
     {
         var plan = new ClusterPlan(new StoredSpec("demo", yaml, resolved: null, "v1.36.5").Spec);
         var files = plan.AllNodes.SelectMany(node => NodeConfigurationRenderer.Render(TestPlans.Context(plan, node.Name)).AllFiles);
-        var objects = AddOnManifests.All.SelectMany(name => AddOnManifests.Render(name, plan));
+        var objects = ReleasedAddOns.Union(AddOnManifests.All).SelectMany(name => AddOnManifests.Render(name, plan));
         Hash(
         [
             .. files.Select(file => $"{file.Path} {file.Fact.Sha256}"), .. objects.Select(item => item.ToJsonString()),
@@ -64,11 +73,12 @@ public sealed class ReleasedDefaultsTests
         var spec = stored.Revise("workers: {count: 2}", adoptsDefaults: false).Spec;
         (spec.Etcd.Version, spec.Network.FlannelVersion, spec.OperatingSystem.Version).ShouldBe(("v3.6.15", "v0.28.10", "4757.2.1"));
         (spec.Workers.Count, spec.Backup.Keep).ShouldBe((2, 7));
-        spec.AddOns.ShouldBe(new() { Volumes = false, NetworkPolicies = false, LoadBalancers = false });
+        spec.AddOns.LoadBalancers.ShouldBeFalse();
+        AddOn.All.Where(addOn => addOn.IsWanted(spec)).Select(addOn => addOn.Name).ShouldBe(["access", "coredns", "ingress", "metrics-server"]);
         ClusterArtifacts.Of(new(spec), KubernetesVersion.Parse("v1.36.5")).Images.TakeLast(5).ShouldBe(
         [
             "docker.io/library/haproxy:3.2-alpine", "registry.k8s.io/pause:3.10.2", "registry.k8s.io/coredns/coredns:v1.14.6",
-            "registry.k8s.io/metrics-server/metrics-server:v0.9.0", "docker.io/nginx/nginx-ingress:5.5.4",
+            "docker.io/nginx/nginx-ingress:5.5.4", "registry.k8s.io/metrics-server/metrics-server:v0.9.0",
         ]);
         stored.Warnings().ShouldBeEmpty();
     }

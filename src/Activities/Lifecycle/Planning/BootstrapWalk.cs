@@ -8,7 +8,7 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
 
-/// <summary>Previews the steps of the workflow cluster-bootstrap in its order. Each step decides with the code of a run.</summary>
+/// <summary>Previews the steps of a bootstrap and its phases in their order. Each step decides with the code of a run.</summary>
 internal sealed class BootstrapWalk(ClusterScope scope)
 {
     private const string Cloud = "The cloud";
@@ -33,7 +33,7 @@ internal sealed class BootstrapWalk(ClusterScope scope)
         await ConfigureAsync();
         await TryAsync("infra-etcd", () => WriteFlannelNetwork.WriteAsync(scope));
         await TryAsync(Api, () => LabelNodes.PreviewAsync(scope));
-        await Task.WhenAll(AddOnManifests.All.Select(name => TryAsync(Api, () => PushManifest.ToApiAsync(scope, name))));
+        await Task.WhenAll(AddOn.All.Select(addOn => TryAsync(Api, () => AddOnInstaller.AdvanceAsync(scope, addOn))));
         await TryAsync(Cloud, () => DeleteResources.AdvanceAsync(scope, ResourceKinds.ApiKey, onlyUnplanned: true));
         await TryAsync(Cloud, () => DeleteResources.AdvanceAsync(scope, ResourceKinds.IamRole, onlyUnplanned: true));
         await TryAsync(Cloud, () => ReplaceAsync(_plan.Masters));

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Tests.Kubernetes.AddOns;
@@ -67,5 +68,25 @@ public sealed class AddOnManifestsTests
     [Fact]
     public void An_unknown_add_on_is_refused_with_those_that_are_known() =>
         Should.Throw<ConfigurationException>(() => AddOnManifests.Render("dashboard", TestPlans.Plan())).Message
-            .ShouldBe("The manifest: manifest: 'dashboard' is not one of access, cilium, coredns, metrics-server, ingress, volumes, network-policies, cluster-autoscaler.");
+            .ShouldBe($"The manifest: manifest: 'dashboard' is not one of {string.Join(", ", AddOnManifests.All)}.");
+
+    [Fact]
+    public void Every_manifest_has_the_record_of_its_name_and_every_record_a_manifest()
+    {
+        var manifests = Directory.GetFiles(Repository.PathOf("src", "Activities", "Kubernetes", "AddOns"), "*.yaml");
+        AddOnManifests.All.ShouldBe(manifests.Select(file => Path.GetFileNameWithoutExtension(file)), ignoreOrder: true);
+        typeof(AddOn).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(AddOn)))
+            .ShouldBe(AddOn.All.Select(addOn => addOn.GetType()), ignoreOrder: true);
+    }
+
+    [Fact]
+    public void An_image_is_in_use_only_while_its_add_on_is()
+    {
+        var spec = TestPlans.Plan("addOns: {volumes: false}").Spec;
+        var used = SpecField.AllOf(spec).Where(field => field.IsImage && field.IsUsedBy(spec)).Select(field => field.Path).ToList();
+        used.ShouldContain("images.pause");
+        used.ShouldContain("images.coreDns");
+        used.ShouldNotContain("images.ciliumOperator");
+        used.ShouldNotContain("images.volumeResizer");
+    }
 }

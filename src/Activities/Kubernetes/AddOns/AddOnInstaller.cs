@@ -1,0 +1,86 @@
+namespace Masterplan.Activities.Kubernetes.AddOns;
+
+/// <summary>Applies the objects of a wanted add-on, and deletes those of an add-on that is switched off.</summary>
+internal static class AddOnInstaller
+{
+    private static readonly (string Group, string Kind)[] KindsOfUsers =
+    [
+        ("/api/v1", "secrets"), ("/api/v1", "configmaps"), ("/api/v1", "persistentvolumeclaims"), ("/api/v1", "services"),
+        ("/apis/apps/v1", "deployments"), ("/apis/apps/v1", "statefulsets"), ("/apis/apps/v1", "daemonsets"),
+    ];
+
+    public static async Task<Progress> AdvanceAsync(ClusterScope scope, AddOn addOn) =>
+        await AdvanceAsync(scope, await scope.AnyApiServerAsync(), addOn);
+
+    public static async Task<Progress> AdvanceAsync(ClusterScope scope, KubernetesApi api, AddOn addOn)
+    {
+        if (!addOn.IsWanted(scope.Plan.Spec))
+            return await RemoveAsync(scope, api, addOn);
+        if (!addOn.CanInstall(scope))
+            return Progress.Done;
+        return await ApplyAsync(scope, api, addOn);
+    }
+
+    private static async Task<Progress> ApplyAsync(ClusterScope scope, KubernetesApi api, AddOn addOn)
+    {
+        var hasNewKinds = false;
+        foreach (var expected in addOn.Render(scope.Plan, addOn.ReadSecrets(scope)))
+        {
+            var isKind = expected["kind"]!.GetValue<string>() == "CustomResourceDefinition";
+            if (hasNewKinds && !isKind && scope.Preview is null)
+                return Progress.NotYet("The API servers do not serve the new kinds of objects yet");
+            var path = ObjectPath.Of(expected);
+            var live = await api.GetAsync(path, scope.CancellationToken);
+            TunedFields.Keep(expected, live);
+            if (ObjectDrift.IsAsDesired(expected, live))
+                continue;
+            var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
+            await scope.ChangeAsync([new(ChangeKind.Api, $"Applying {path}") { Fields = fields }],
+                () => api.ApplyAsync(path, expected, scope.CancellationToken));
+            hasNewKinds |= isKind;
+        }
+
+        return Progress.Done;
+    }
+
+    /// <summary>An add-on that Masterplan did not install stays.</summary>
+    private static async Task<Progress> RemoveAsync(ClusterScope scope, KubernetesApi api, AddOn addOn)
+    {
+        // Objects are deleted in reverse, so the first one shows whether the add-on exists.
+        var paths = addOn.Render(scope.Plan).Select(ObjectPath.Of).ToList();
+        if (!IsOurs(await api.GetAsync(paths[0], scope.CancellationToken)))
+            return Progress.Done;
+        await addOn.GuardRemovalAsync(scope, api);
+        foreach (var path in paths.AsEnumerable().Reverse())
+        {
+            if (await api.GetAsync(path, scope.CancellationToken) is { } live && IsOurs(live) && !await HoldsOthersAsync(scope, api, live))
+                await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting {path}")], () => api.DeleteAsync(path, scope.CancellationToken),
+                    isMade => isMade);
+        }
+
+        return Progress.Done;
+    }
+
+    /// <summary>The deletion of a namespace would take a user's objects along.</summary>
+    private static async Task<bool> HoldsOthersAsync(ClusterScope scope, KubernetesApi api, JsonObject live)
+    {
+        if ((string?)live["kind"] != "Namespace")
+            return false;
+        var (space, others) = ($"{live["metadata"]!["name"]}", new List<string>());
+        foreach (var (group, kind) in KindsOfUsers)
+        {
+            var items = await api.ItemsAsync($"{group}/namespaces/{space}/{kind}", scope.CancellationToken);
+            others.AddRange(items.Where(item => !IsOurs(item.AsObject())).Select(item => $"{kind}/{item["metadata"]!["name"]}"));
+        }
+
+        others.Remove("configmaps/kube-root-ca.crt");
+        if (others.Count > 0)
+            scope.Warn($"The namespace '{space}' stays, because it holds other objects: {string.Join(", ", others)}.");
+        return others.Count > 0;
+    }
+
+    /// <summary>Objects without fields have no manager, so add-ons label theirs.</summary>
+    private static bool IsOurs(JsonObject? live) =>
+        (live?["metadata"]?["managedFields"] as JsonArray ?? [])
+            .Any(entry => entry?["manager"]?.ToString() == KubernetesApi.FieldManager && entry["operation"]?.ToString() == "Apply");
+}
