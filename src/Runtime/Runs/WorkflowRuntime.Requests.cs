@@ -40,17 +40,31 @@ internal sealed partial class WorkflowRuntime
     {
         if (tree.Exists(row => row.IncidentCount > 0))
             return tree.ConvertAll(row => Item(row.Id, WorkItemKind.Cancel, payload: DeferredCancel.AtOnce));
-        var members = tree.ConvertAll(row => row.Id);
-        var parent = tree.Find(row => row.Id == instanceId && row.ParentActivityInstanceId is not null)?.ParentInstanceId;
         await using var context = store.Read();
+        var ancestors = await WaitingAncestorsAsync(context, tree.Find(row => row.Id == instanceId), cancellationToken);
+        var members = tree.Select(row => row.Id).Concat(ancestors).ToList();
         var properties = await context.Parts.AsNoTracking()
-            .Where(part => part.Key == PartKeys.Properties && (members.Contains(part.InstanceId) || part.InstanceId == parent))
+            .Where(part => part.Key == PartKeys.Properties && members.Contains(part.InstanceId))
             .Where(part => context.Instances.Any(row => row.Id == part.InstanceId && row.Status == WorkflowStatus.Running))
             .ToListAsync(cancellationToken);
         if (properties.Find(DeferredCancel.IsHeld)?.InstanceId is not { } holder)
             return tree.ConvertAll(row => Item(row.Id, WorkItemKind.Cancel));
         var resumes = tree.Where(row => row.IsPaused).Select(row => Item(row.Id, WorkItemKind.Resume));
-        return [.. resumes, Item(holder, WorkItemKind.Cancel, target: holder == parent ? parent : instanceId)];
+        return [.. resumes, Item(holder, WorkItemKind.Cancel, target: ancestors.Contains(holder) ? holder : instanceId)];
+    }
+
+    /// <summary>The runs that wait for this one, directly or through other runs.</summary>
+    private static async Task<List<string>> WaitingAncestorsAsync(
+        RuntimeDbContext context, InstanceRow? run, CancellationToken cancellationToken)
+    {
+        var ancestors = new List<string>();
+        while (run is { ParentActivityInstanceId: not null, ParentInstanceId: { } parent })
+        {
+            ancestors.Add(parent);
+            run = await context.Instances.AsNoTracking().FirstOrDefaultAsync(row => row.Id == parent, cancellationToken);
+        }
+
+        return ancestors;
     }
 
     private async Task ResolveAsync(WorkItemKind kind, string instanceId, string? incidentId, CancellationToken cancellationToken)

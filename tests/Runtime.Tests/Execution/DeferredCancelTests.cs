@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
 using Microsoft.Extensions.DependencyInjection;
 using static Masterplan.Runtime.Tests.Flow;
 
@@ -40,6 +41,27 @@ public sealed class DeferredCancelTests
         _probes.Ran.ShouldBe(["Hold", "Inner", "Release"]);
         await second.StopAsync();
         Directory.Delete(first.Folder, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_cancel_of_a_grandchild_waits_for_the_hold_and_then_cancels_the_holder()
+    {
+        await using var runtime = await StartAsync();
+        await runtime.Definitions.ImportAsync(Definition("inner", Sequence(Event("Wait", "Go"), Probe("Inner"))).ToJsonString(), Token);
+        await runtime.Definitions.ImportAsync(Definition("phase", Sequence(Execute("inner"))).ToJsonString(), Token);
+        var run = await runtime.StartRunAsync(
+            Definition("holding", Sequence(Probe("Hold"), Execute("phase"), Probe("Release"), Event("Never", "Never"))));
+        await runtime.UntilAsync(async () => await InnerAsync() is [{ SubStatus: WorkflowSubStatus.Suspended }]);
+
+        await runtime.Runtime.CancelAsync((await InnerAsync())[0].Id, Token);
+        await runtime.UntilAsync(async () => (await WarningsAsync(runtime, run)).Any());
+        await runtime.Runtime.PublishEventAsync("Go", cancellationToken: Token);
+
+        (await runtime.WaitAsync(run)).SubStatus.ShouldBe(WorkflowSubStatus.Cancelled);
+        _probes.Ran.ShouldBe(["Hold", "Inner", "Release"]);
+
+        async Task<IReadOnlyList<WorkflowInstance>> InnerAsync() =>
+            (await runtime.Instances.ListAsync(new() { DefinitionId = "inner" }, Token)).Items;
     }
 
     [Fact]
