@@ -13,6 +13,7 @@ public sealed class HappyPathTests
         var built = (await stage.RunAsync("bootstrap", "demo", "--speed", Stage.Speed)).ShouldSucceed();
         built.Summary["status"].ShouldBe("succeeded");
         built.Lines.Where(line => line["activity"] == "WaitForBoot").ShouldNotContain(line => line["event"] == "Attempt failed");
+        built.Output.ShouldNotContain("Cilium");
         await stage.ShouldBeAsPlannedAsync();
         await UseWithKubectlAsync(stage);
         var grown = (await stage.RunAsync("worker-add", "demo", "--workers", "5")).ShouldSucceed().Output;

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Releases;
 using Masterplan.Services;
@@ -78,7 +80,8 @@ public sealed class ReleasedClusterTests
         (await stage.RunAsync("runs", "cancel", set.SuspendedRun)).ShouldSucceed();
         await using (var records = stage.Records)
         {
-            var document = (await records.Definitions.FindAsync("cluster-bootstrap", cancellationToken: Token))!.Document;
+            var released = Repository.PathOf("tests", "ReleasedWorkflows", "430744d9", "cluster-bootstrap.json");
+            var document = JsonNode.Parse(await File.ReadAllTextAsync(released, Token))!;
             string[] steps = ["Request", "PodNetwork", "PushMetricsServer", "End"];
             var connections = steps.Zip(steps[1..], (source, target) => new
             {

@@ -80,8 +80,9 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
     {
         List<WorkflowInstance> tree = [run, .. await instances.DescendantsAsync(run.Id, cancellationToken)];
         var unfinished = tree.FindAll(member => member.FinishedAt is null);
-        // The runtime names a child run after its input "Node".
-        var busy = unfinished.Skip(1).Where(child => child.Name is not null).Select(child => new BusyNode(child.Name!, child.DefinitionId));
+        // The runtime names a child run after its input "Node". The outermost one says what happens to the node.
+        var busy = unfinished.Skip(1).Where(child => child.Name is not null).DistinctBy(child => child.Name)
+            .Select(child => new BusyNode(child.Name!, child.DefinitionId));
         var described = new ActiveRun(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
         if (unfinished.Exists(member => member.IsPaused || member.IncidentCount > 0))
             return described with { Pace = RunPace.Halted };

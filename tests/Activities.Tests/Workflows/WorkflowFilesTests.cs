@@ -9,6 +9,7 @@ namespace Masterplan.Activities.Tests.Workflows;
 public sealed class WorkflowFilesTests
 {
     private const int Width = 140;
+    private const int MostSteps = 12;
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static TheoryData<string> Files => [.. Directory.GetFiles(Repository.PathOf("workflows"), "*.json").Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
@@ -47,6 +48,32 @@ public sealed class WorkflowFilesTests
 
             var ids = activities.Select(activity => activity["id"]!.GetValue<string>()).ToList();
             ids.ShouldBeUnique();
+        }
+    }
+
+    /// <summary>Decisions and joins count. Start, End and the triggers that start a run do not.</summary>
+    [Theory]
+    [MemberData(nameof(Files))]
+    public void A_workflow_has_at_most_twelve_steps(string file)
+    {
+        var steps = JsonNode.Parse(Read(file))!["root"]!["activities"]!.AsArray()
+            .Where(activity => (string?)activity!["type"] is not ("Elsa.Start" or "Elsa.End"))
+            .Where(activity => (bool?)activity!["customProperties"]?["canStartWorkflow"] != true);
+        steps.Count().ShouldBeLessThanOrEqualTo(MostSteps, "Move a phase into a child workflow.");
+    }
+
+    /// <summary>A child without the input Run would have its own locks, and its changes would be missing from the run's record.</summary>
+    [Theory]
+    [MemberData(nameof(Files))]
+    public void Every_executed_workflow_is_shipped_and_is_part_of_its_parents_run(string file)
+    {
+        var steps = Charts(JsonNode.Parse(Read(file))).SelectMany(chart => chart["activities"]!.AsArray())
+            .Select(activity => activity!["body"] ?? activity);
+        foreach (var step in steps.Where(step => (string?)step["type"] == "Elsa.ExecuteWorkflow"))
+        {
+            var child = JsonNode.Parse(Read($"{step["workflowDefinitionId"]!["expression"]!["value"]}.json"))!;
+            child["inputs"]!.AsArray().Select(input => (string?)input!["name"]).ShouldContain("Run");
+            ((bool)step["waitForCompletion"]!["expression"]!["value"]!).ShouldBeTrue();
         }
     }
 
