@@ -42,12 +42,12 @@
     if (!page || !old?._addRootComponentPromise)
       return location.reload();
     main.setAttribute('aria-busy', 'true');
+    delete main.dataset.placed;
     await remove(old);
     main.append(create(page));
     main.querySelector('h1').textContent = page.title(page.id);
     document.title = `${page.title(page.id)} – Masterplan`;
     offerShipped();
-    showFirstStep();
     main.removeAttribute('aria-busy');
     main.focus();
   }).catch(() => location.reload());
@@ -144,27 +144,17 @@
   };
   offerShipped();
 
-  // Studio shows the middle of a drawing first; people begin with the first step.
-  const showFirstStep = async () => {
-    const main = document.querySelector('main.studio');
-    delete main.dataset.placed;
-    for (let before, still = 0; still < 3 && find(new URL(location.href))?.element === 'elsa-workflow-definition-editor';) {
-      await new Promise(requestAnimationFrame);
-      const place = document.querySelector('.x6-node') && document.querySelector('.x6-graph-svg-viewport').getAttribute('transform');
-      still = place && place === before ? still + 1 : 0;
-      before = place;
+  // These styles give Studio a dark scheme.
+  const onload = () => document.documentElement.classList.remove('light');
+  document.head.append(make('link', { rel: 'stylesheet', href: '/assets/studio.css', onload }));
+
+  // The designer's script has 3.6 MB, so it is not loaded before Studio needs it.
+  new MutationObserver((_, observer) => {
+    if (document.querySelector('.graph-container')) {
+      observer.disconnect();
+      import('/assets/studio-canvas.js');
     }
-    const viewport = document.querySelector('.x6-graph-svg-viewport');
-    if (!viewport)
-      return;
-    const { a: scale } = new DOMMatrix(viewport.getAttribute('transform').replaceAll(/(\d)\s+/g, '$1,'));
-    const boxes = [...document.querySelectorAll('.x6-node')].map(node => ({ at: node.transform.baseVal.consolidate().matrix, box: node.getBBox() }));
-    const { at, box } = boxes.reduce((first, other) => other.at.e < first.at.e ? other : first);
-    const middle = viewport.ownerSVGElement.clientHeight / 2;
-    viewport.setAttribute('transform', `matrix(${scale},0,0,${scale},${40 - scale * at.e},${middle - scale * (at.f + box.height / 2)})`);
-    main.dataset.placed = '';
-  };
-  showFirstStep();
+  }).observe(document.querySelector('main'), { childList: true, subtree: true });
 
   // An element goes a second after it is taken out, and so long the next would find it in its way.
   const remove = async element => {
@@ -210,6 +200,8 @@
     const call = blazorMonaco.editor[name];
     blazorMonaco.editor[name] = async (...parameters) => {
       await codeEditor();
+      if (name === 'create' && parameters[1] && matchMedia('(prefers-color-scheme: dark)').matches)
+        parameters[1].theme = 'vs-dark';
       // Who has gone on meanwhile has taken the editor's place away; nobody waits for it any more.
       const isGone = ['create', 'createDiffEditor'].includes(name) && !document.getElementById(parameters[0]);
       return isGone ? new Promise(() => {}) : call.apply(blazorMonaco.editor, parameters);

@@ -1,0 +1,168 @@
+// Opens each drawing whole, selects the step that the address names, and links a step to the child workflow that it runs.
+import { graphBindings } from '/studio/_content/Elsa.Studio.Workflows.Designer/designer.entry.js';
+
+const main = document.querySelector('main.studio');
+
+// Below this scale, names cannot be read. A larger drawing opens at its top left corner.
+const smallestScale = 0.6;
+
+// In the drawing's units: the distance between a connection and the steps that it passes.
+const clearance = 22;
+
+const nextFrame = () => new Promise(requestAnimationFrame);
+
+// With the connections and the names of outcomes.
+const areaOf = graph => {
+  const { x, y, width, height } = graph.view.stage.getBBox();
+  return { x: x - 12, y: y - 12, width: width + 24, height: height + 24 };
+};
+
+// The canvas continues below the pane that shows it.
+const visibleSize = ({ container }) => {
+  const canvas = container.getBoundingClientRect();
+  const pane = container.closest('.rz-splitter-pane').getBoundingClientRect();
+  return { width: canvas.width, height: Math.min(canvas.bottom, pane.bottom) - canvas.top };
+};
+
+// Studio measures each step after it has drawn it.
+const untilMeasured = async graph => {
+  for (let before, still = 0; still < 5 && graph.container.isConnected;) {
+    await nextFrame();
+    const isDrawn = graph.container.querySelectorAll('.x6-node .activity-label').length >= graph.getNodes().length;
+    const area = isDrawn && JSON.stringify([areaOf(graph), visibleSize(graph)]);
+    still = area && area === before ? still + 1 : 0;
+    before = area;
+  }
+};
+
+const fit = graph => {
+  const area = areaOf(graph);
+  const { width, height } = visibleSize(graph);
+  const scale = Math.max(smallestScale, Math.min(1, width / area.width, height / area.height));
+  const left = Math.max(0, (width - scale * area.width) / 2);
+  const top = Math.max(0, (height - scale * area.height) / 2);
+  graph.scale(scale, scale);
+  graph.translate(left - scale * area.x, top - scale * area.y);
+};
+
+// Ways from the right of one step to the left of another, the simplest first. A lane runs above or below the target's row.
+const waysBetween = (from, to, boxes, hasLabel) => {
+  const exit = from.x + (hasLabel ? 54 : clearance);
+  const entry = to.x - clearance;
+  const row = boxes.filter(box => box.top <= to.y && to.y <= box.bottom);
+  const above = Math.min(to.y, ...row.map(box => box.top)) - clearance;
+  const below = Math.max(to.y, ...row.map(box => box.bottom)) + clearance;
+  const outside = Math.max(exit, ...boxes.map(box => box.right + clearance));
+  const elbow = x => [{ x, y: from.y }, { x, y: to.y }];
+  const detour = (x, lane) => [{ x, y: from.y }, { x, y: lane }, { x: entry, y: lane }, { x: entry, y: to.y }];
+  const detours = [detour(exit, from.y > below ? below : above), detour(outside, above)];
+  if (entry < exit)
+    return detours;
+  return [Math.abs(from.y - to.y) < 2 ? [] : elbow(entry), elbow(exit), ...detours];
+};
+
+const crosses = (points, box) => points.slice(1).some((end, index) => {
+  const start = points[index];
+  return Math.max(start.x, end.x) > box.left + 2 && Math.min(start.x, end.x) < box.right - 2
+    && Math.max(start.y, end.y) > box.top - 4 && Math.min(start.y, end.y) < box.bottom + 4;
+});
+
+// Studio's router draws loops between close steps. It still routes connections with vertices, and those without a free way.
+const route = graph => {
+  const { connecting } = graph.options;
+  const ofStudio = connecting.router;
+  const router = (vertices, _, view) => {
+    const [from, to] = [view.sourceAnchor, view.targetAnchor];
+    const boxes = graph.getNodes().map(node => node.getBBox());
+    const hasLabel = view.cell.getSourceNode()?.getPortsByGroup('out').length > 1;
+    const isFree = way => !boxes.some(box => crosses([from, ...way, to], box));
+    const way = vertices.length === 0 && waysBetween(from, to, boxes, hasLabel).find(isFree);
+    if (way)
+      return way;
+    connecting.router = ofStudio;
+    const points = view.findRoutePoints(vertices);
+    connecting.router = router;
+    return points;
+  };
+  connecting.router = router;
+};
+
+// A step in the body of a loop is not on this canvas, so its loop is selected.
+const contains = (value, id) =>
+  value !== null && typeof value === 'object' && ((value.id === id && 'type' in value) || Object.values(value).some(part => contains(part, id)));
+
+const selectNamedStep = graph => {
+  const id = new URLSearchParams(location.search).get('activity');
+  const node = id && (graph.getCellById(id) ?? graph.getNodes().find(candidate => contains(candidate.getData(), id)));
+  if (!node)
+    return;
+  graph.resetSelection(node);
+  const { width, height } = visibleSize(graph);
+  const { right, bottom } = graph.localToGraph(node.getBBox());
+  if (right > width || bottom > height)
+    graph.centerCell(node);
+};
+
+const childOf = activity => {
+  const expression = (activity?.workflowDefinitionId ?? activity?.body?.workflowDefinitionId)?.expression;
+  return expression?.type === 'Literal' ? expression.value : null;
+};
+
+const offerChild = graph => {
+  main.querySelector('.child-link')?.remove();
+  const selected = graph.getSelectedCells();
+  const child = selected.length === 1 && childOf(selected[0].getData());
+  if (!child || !main.querySelector('elsa-workflow-definition-editor'))
+    return;
+  const href = `workflows/definitions/${encodeURIComponent(child)}/edit`;
+  const link = Object.assign(document.createElement('a'), { className: 'child-link', href, textContent: `Open ${child}` });
+  graph.container.parentElement.style.position = 'relative';
+  graph.container.after(link);
+};
+
+const place = async graph => {
+  delete main.dataset.placed;
+  await untilMeasured(graph);
+  if (!graph.container.isConnected || graph.getNodes().length === 0)
+    return;
+  for (const edge of graph.getEdges())
+    graph.findViewByCell(edge)?.update();
+  fit(graph);
+  selectNamedStep(graph);
+  main.dataset.placed = '';
+};
+
+// Studio gives the workflow's properties a third of the width.
+const widen = container => {
+  const pane = container.closest('.pane-left');
+  if (pane?.style.flexBasis !== '65%')
+    return;
+  pane.style.flexBasis = '74%';
+  pane.parentElement.lastElementChild.style.flexBasis = '26%';
+};
+
+const stepsOf = cells => cells.filter(cell => cell.isNode()).map(cell => cell.id).sort().join();
+
+const adopt = graph => {
+  widen(graph.container);
+  route(graph);
+  graph.on('selection:changed', () => offerChild(graph));
+  // Studio loads a drawing again after some edits. The view moves only if it loads other steps, as for the body of a loop.
+  graph.model.on('reseted', ({ previous, current }) => {
+    if (stepsOf(previous) !== stepsOf(current))
+      place(graph);
+  });
+  place(graph);
+};
+
+const adopted = new WeakSet();
+const adoptNew = () => {
+  for (const { graph } of Object.values(graphBindings)) {
+    if (!adopted.has(graph) && graph.container.isConnected) {
+      adopted.add(graph);
+      adopt(graph);
+    }
+  }
+};
+new MutationObserver(adoptNew).observe(main, { childList: true, subtree: true });
+adoptNew();
