@@ -20,7 +20,43 @@ internal sealed class Designer(Window window)
     }
 
     /// <summary>Navigates within Studio, without reloading the page.</summary>
-    public Task TurnToAsync(string definition) => Page.EvaluateAsync("path => Blazor.navigateTo(path)", $"/studio/workflows/definitions/{definition}/edit");
+    public async Task TurnToAsync(string definition)
+    {
+        await Page.EvaluateAsync("path => Blazor.navigateTo(path)", $"/studio/workflows/definitions/{definition}/edit");
+        await Page.WaitForSelectorAsync($"main[data-placed] [definition-id='{definition}'] .x6-node");
+    }
+
+    /// <summary>No part of the drawing is outside its pane, no step covers another, and no name is smaller than 10 pixels.</summary>
+    public async Task ShouldBeWholeAndLegibleAsync(string definition) => (await Page.EvaluateAsync<string[]>("""
+        () => {
+          const canvas = document.querySelector('.graph-container');
+          const [pane, top] = [canvas.closest('.rz-splitter-pane').getBoundingClientRect(), canvas.getBoundingClientRect().top];
+          const isInside = box => box.left >= pane.left && box.right <= pane.right && box.top >= top && box.bottom <= pane.bottom;
+          const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+          const nameOf = element => element.closest('[data-cell-id]').dataset.cellId;
+          const all = selector => [...canvas.querySelectorAll(selector)].map(element => [element, element.getBoundingClientRect()]);
+          const steps = all('.x6-node foreignObject');
+          const scale = canvas.querySelector('.x6-graph-svg-viewport').getCTM().a;
+          const size = scale * parseFloat(getComputedStyle(canvas.querySelector('.activity-label')).fontSize);
+          return [
+            ...all('.x6-node, .x6-edge').filter(([, box]) => !isInside(box)).map(([cell]) => `${nameOf(cell)} is cut off`),
+            ...steps.filter(([, box]) => steps.some(([, other]) => other !== box && overlap(box, other))).map(([step]) => `${nameOf(step)} is covered`),
+            ...size < 10 ? [`names have ${size} pixels`] : [],
+          ];
+        }
+        """)).ShouldBeEmpty(definition);
+
+    /// <summary>The contrast between a connection and the canvas, as WCAG defines it.</summary>
+    public Task<double> ContrastAsync() => Page.EvaluateAsync<double>("""
+        () => {
+          const linear = value => value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4;
+          const luminance = colour => colour.match(/[\d.]+/g).slice(0, 3)
+            .reduce((sum, value, index) => sum + [0.2126, 0.7152, 0.0722][index] * linear(value / 255), 0.05);
+          const line = luminance(getComputedStyle(document.querySelector('.x6-edge path:last-of-type')).stroke);
+          const canvas = luminance(getComputedStyle(document.querySelector('.x6-graph-background')).backgroundColor);
+          return Math.max(line / canvas, canvas / line);
+        }
+        """);
 
     public Task<string[]> NodesAsync() => Page.EvaluateAsync<string[]>("[...document.querySelectorAll('.x6-node')].map(node => node.dataset.cellId)");
 

@@ -1,15 +1,36 @@
 using Masterplan.Host.Access;
 using Masterplan.Runtime.Definitions;
+using Microsoft.Playwright;
 
 namespace Masterplan.Browser;
 
 public sealed class DesignerTests(Chromium chromium) : BrowserTests
 {
     [Fact]
-    [Trait("Length", "long")]
-    public async Task Every_shipped_workflow_is_drawn_as_its_definition_says()
+    public async Task The_bootstrap_opens_whole_with_clear_connections_and_leads_to_its_phases()
     {
-        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 2000, 1400);
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1440, 900);
+        var designer = new Designer(window);
+        await designer.OpenAsync("cluster-bootstrap");
+        await designer.ShouldBeWholeAndLegibleAsync("cluster-bootstrap");
+        foreach (var scheme in new[] { ColorScheme.Dark, ColorScheme.Light })
+        {
+            await window.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
+            (await designer.ContrastAsync()).ShouldBeGreaterThan(4.5, $"{scheme}");
+        }
+
+        await designer.Node("ControlPlane").Locator(".activity-label").ClickAsync();
+        await window.Page.ClickAsync(".child-link");
+        await window.Page.WaitForSelectorAsync("main[data-placed] .x6-node[data-cell-id='InfraQuorum']");
+        await designer.ShouldBeWholeAndLegibleAsync("bootstrap-control-plane");
+        window.Errors.ShouldBeEmpty();
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Every_shipped_workflow_is_drawn_whole_and_as_its_definition_says()
+    {
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1440, 900);
         var designer = new Designer(window);
         await new StudioList(window).OpenAsync("/studio/workflows/definitions");
         var all = await Definitions.ListAsync(VersionOptions.Published, Token);
@@ -18,6 +39,7 @@ public sealed class DesignerTests(Chromium chromium) : BrowserTests
         {
             await designer.TurnToAsync(workflow.DefinitionId);
             await designer.ShouldShowAsync(workflow);
+            await designer.ShouldBeWholeAndLegibleAsync(workflow.DefinitionId);
         }
 
         (await window.Page.EvaluateAsync<bool>("window.sameDocument")).ShouldBeTrue();

@@ -72,6 +72,32 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         page.Errors.ShouldBeEmpty();
     }
 
+    [Fact]
+    public async Task The_viewer_opens_on_the_step_that_the_address_names_also_in_a_child_run()
+    {
+        await using var viewer = await Window.OpenAsync(chromium, Server, AccessRole.Viewer, 1440, 900);
+        var token = await Server.TokenAsync(AccessRole.Operator);
+        using var events = Server.Services.GetRequiredService<IRunEvents>().Subscribe();
+        using var started = await Server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Request, token);
+        var phase = "";
+        await foreach (var happened in events.ReadAllAsync(Token))
+        {
+            phase = happened.InstanceId;
+            if (happened is { ActivityId: "ResourcesReady", EventName: "Completed" })
+                break;
+        }
+
+        // The second step is the body of a loop, which has no place of its own in the drawing.
+        foreach (var (step, selected) in new[] { ("ReserveElasticIp", "ReserveElasticIp"), ("CreateAntiAffinityGroup", "AntiAffinity") })
+        {
+            await viewer.Page.GotoAsync($"/studio/workflows/instances/{phase}/view?activity={step}");
+            await viewer.Page.WaitForSelectorAsync($"main[data-placed] .x6-node-selected[data-cell-id='{selected}']");
+            await viewer.Page.Locator(".mud-table, .mud-simple-table", new() { HasText = selected }).First.WaitForAsync();
+        }
+
+        viewer.Errors.ShouldBeEmpty();
+    }
+
     /// <summary>Replaces the wait for a new node with a step that fails until the node has booted.</summary>
     private static async Task UseNodesBeforeTheyBootAsync(TestServer server)
     {

@@ -43,20 +43,16 @@ internal sealed record BootstrapPreview(string Cluster, string Zone, string Vers
     internal sealed record Link(string What, double Seconds);
 }
 
-/// <summary>Whether the published version of a shipped workflow is a user's edit.</summary>
-internal delegate Task<bool> IsWorkflowEdited(string id);
+/// <summary>Among a shipped workflow and its descendants, those whose published version is a user's edit.</summary>
+internal delegate Task<IReadOnlyList<string>> EditedWorkflows(string id);
 
 internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedger ledger, ClusterObservations observations,
-    IKubernetesClients kubernetes, BootstrapPlanner planner, IsWorkflowEdited isEdited)
+    IKubernetesClients kubernetes, BootstrapPlanner planner, EditedWorkflows edited)
 {
     private const string Incomparable =
         "The stored spec cannot be read, so changes cannot be shown. Check that this is the cluster's spec.";
 
     private static readonly string Bootstrap = Operation.Of<BootstrapOperation>().Id;
-
-    /// <summary>The workflows whose steps the planner previews.</summary>
-    private static readonly string[] Previewed =
-        [Bootstrap, "node-launch", "master-configure", "worker-configure", Operation.Of<MasterReplaceOperation>().Id, "worker-replace"];
 
     /// <summary>With <paramref name="onlyChanged"/>, a cluster whose spec stays the same is not looked at.</summary>
     public async Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken)
@@ -102,14 +98,8 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
 
     private async Task<IReadOnlyList<string>> EditsAsync()
     {
-        var warnings = new List<string>();
-        foreach (var id in Previewed)
-        {
-            if (await isEdited(id))
-                warnings.Add($"The workflow '{id}' was edited here. The plan shows the steps of the shipped version.");
-        }
-
-        return warnings;
+        var ids = await edited(Bootstrap);
+        return [.. ids.Select(id => $"The workflow '{id}' was edited here. The plan shows the steps of the shipped version.")];
     }
 
     private IEnumerable<string> UpdateWarnings(ClusterSpec? current, ClusterSpec wanted)

@@ -35,7 +35,7 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
                 + "Nothing was changed. Restore Masterplan's database from a backup.");
     }
 
-    /// <summary>These members make their author root on every node, let others in, or send backups elsewhere.</summary>
+    /// <summary>Refuses changes of the fields that only an admin may change.</summary>
     public async Task GuardedAsync()
     {
         if (Request.Yaml.Length == 0)
@@ -43,26 +43,9 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
         var known = await Registry.FindAsync(_cluster, cancellationToken);
         var before = known?.ReadSpec().LastKnown ?? new();
         var after = SpecRevision.Revise(known, _cluster, Request).Spec;
-        var faults = new (string Path, object Before, object After)[]
-        {
-            ("access", before.Access, after.Access),
-            ("artifacts", before.Artifacts, after.Artifacts),
-            ("backup.bucket", before.Backup.Bucket, after.Backup.Bucket),
-            ("backup.endpoint", before.Backup.Endpoint, after.Backup.Endpoint),
-            ("kubernetes.serviceAccountIssuers", before.Kubernetes.ServiceAccountIssuers, after.Kubernetes.ServiceAccountIssuers),
-            ("operatingSystem.imageUrl", before.OperatingSystem.ImageUrl, after.OperatingSystem.ImageUrl),
-            ("operatingSystem.imageMd5", before.OperatingSystem.ImageMd5, after.OperatingSystem.ImageMd5),
-        }.Where(member => JsonSerializer.Serialize(member.Before) != JsonSerializer.Serialize(member.After))
-            .Select(member => new ConfigurationFault(member.Path, "Only an admin may change this.")).ToList();
-        faults.AddRange(ForeignImages(before, after).Select(path => new ConfigurationFault(path, "Only an admin may change this.")));
+        var faults = SpecChanges.ForAdmins(before, after)
+            .Select(path => new ConfigurationFault(path, "Only an admin may change this.")).ToList();
         if (faults.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{_cluster}'", faults);
     }
-
-    /// <summary>Operators may keep an image, or take that of this release.</summary>
-    private static IEnumerable<string> ForeignImages(ClusterSpec before, ClusterSpec after) =>
-        from field in typeof(ImagesSpec).GetProperties()
-        let image = field.GetValue(after.Images)
-        where !Equals(image, field.GetValue(before.Images)) && !Equals(image, field.GetValue(new ImagesSpec()))
-        select $"images.{JsonNamingPolicy.CamelCase.ConvertName(field.Name)}";
 }

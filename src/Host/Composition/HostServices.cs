@@ -76,7 +76,7 @@ internal static class HostServices
         .AddSingleton<ClusterKubeconfig>()
         .AddSingleton<ClusterLocks>()
         .AddSingleton<BootstrapPreviews>()
-        .AddSingleton<IsWorkflowEdited>(provider => provider.GetRequiredService<ShippedWorkflows>().IsEditedAsync)
+        .AddSingleton<EditedWorkflows>(provider => provider.GetRequiredService<ShippedWorkflows>().EditedAsync)
         .AddSingleton<RunSummaries>();
 
     /// <summary>The host awaits the endpoint before anything that needs it is resolved.</summary>

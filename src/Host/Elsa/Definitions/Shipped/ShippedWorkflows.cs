@@ -12,7 +12,18 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
 
     public bool Has(string id) => release.Find(id) is not null;
 
-    public async Task<bool> IsEditedAsync(string id) => Has(id) && (await CompareAsync(id)).Edit == WorkflowEdit.Published;
+    /// <summary>Among this workflow and its descendants, those whose published version is a user's edit.</summary>
+    public async Task<IReadOnlyList<string>> EditedAsync(string id)
+    {
+        var edited = new List<string>();
+        foreach (var workflow in release.WithDescendants(id))
+        {
+            if ((await CompareAsync(workflow.Id)).Edit == WorkflowEdit.Published)
+                edited.Add(workflow.Id);
+        }
+
+        return edited;
+    }
 
     public async Task ProvideAsync(CancellationToken cancellationToken)
     {
