@@ -33,7 +33,7 @@ internal abstract record AddOn(string Name, string Title) : IAddOn, ICertificate
     /// <summary>An add-on that is not wanted is removed.</summary>
     public abstract bool IsWanted(ClusterSpec spec);
 
-    /// <summary>A certificate that is issued and renewed for the add-on. <see cref="CertificateSecrets"/> puts it in the manifest.</summary>
+    /// <summary>It is issued and renewed for the add-on. <see cref="CertificateSecrets"/> puts it in the manifest.</summary>
     public virtual CertificateProfile? CertificateFor(ClusterPlan plan) => null;
 
     /// <summary>False leaves a wanted add-on as it is.</summary>

@@ -43,7 +43,7 @@ internal sealed class ManifestTemplate(string name)
     }
 }
 
-/// <summary>What placeholders are filled from. A value inside an embedded file or a container's argument is encoded for that place.</summary>
+/// <summary>The source of placeholders. A value in an embedded file or a container's argument is encoded for that place.</summary>
 internal sealed class AddOnValues(ClusterPlan plan, IReadOnlyDictionary<string, string> secrets)
 {
     public ClusterSpec Spec => plan.Spec;
