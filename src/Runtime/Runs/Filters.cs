@@ -25,6 +25,7 @@ public sealed record InstanceFilter
 
     public bool? IsPaused { get; init; }
 
+    /// <summary>With <see cref="RootsOnly"/>, the open incidents of dispatched runs count too.</summary>
     public bool? HasIncidents { get; init; }
 
     public string? ParentInstanceId { get; init; }
@@ -112,7 +113,7 @@ internal static class InstanceSelection
         if (filter.SubStatuses.Count > 0) rows = rows.Where(row => filter.SubStatuses.Contains(row.SubStatus));
         if (filter.IsPaused is { } isPaused)
             rows = rows.Where(row => row.IsPaused == isPaused && row.SubStatus != WorkflowSubStatus.Interrupted);
-        if (filter.HasIncidents is { } hasIncidents) rows = rows.Where(row => row.IncidentCount > 0 == hasIncidents);
+        if (filter.HasIncidents is { } hasIncidents) rows = WithIncidents(context, rows, hasIncidents, filter.RootsOnly);
         if (filter.ParentInstanceId is { } parent) rows = rows.Where(row => row.ParentInstanceId == parent);
         if (filter.RootInstanceId is { } root) rows = rows.Where(row => row.RootInstanceId == root);
         if (filter.IdempotencyKey is { } key) rows = rows.Where(row => row.IdempotencyKey == key);
@@ -146,6 +147,15 @@ internal static class InstanceSelection
             (_, false) => rows.OrderByDescending(row => row.CreatedAt),
         };
         return filter.Ascending ? ordered.ThenBy(row => row.Id) : ordered.ThenByDescending(row => row.Id);
+    }
+
+    private static IQueryable<InstanceRow> WithIncidents(
+        RuntimeDbContext context, IQueryable<InstanceRow> rows, bool hasIncidents, bool includesDescendants)
+    {
+        if (!includesDescendants)
+            return rows.Where(row => row.IncidentCount > 0 == hasIncidents);
+        var roots = context.Incidents.Where(incident => incident.ResolvedAt == null).Select(incident => incident.RootInstanceId);
+        return rows.Where(row => (row.IncidentCount > 0 || roots.Contains(row.Id)) == hasIncidents);
     }
 
     private static IQueryable<InstanceRow> Where(IQueryable<InstanceRow> rows, TimeFilter filter)
