@@ -15,12 +15,19 @@ internal static class BootstrapBench
 
     public static Command Create()
     {
-        var command = new Command("bootstrap", "Builds clusters in rehearsal and compares the time with the longest chain of simulated waits.") { Nodes, Speed, Executable, Report.Json };
+        var command = new Command("bootstrap", "Builds clusters in rehearsal and compares the time with the longest chain of simulated waits.") { Nodes, Speed, Executable, Alternation.Against, Alternation.Rounds, Report.Json };
         command.SetAction(async parsed =>
         {
             var rows = new List<IReadOnlyDictionary<string, object>>();
             foreach (var size in parsed.GetValue(Nodes)!.Split(',').Select(ClusterSize.Parse))
-                rows.AddRange(await MeasureAsync(parsed.GetValue(Executable)!, size, parsed.GetValue(Speed)));
+            {
+                var (program, speed) = (parsed.GetValue(Executable)!, parsed.GetValue(Speed));
+                if (parsed.GetValue(Alternation.Against) is { } peer)
+                    rows.AddRange(await Alternation.CompareAsync(program, peer, parsed.GetValue(Alternation.Rounds), one => TimesAsync(one, size, speed)));
+                else
+                    rows.AddRange(await MeasureAsync(program, size, speed));
+            }
+
             Report.Write(rows, parsed.GetValue(Report.Json));
         });
         return command;
@@ -34,6 +41,22 @@ internal static class BootstrapBench
         var second = await program.BootstrapAsync(SecondSpeed);
         var plan = await program.PlanAsync(SecondSpeed);
         return [Row(size, "from nothing", speed, first), Row(size, "unchanged", SecondSpeed, second), Row(size, "plan", SecondSpeed, plan)];
+    }
+
+    /// <summary>Without the plan, which earlier releases did not make from a look at the cluster.</summary>
+    private static async Task<IEnumerable<(string What, double Time)>> TimesAsync(string executable, ClusterSize size, double speed)
+    {
+        await using var program = new MeasuredProgram(executable, size);
+        var first = await program.BootstrapAsync(speed);
+        await program.SetSpeedAsync(SecondSpeed);
+        var second = await program.BootstrapAsync(SecondSpeed);
+        return
+        [
+            ($"{size} from nothing, wall s", first.Wall.TotalSeconds),
+            ($"{size} from nothing, waits s", first.Chain.TotalSeconds),
+            ($"{size} from nothing, cpu s", (first.Cpu + first.RehearsalCpu).TotalSeconds),
+            ($"{size} unchanged, wall s", second.Wall.TotalSeconds),
+        ];
     }
 
     private static Dictionary<string, object> Row(ClusterSize size, string what, double speed, Measurement measured) => new()

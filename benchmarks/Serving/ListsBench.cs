@@ -15,14 +15,29 @@ internal static class ListsBench
 
     public static Command Create()
     {
-        var command = new Command("lists", $"Pages through {Definitions} definitions and {Instances} instances: how long a page takes.") { ServedProgram.Program, ServedProgram.Folder, Report.Json };
+        var command = new Command("lists", $"Pages through {Definitions} definitions and {Instances} instances: how long a page takes.") { ServedProgram.Program, ServedProgram.Folder, Alternation.Against, Alternation.Rounds, Report.Json };
         command.SetAction(async parsed =>
         {
-            await using var served = await ServedProgram.StartAsync(parsed.GetValue(ServedProgram.Program)!, parsed.GetValue(ServedProgram.Folder)!);
-            await FillAsync(served);
-            Report.Write([.. await DefinitionsAsync(served), .. await InstancesAsync(served)], parsed.GetValue(Report.Json));
+            var (program, folder) = (parsed.GetValue(ServedProgram.Program)!, parsed.GetValue(ServedProgram.Folder)!);
+            var rows = parsed.GetValue(Alternation.Against) is { } peer
+                ? await Alternation.CompareAsync(program, peer, parsed.GetValue(Alternation.Rounds), one => TimesAsync(one, folder))
+                : await RowsAsync(program, folder);
+            Report.Write(rows, parsed.GetValue(Report.Json));
         });
         return command;
+    }
+
+    private static async Task<List<Dictionary<string, object>>> RowsAsync(string program, string folder)
+    {
+        await using var served = await ServedProgram.StartAsync(program, folder);
+        await FillAsync(served);
+        return [.. await DefinitionsAsync(served), .. await InstancesAsync(served)];
+    }
+
+    private static async Task<IEnumerable<(string What, double Time)>> TimesAsync(string program, string folder)
+    {
+        var medians = (await RowsAsync(program, folder)).ConvertAll(row => (What: $"{row["what"]}, ms", Time: (double)row["median"]));
+        return [.. medians, ("all pages, ms", medians.Sum(median => median.Time))];
     }
 
     private static async Task FillAsync(ServedProgram served)
