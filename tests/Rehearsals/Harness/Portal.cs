@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Nodes;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Http;
 using Masterplan.Exoscale.Instances;
@@ -8,7 +9,7 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Rehearsals.Harness;
 
-/// <summary>What a person does in Exoscale's portal. Each call returns when its operation is finished.</summary>
+/// <summary>What a person does in Exoscale's portal. Each call returns when its operation is finished, and the node has booted.</summary>
 public sealed class Portal(Stage stage) : IDisposable
 {
     public ExoscaleApi Cloud { get; } = stage.Cloud();
@@ -44,6 +45,24 @@ public sealed class Portal(Stage stage) : IDisposable
         await FinishAsync(await Cloud.Instances.StopAsync(id));
         await PutAsync($"instance/{id}:{action}", change);
         await FinishAsync(await Cloud.Instances.StartAsync(id));
+        using var limit = new CancellationTokenSource(ProgramUnderTest.Guard);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (!await HasBootedAsync(name, limit.Token))
+            await timer.WaitForNextTickAsync(limit.Token);
+    }
+
+    private async Task<bool> HasBootedAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var node = await stage.DoorAsync(name);
+            var states = await node.RunAsync(new("systemctl", "is-active", "kubelet.service", "flanneld.service"), cancellationToken);
+            return states.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries) is ["active", "active"];
+        }
+        catch (NodeException)
+        {
+            return false;
+        }
     }
 
     private async Task PutAsync(string path, JsonObject change)
