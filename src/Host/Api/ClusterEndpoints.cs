@@ -62,8 +62,9 @@ internal static class ClusterEndpoints
         return cluster is null ? Unknown(name) : await next(context);
     }
 
-    /// <summary>In plain SQL, because the first query of EF Core takes as long as the rest of `masterplan status`.</summary>
+    /// <summary>In plain SQL, because many commands ask for it, and the first query of EF Core is slow.</summary>
     private static async Task<IResult> ListAsync(
+        [Description("true looks at every cluster now, and adds its health.")] string? health,
         ISharedStore store, IServiceProvider services, ShippedWorkflows shipped, CancellationToken cancellationToken)
     {
         var (rows, addresses, isIdle) = await store.WriteAsync(session => (
@@ -89,20 +90,42 @@ internal static class ClusterEndpoints
             Run = RunLine.Primary(runs[row.Name]),
             Runs = [.. runs[row.Name]],
         });
+        if (health == "true")
+            clusters = [.. await Task.WhenAll(clusters.Select(cluster => WithHealthAsync(cluster, services, cancellationToken)))];
         var updates = await offered;
         return Results.Ok(clusters.ConvertAll(cluster => cluster with { WorkflowUpdates = updates }));
     }
 
+    private static async Task<ClusterLine> WithHealthAsync(
+        ClusterLine cluster, IServiceProvider services, CancellationToken cancellationToken)
+    {
+        if (await services.GetRequiredService<ClusterWatch>().FindAsync(cluster.Name, cancellationToken, isFresh: true) is not { } status)
+            return cluster;
+        var host = services.GetRequiredService<HostSetup>();
+        status = status with { Runs = [.. status.Runs.Select(run => run.At(host))] };
+        return cluster with
+        {
+            Health = status.Health,
+            Nodes = status.Nodes.Count,
+            ReadyNodes = status.Nodes.Count(node => node.IsReady),
+            Runs = status.Runs,
+        };
+    }
+
     private static async Task<IResult> FindAsync(
         string name, [Description("true looks at the cluster now.")] string? fresh, ClusterWatch watch, HostSetup host,
-        ShippedWorkflows shipped, CancellationToken cancellationToken) =>
-        await watch.FindAsync(name, cancellationToken, isFresh: fresh == "true") is { } status
-            ? Results.Ok(status with
-            {
-                Runs = [.. status.Runs.Select(run => run.At(host))],
-                WorkflowUpdates = await shipped.OfferedAsync(),
-            })
-            : Unknown(name);
+        RebootSurvey reboots, ShippedWorkflows shipped, CancellationToken cancellationToken)
+    {
+        var isFresh = fresh == "true";
+        if (await watch.FindAsync(name, cancellationToken, isFresh) is not { } status)
+            return Unknown(name);
+        return Results.Ok(status with
+        {
+            Runs = [.. status.Runs.Select(run => run.At(host))],
+            PendingReboots = isFresh ? await reboots.TakeAsync(status, cancellationToken) : null,
+            WorkflowUpdates = await shipped.OfferedAsync(),
+        });
+    }
 
     private static async Task<IResult> PlanAsync(string name, PlanRequest request, HttpContext context, BootstrapPreviews previews,
         [Description("Whether to skip the look at a cluster whose spec stays the same.")] bool? onlyChanged,

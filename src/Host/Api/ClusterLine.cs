@@ -6,6 +6,13 @@ internal sealed record ClusterLine(string Name, string Version, DateTimeOffset C
     /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
     public string? Cloud { get; init; }
 
+    /// <summary>healthy, changing, incomplete, not built, degraded, unreachable or broken. Null unless it was asked for.</summary>
+    public string? Health { get; init; }
+
+    public int? Nodes { get; init; }
+
+    public int? ReadyNodes { get; init; }
+
     /// <summary>All runs under way.</summary>
     public IReadOnlyList<RunLine> Runs { get; init; } = [];
 

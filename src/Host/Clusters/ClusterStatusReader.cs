@@ -127,6 +127,12 @@ internal sealed record ClusterStatus
 
     public bool HasUnreadableSecret { get; init; }
 
+    /// <summary>One of the words of <see cref="HealthVerdict"/>.</summary>
+    public string Health => HealthVerdict.Of(this);
+
+    /// <summary>Only a fresh look has them.</summary>
+    public PendingReboots? PendingReboots { get; init; }
+
     /// <summary>For example, a version that is past its support.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -215,7 +221,8 @@ internal static class CertificateLife
 
     public static bool IsShort(int days) => days < IssueCertificate.UsualRenewBefore.TotalDays;
 
-    public static string Describe(int days) => days < 0 ? $"the first ended {-days} days ago" : $"the first ends in {days} days";
+    public static string Describe(int days) =>
+        days < 0 ? $"the first expired {Plural.Of(-days, "day")} ago" : $"the first expires in {Plural.Of(days, "day")}";
 
     public static string Advise(string cluster, int days) =>
         $"Certificates: {Describe(days)}.{(IsShort(days) ? $" Renew them with: ./masterplan certificates {cluster} --renew" : "")}";

@@ -69,6 +69,7 @@ internal static class HostServices
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()
         .AddSingleton<ClusterWatch>()
+        .AddSingleton<RebootSurvey>()
         .AddSingleton<BackupHistory>()
         .AddSingleton<RunClouds>()
         .AddSingleton<ScheduleBoard>()

@@ -11,7 +11,7 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
 {
     public const string Interrupted = "interrupted";
     public const string Suspended = "suspended";
-    private const string UnderWay = "under way";
+    public const string UnderWay = "under way";
 
     /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
     public string? Cloud { get; init; }

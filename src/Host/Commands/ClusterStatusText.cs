@@ -1,0 +1,109 @@
+namespace Masterplan.Host.Commands;
+
+internal static class ClusterStatusText
+{
+    public static void Write(ClusterStatus status)
+    {
+        if (status.Problem is { } problem)
+            Console.WriteLine($"Cluster '{status.Cluster}' is broken. {problem}");
+        if (status.Nodes.Count > 0)
+            WriteState(status);
+        else
+            WriteRuns(status);
+        foreach (var warning in status.Warnings)
+            Console.WriteLine($"Warning: {warning}");
+        foreach (var line in NewerDefaultsText.Lines(status.Cluster, status.NewerDefaults))
+            Console.WriteLine(line);
+        WorkflowsCommand.WriteUpdates(Console.Out, status.WorkflowUpdates);
+    }
+
+    public static string Describe(RunLine run)
+    {
+        var subject = $"{run.Definition} {run.Id}";
+        var details = $"Details: `masterplan runs show {run.Id}`";
+        return run switch
+        {
+            { Status: RunLine.Interrupted } =>
+                $"Interrupted: {subject}. No process is executing it. To continue, repeat the command that started it. {details}",
+            { IsPaused: true } => $"Paused: {subject}. Continue with: `masterplan runs resume {run.Id}`",
+            { Incidents: > 0 } => $"Suspended: {subject}, with {Plural.Of(run.Incidents, "open incident")}. {details}",
+            { Status: RunLine.Suspended } => $"Suspended: {subject}. {details}",
+            _ => $"Under way: {subject}. {details}",
+        };
+    }
+
+    private static void WriteState(ClusterStatus status)
+    {
+        Console.WriteLine(Heading(status));
+        foreach (var machine in status.UnknownMachines)
+            Console.WriteLine($"Attention: {machine}");
+        WriteRuns(status);
+        Output.PrintTable(["NODE", "ROLE", "ADDRESS", "KUBELET", "STATE"], status.Nodes.Select(node => Row(node, status)));
+        foreach (var etcd in status.Etcd)
+            Console.WriteLine($"{etcd.Id}-etcd: {etcd.Summary}.");
+        if (status.Etcd.Count == 0 && status.ApiServer is not null)
+            Console.WriteLine("etcd: unknown, because no master could be asked over SSH.");
+        if (status.CertificateDays is { } days)
+            Console.WriteLine(CertificateLife.Advise(status.Cluster, days));
+        WriteBackups(status);
+        if (status.PendingReboots is { Answered: > 0 } reboots)
+            Console.WriteLine(Reboots(reboots, status));
+        if (status.DisruptionLock is { } holding)
+            Console.WriteLine(Lock(holding, status));
+        if (status.Runs.Count == 0)
+            Console.WriteLine("No run is active.");
+    }
+
+    private static string Heading(ClusterStatus status)
+    {
+        var cloud = CloudName.Suffix(status.IsRehearsal ? CloudChoice.Rehearsal : status.Cloud);
+        var address = status.ElasticIp is null ? "has no address yet" : $"at {status.ElasticIp}";
+        var silence = status.ApiServer is null ? ", no API server answers" : "";
+        return $"Cluster '{status.Cluster}'{cloud} is {status.Health}: Kubernetes {status.Version}, API {address}{silence}";
+    }
+
+    private static string[] Row(ClusterNode node, ClusterStatus status)
+    {
+        var isPending = status.PendingReboots?.Nodes.Contains(node.Name) == true;
+        return [node.Name, node.Role, node.Address ?? "", node.Kubernetes, isPending ? $"{node.State}, reboot pending" : node.State];
+    }
+
+    private static void WriteBackups(ClusterStatus status)
+    {
+        var backup = status.Backup;
+        var advice = backup.Last is null || backup.IsLate ? $" Take one with: ./masterplan backup {status.Cluster}" : "";
+        Console.WriteLine($"Backups: {backup.Describe()}.{advice}");
+        if (backup.DescribeCopyFailure() is { } failure)
+            Console.WriteLine($"Attention: {failure}");
+    }
+
+    private static string Reboots(PendingReboots reboots, ClusterStatus status)
+    {
+        var silent = status.Nodes.Count - reboots.Answered;
+        var unknown = silent > 0 ? $" {Plural.Of(silent, "node")} could not be asked." : "";
+        if (reboots.Nodes.Count == 0)
+            return $"Pending reboots: none.{unknown}";
+
+        var roles = status.Nodes.Where(node => reboots.Nodes.Contains(node.Name)).Select(node => node.Role).ToHashSet();
+        var windows = status.Maintenance.Where(window => roles.Contains(window.Role)).Select(Window);
+        return $"Pending reboots: {Plural.Of(reboots.Nodes.Count, "node")}.{unknown} {string.Join(' ', windows)} "
+            + $"Reboot now with: ./masterplan maintenance {status.Cluster} --now";
+    }
+
+    private static string Window(MaintenanceView window) => window.IsOpen
+        ? $"The {window.Role}s' window is open."
+        : $"The {window.Role}s' window opens at {window.Opens.UtcDateTime:yyyy-MM-dd HH:mm} UTC.";
+
+    private static string Lock(LockHolding holding, ClusterStatus status)
+    {
+        var held = $"Disruption lock: held by run {holding.Owner} for {holding.Purpose}.";
+        var run = holding.Owner.Split('/')[0];
+        return status.Runs.Count > 0 ? held : $"{held} To release it, use `masterplan maintenance {status.Cluster} --unlock {run}`.";
+    }
+
+    private static void WriteRuns(ClusterStatus status)
+    {
+        foreach (var run in status.Runs)
+            Console.WriteLine(Describe(run));
+    }
+}
