@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Tests;
 using Masterplan.Host.Commands;
 
@@ -54,6 +56,17 @@ public sealed partial class DocumentationTests
         }
     }
 
+    /// <summary>A YAML example is a spec if it begins with one of a spec's fields.</summary>
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void Examples_of_specs_are_valid(string page)
+    {
+        var fields = JsonNode.Parse(ClusterSpecSchema.Generate())!["properties"]!.AsObject();
+        var examples = Yaml().Matches(Text(page)).Select(match => match.Groups[1].Value);
+        foreach (var spec in examples.Where(example => fields.ContainsKey(example.Split(':')[0])))
+            Should.NotThrow(() => ClusterSpecReader.Read(spec, "demo"), $"{page}: {spec}");
+    }
+
     [Fact]
     public void The_example_of_an_activity_compiles() =>
         Text("CONTRIBUTING.md").ShouldContain(Text("tests/Activities.Tests/Kubernetes/WaitForLabel.cs").Split("namespace Masterplan.Activities.Tests.Kubernetes;\n\n")[1]);
@@ -81,6 +94,9 @@ public sealed partial class DocumentationTests
 
     [GeneratedRegex(@"\b(tells?|told|go(es|ing)? on|went on|anew|mend(s|ed)?|wished|looks? for|(give|gives|gave|given|giving) (\w+ )?back|needs a person)\b", RegexOptions.IgnoreCase)]
     private static partial Regex Stumbling();
+
+    [GeneratedRegex("```yaml\n(.*?)```", RegexOptions.Singleline)]
+    private static partial Regex Yaml();
 
     [GeneratedRegex("```.*?```", RegexOptions.Singleline)]
     private static partial Regex Code();
