@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
+using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,14 +11,18 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
 {
     private const string Request = """{"cluster":"demo","spec":{"masters":{"count":1},"workers":{"count":1},"addOns":{"coreDns":false,"metricsServer":false,"ingress":"none","volumes":false}}}""";
 
+    private const string Waiting = """
+        {"definitionId":"waits","root":{"id":"flow","type":"Elsa.Flowchart","version":1,"connections":[],"activities":[
+          {"id":"go","type":"Elsa.Event","version":1,"eventName":{"typeName":"String","expression":{"type":"Literal","value":"Go"}}}]}}
+        """;
+
     /// <summary>Opens what asks before a run is cancelled, replaces it at the same instant, and tells whether it is still open. Then closes it.</summary>
     private const string OpenDuringUpdate = """
         () => {
-          const section = document.getElementById('actions');
-          const summary = () => section.querySelector('summary');
-          const html = `${section.innerHTML} `;
+          const summary = () => document.querySelector('#actions summary');
+          const html = `${document.getElementById('head').innerHTML} `;
           summary().click();
-          window.updates.dispatchEvent(new MessageEvent('section', { data: JSON.stringify({ id: 'actions', html }) }));
+          window.updates.dispatchEvent(new MessageEvent('section', { data: JSON.stringify({ id: 'head', html }) }));
           const isOpen = summary().parentElement.open;
           summary().click();
           return isOpen;
@@ -50,15 +54,15 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
         await CheckAsync(window, "clusters-empty");
         await window.Page.EvaluateAsync("window.sameDocument = true");
         (await window.Page.EvaluateAsync<int>($"async () => (await fetch('/workflows/cluster-bootstrap', {{ method: 'POST', headers: {{ 'content-type': 'application/json' }}, body: '{Request}' }})).status")).ShouldBe(202);
-        await window.Page.WaitForSelectorAsync(".now li");
-        await window.Page.WaitForSelectorAsync("section[aria-label='Run under way'] a:has-text('cluster-bootstrap')");
+        await window.Page.WaitForSelectorAsync("#cluster-demo a:has-text('Bootstrap')");
         await CheckAsync(window, "clusters-building");
-        await window.Page.WaitForSelectorAsync(".cluster > header .good:has-text('2 of 2 nodes Ready')");
-        await CheckPictureAsync(window);
+        await window.Page.WaitForSelectorAsync("#cluster-demo:has-text('Healthy'):has-text('2 of 2'):has-text('succeeded')");
         await CheckAsync(window, "clusters-healthy");
         (await window.Page.EvaluateAsync<bool>("window.sameDocument")).ShouldBeTrue();
-        await window.Page.ClickAsync("text=Runs");
-        await window.Page.ClickAsync("text=cluster-bootstrap");
+        await window.Page.ClickAsync("#cluster-demo a:text-is('demo')");
+        await CheckClusterAsync(window);
+        await CheckAsync(window, "cluster");
+        await window.Page.ClickAsync("#history a:has-text('Bootstrap')");
         await CheckTimelineAsync(window);
         await CheckAsync(window, "run");
         window.Errors.ShouldBeEmpty();
@@ -71,9 +75,10 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
         using var started = await Server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Request, token);
         var run = (string)JsonNode.Parse(await started.Content.ReadAsStringAsync(Token))!["run"]!;
         await Server.Services.GetRequiredService<IWorkflowRuntime>().WaitAsync(run, Token);
-        (await GetAsync("/", token)).ShouldContain("<strong>demo-worker-1</strong>");
+        (await GetAsync("/", token)).ShouldContain("href=\"/clusters/demo\"");
+        (await GetAsync("/clusters/demo", token)).ShouldContain("demo-worker-1");
         (await GetAsync("/runs", token)).ShouldContain(run);
-        (await GetAsync($"/runs/{run}", token)).ShouldContain("Steps of demo-worker-1");
+        (await GetAsync($"/runs/{run}", token)).ShouldContain("data-name=\"demo-worker-1\"");
     }
 
     [Fact]
@@ -83,7 +88,7 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
         await using var admin = await Window.OpenAsync(chromium, Server, AccessRole.Admin);
         await StartAsync(admin);
         await viewer.Page.GotoAsync("/runs");
-        await viewer.Page.ClickAsync("text=cluster-bootstrap");
+        await viewer.Page.ClickAsync("#runs a:has-text('Bootstrap')");
         await viewer.Page.WaitForSelectorAsync(".lane");
         (await viewer.Page.Locator("#actions button").CountAsync()).ShouldBe(0);
         (await viewer.Page.Locator("nav >> text=Audit").CountAsync()).ShouldBe(0);
@@ -98,21 +103,20 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
     public async Task The_keyboard_alone_cancels_a_run_and_focus_survives_what_changes()
     {
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Operator, 1280, 800);
-        await StartAsync(window);
+        await Definitions.ImportAsync(Waiting, Token);
+        var run = await Server.Services.GetRequiredService<IWorkflowRuntime>().StartAsync(new("waits"), Token);
         await window.Page.AddInitScriptAsync("window.EventSource = class extends EventSource { constructor(url) { super(url); window.updates = this; } }");
-        await window.Page.GotoAsync("/runs");
-        await window.Page.ClickAsync("text=cluster-bootstrap");
-        // A click does not wait for the page that it leads to, and the key would be pressed on the old one.
+        await window.Page.GotoAsync($"/runs/{run}");
         await window.Page.WaitForFunctionAsync("() => window.updates && document.querySelector('#actions summary')");
         (await window.Page.EvaluateAsync<bool>(OpenDuringUpdate)).ShouldBeTrue();
         await window.Page.Keyboard.PressAsync("Tab");
         (await FocusedAsync(window)).ShouldBe("Skip to the content");
         await window.Page.Keyboard.PressAsync("Enter");
-        await TabToAsync(window, "Cancel …");
+        await TabToAsync(window, "Cancel…");
         (await window.Page.EvaluateAsync<string>("getComputedStyle(document.activeElement).outlineStyle")).ShouldBe("solid");
         await window.Page.Keyboard.PressAsync("Enter");
         await window.Page.Keyboard.PressAsync("Tab");
-        (await FocusedAsync(window)).ShouldBe("Cancel");
+        (await FocusedAsync(window)).ShouldBe("Cancel the run");
         await window.ShootAsync("run-keyboard");
         await window.Page.Keyboard.PressAsync("Enter");
         await window.Page.WaitForSelectorAsync("#head .state:has-text('cancelled')");
@@ -123,7 +127,7 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
     {
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Operator, 1280, 800);
         await StartAsync(window);
-        foreach (var path in new[] { "/", "/runs", "/api" })
+        foreach (var path in new[] { "/", "/runs", "/schedules", "/api" })
         {
             await window.Page.GotoAsync(path);
             foreach (var landmark in new[] { "body > header", "nav[aria-label]", "main", "h1" })
@@ -132,7 +136,38 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
         }
 
         await window.Page.GotoAsync("/");
-        await window.Page.WaitForSelectorAsync("#announcement[role=status]:has-text('demo: 2 of 2 nodes Ready')", new() { State = WaitForSelectorState.Attached });
+        await window.Page.WaitForSelectorAsync("#announcement[role=status]:has-text('1 cluster, 2 of 2 nodes ready')", new() { State = WaitForSelectorState.Attached });
+    }
+
+    [Fact]
+    public async Task Times_are_in_the_zone_of_the_viewer()
+    {
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin);
+        var browser = await window.Page.Context.NewCDPSessionAsync(window.Page);
+        await browser.SendAsync("Emulation.setTimezoneOverride", new() { ["timezoneId"] = "Asia/Kolkata" });
+
+        await window.Page.GotoAsync("/audit");
+
+        var time = window.Page.Locator("time").First;
+        var at = DateTimeOffset.Parse((await time.GetAttributeAsync("datetime"))!).ToOffset(new(5, 30, 0));
+        (await time.InnerTextAsync()).ShouldEndWith($" {at:HH:mm:ss}");
+    }
+
+    [Fact]
+    public async Task A_filter_keeps_its_text_and_its_effect_while_the_page_changes()
+    {
+        var registry = Server.Services.GetRequiredService<ClusterRegistry>();
+        for (var number = 1; number <= 8; number++)
+            await registry.AcceptAsync($"team-{number}", "", Token);
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Viewer);
+        await window.Page.WaitForLoadStateAsync();
+        await window.Page.FillAsync("#find", "team-1");
+
+        await registry.AcceptAsync("team-10", "", Token);
+
+        await window.Page.WaitForSelectorAsync("#cluster-team-10");
+        (await window.Page.Locator("#clusters tbody tr:visible .lead").AllInnerTextsAsync()).ShouldBe(["team-1", "team-10"]);
+        (await window.Page.EvaluateAsync<string>("document.activeElement.value")).ShouldBe("team-1");
     }
 
     private static async Task StartAsync(Window window) =>
@@ -144,26 +179,24 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
         return await page.Content.ReadAsStringAsync(Token);
     }
 
-    /// <summary>Everything that the picture of a cluster in service shows.</summary>
-    private static async Task CheckPictureAsync(Window window)
+    /// <summary>Everything that the page of a cluster in service shows.</summary>
+    private static async Task CheckClusterAsync(Window window)
     {
-        await window.Page.WaitForSelectorAsync(".etcd strong:has-text('leader')");
-        foreach (var (role, name) in new[] { ("masters", "demo-master-1"), ("workers", "demo-worker-1") })
+        await window.Page.WaitForSelectorAsync(".etcd:has-text('leader')");
+        foreach (var (pool, role) in new[] { ("Masters", "master"), ("Workers", "worker") })
         {
-            var node = await window.Page.Locator($"[aria-label={role}] .node", new() { HasText = name }).InnerTextAsync();
-            node.ShouldMatch(@"Ready[\s\S]*v1\.\d+\.\d+ · \d+\.\d+\.\d+\.\d+", name);
-            await window.Page.Locator($"summary:has-text('Security group demo-{role[..^1]}')").ClickAsync();
-            (await window.Page.Locator($"#rules-demo-{role[..^1]} li").CountAsync()).ShouldBeGreaterThan(2);
+            var node = await window.Page.Locator($"[aria-label={pool}] tbody tr").InnerTextAsync();
+            node.ShouldMatch($@"demo-{role}-1\s+Ready\s+v1\.\d+\.\d+\s+\d+\.\d+\.\d+\.\d+");
+            (await window.Page.Locator($"#rules-demo-{role} li").CountAsync()).ShouldBeGreaterThan(2);
+            (await FactAsync(window, $"Reboots of {role}s")).ShouldMatch(@"^(Today|Tomorrow) \d\d:\d\d$");
         }
 
-        var members = await window.Page.Locator("[aria-label=masters] .etcd li").AllInnerTextsAsync();
-        members.Count.ShouldBe(2);
-        members.ShouldAllBe(member => Regex.IsMatch(member, @"^(infra|kubernetes)-etcd 3\.\d+\.\d+: leader$"));
-        (await window.Page.Locator(".address").InnerTextAsync()).ShouldMatch(@"^Elastic IP \d+\.\d+\.\d+\.\d+$");
-        (await FactAsync(window, "Certificates")).ShouldMatch(@"^the first ends in \d+ days$");
-        foreach (var role in new[] { "masters", "workers" })
-            (await FactAsync(window, $"Maintenance of {role}")).ShouldMatch(@"(next|open) \d\d-\d\d \d\d:\d\d to \d\d:\d\d UTC$");
+        foreach (var etcd in new[] { "infra-etcd", "kubernetes-etcd" })
+            (await FactAsync(window, etcd)).ShouldMatch(@"^1 member, healthy\s+3\.\d+\.\d+, leader demo-master-1$");
+        (await FactAsync(window, "Elastic IP")).ShouldMatch(@"^\d+\.\d+\.\d+\.\d+$");
+        (await window.Page.InnerTextAsync(".tiles")).ShouldMatch(@"Certificates\s+\d+ days");
         (await FactAsync(window, "Disruption lock")).ShouldNotBeEmpty();
+        await window.Page.WaitForSelectorAsync("text=no OS update is waiting");
     }
 
     private static Task<string> FactAsync(Window window, string term) => window.Page.Locator($".facts div:has(dt:text-is('{term}')) dd").InnerTextAsync();
@@ -172,7 +205,7 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
     private static async Task CheckTimelineAsync(Window window)
     {
         await window.Page.WaitForSelectorAsync("#head .state:has-text('succeeded')");
-        (await window.Page.Locator(".lane").EvaluateAllAsync<string[]>("lanes => lanes.map(lane => lane.ariaLabel)")).ShouldBe(["demo", "demo-master-1", "demo-worker-1"]);
+        (await window.Page.Locator(".lane").EvaluateAllAsync<string[]>("lanes => lanes.map(lane => lane.dataset.name)")).ShouldBe(["demo", "demo-master-1", "demo-worker-1"]);
         foreach (var lane in await window.Page.Locator(".lane").AllAsync())
         {
             var steps = await lane.Locator("ol > li").CountAsync();

@@ -111,7 +111,6 @@ internal sealed record EtcdView(string Id, bool HasQuorum, string Summary, IRead
 /// <summary>Looks at a cluster once for all who ask, and never while nobody asks.</summary>
 internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader reader, TimeProvider clock)
 {
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(5);
     private readonly ConcurrentDictionary<string, LastLook> _looks = new(StringComparer.Ordinal);
 
     public async Task<IReadOnlyList<ClusterStatus>> AllAsync(CancellationToken cancellationToken)
@@ -127,10 +126,13 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
             return null;
         try
         {
-            var look = isFresh ? reader.LookAsync(cluster, cancellationToken)
-                : _looks.GetOrAdd(cluster, _ => new LastLook())
-                    .GetAsync(() => reader.LookAsync(cluster, CancellationToken.None), clock, cancellationToken);
-            return await reader.ReadAsync(cluster, await look, cancellationToken);
+            if (isFresh)
+                return await reader.ReadAsync(cluster, await reader.LookAsync(cluster, cancellationToken), cancellationToken);
+            var last = _looks.GetOrAdd(cluster, _ => new LastLook(() => reader.LookAsync(cluster, CancellationToken.None), clock));
+            var status = await reader.ReadAsync(cluster, await last.GetAsync(cancellationToken), cancellationToken);
+            if (!last.HasRunEnded(isRunning: status.Run is not null))
+                return status;
+            return await reader.ReadAsync(cluster, await last.GetAsync(cancellationToken), cancellationToken);
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
         {
@@ -140,25 +142,76 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
         }
     }
 
-    private sealed class LastLook
+    private sealed class LastLook(Func<Task<ClusterObservation>> look, TimeProvider clock)
     {
+        private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(5);
+
+        /// <summary>An older result is only shown if the next look takes longer than the patience.</summary>
+        private static readonly TimeSpan Usable = TimeSpan.FromSeconds(90);
+
+        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
         private readonly Lock _lock = new();
         private Task<ClusterObservation>? _looking;
         private ClusterObservation? _seen;
         private DateTimeOffset _at;
+        private long _looks;
+        private bool _wasRunning;
 
-        /// <summary>Only the first caller waits. Later ones get the last result while the next look runs.</summary>
-        public Task<ClusterObservation> GetAsync(
-            Func<Task<ClusterObservation>> look, TimeProvider clock, CancellationToken cancellationToken)
+        /// <summary>Callers get the last result while the next look runs.</summary>
+        public async Task<ClusterObservation> GetAsync(CancellationToken cancellationToken)
+        {
+            var (looking, seen, age) = Begin();
+            if (seen is null)
+                return await looking!.WaitAsync(cancellationToken);
+            if (age <= Usable)
+                return seen;
+            await ((Task)looking!.WaitAsync(Patience, clock, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return looking.IsCompletedSuccessfully ? await looking : seen;
+        }
+
+        /// <summary>A look from the time of a run shows nodes as missing that the run has added, so the run's end outdates it.</summary>
+        public bool HasRunEnded(bool isRunning)
         {
             lock (_lock)
             {
-                if (_looking is { IsCompleted: true } last)
-                    (_seen, _at, _looking) = (last.IsCompletedSuccessfully ? last.Result : ClusterObservation.Nothing,
-                        clock.GetUtcNow(), null);
-                if (_looking is null && (_seen is null || clock.GetUtcNow() - _at > Fresh))
-                    _looking = Task.Run(look, CancellationToken.None);
-                return _seen is null ? _looking!.WaitAsync(cancellationToken) : Task.FromResult(_seen);
+                var hasEnded = _wasRunning && !isRunning;
+                _wasRunning = isRunning;
+                if (hasEnded)
+                    (_at, _looking, _looks) = (DateTimeOffset.MinValue, null, _looks + 1);
+                return hasEnded;
+            }
+        }
+
+        private (Task<ClusterObservation>? Looking, ClusterObservation? Seen, TimeSpan Age) Begin()
+        {
+            lock (_lock)
+            {
+                var age = clock.GetUtcNow() - _at;
+                if (_looking is null && age > Fresh)
+                {
+                    var number = ++_looks;
+                    _looking = Task.Run(() => LookAsync(number), CancellationToken.None);
+                }
+
+                return (_looking, _seen, age);
+            }
+        }
+
+        private async Task<ClusterObservation> LookAsync(long number)
+        {
+            var seen = ClusterObservation.Nothing;
+            try
+            {
+                return seen = await look();
+            }
+            finally
+            {
+                lock (_lock)
+                {
+                    if (number == _looks)
+                        (_seen, _at, _looking) = (seen, clock.GetUtcNow(), null);
+                }
             }
         }
     }

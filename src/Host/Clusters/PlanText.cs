@@ -32,32 +32,52 @@ internal static partial class PlanText
         ];
     }
 
+    /// <summary>The changes as rows of a table. A new cluster has one row for each kind of resource.</summary>
+    public static IEnumerable<PlanRow> Rows(BootstrapPreview preview)
+    {
+        if (!ListsOnlyResources(preview))
+            return Shown(preview).GroupBy(step => step.Node).SelectMany(steps => RowsOf(steps.Key ?? "cluster", [.. steps]));
+        return from resource in preview.Create
+               let parts = resource.Split(' ', 2)
+               group parts[^1] by parts[0] into names
+               select new PlanRow(PlannedStep.Create, names.Key, string.Join(", ", names));
+    }
+
+    /// <summary>Sums up the rows.</summary>
+    public static string Headline(BootstrapPreview preview) => ListsOnlyResources(preview)
+        ? $"{Plural.Of(preview.Create.Count, "cloud resource")} to create."
+        : Summary(preview);
+
     /// <summary>A new cluster has hundreds of steps that nobody needs to review.</summary>
+    private static bool ListsOnlyResources(BootstrapPreview preview) =>
+        preview.Steps.All(step => step.Action == PlannedStep.Create) && preview.Create.Count > preview.Masters + preview.Workers;
+
     private static IEnumerable<PlanSection> Steps(BootstrapPreview preview)
     {
-        if (preview.Steps.All(step => step.Action == PlannedStep.Create) && preview.Create.Count > preview.Masters + preview.Workers)
+        if (ListsOnlyResources(preview))
             return [];
-        return Shown(preview).GroupBy(step => step.Node)
-            .Select(steps => new PlanSection($"{steps.Key ?? "The cluster"}:", [.. Lines([.. steps])]));
+        return from step in Shown(preview)
+               group step by step.Node ?? "The cluster" into steps
+               let lines = RowsOf(steps.Key, [.. steps]).Select(row => $"{row.Action,-7}  {row.What}")
+               select new PlanSection($"{steps.Key}:", [.. lines]);
     }
 
     /// <summary>A static pod's manifest is removed for its restart, which has a step of its own.</summary>
     private static IEnumerable<PlannedStep> Shown(BootstrapPreview preview) =>
         preview.Steps.Where(step => step is not { Action: PlannedStep.Restart, Kind: "file" });
 
-    private static IEnumerable<string> Lines(IReadOnlyList<PlannedStep> steps)
+    private static IEnumerable<PlanRow> RowsOf(string subject, IReadOnlyList<PlannedStep> steps)
     {
         var setUp = steps.Where(step => step is { Node: not null, Action: PlannedStep.Create, Kind: not "api" }).ToList();
         foreach (var step in steps.Except(setUp))
         {
             var what = step.What.StartsWith($"{step.Node}: ", StringComparison.Ordinal) ? step.What[(step.Node!.Length + 2)..] : step.What;
             var fields = step.Fields.Count == 0 ? "" : $" ({string.Join(", ", step.Fields)})";
-            var subject = ObjectPath().Replace(what, "${kind} ${space}${name}");
-            yield return $"{step.Action,-7}  {subject}{fields}";
+            yield return new(step.Action, subject, ObjectPath().Replace(what, "${kind} ${space}${name}") + fields);
         }
 
         if (setUp.Count > 0)
-            yield return $"{PlannedStep.Create,-7}  {setUp.Count} files and units of the new machine";
+            yield return new(PlannedStep.Create, subject, $"{setUp.Count} files and units of the new machine");
     }
 
     private static string Summary(BootstrapPreview preview)
@@ -75,3 +95,6 @@ internal static partial class PlanText
 }
 
 internal sealed record PlanSection(string Title, IReadOnlyList<string> Lines);
+
+/// <summary>The subject is a node, the cluster, or a kind of resource.</summary>
+internal sealed record PlanRow(string Action, string Subject, string What);

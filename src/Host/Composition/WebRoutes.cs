@@ -34,7 +34,7 @@ internal static class WebRoutes
     private static IServiceCollection AddPages(this IServiceCollection services, HostSetup setup)
     {
         services.AddDataProtection().UseKeyRing(KeyRing.Folder(setup.Folder));
-        services.AddSingleton<StudioPackage>().AddSingleton<ClustersPage>().AddSingleton<RunsPage>().AddSingleton<RunPage>();
+        services.AddConsole();
         services.AddApiDocument();
         if (setup.AutoscalerPort is not null)
             AutoscalerServer.AddTo(services);

@@ -78,9 +78,7 @@ internal static class DatabaseOutage
         context.Response.Headers.CacheControl = "no-store";
         var reason = $"{outage.Reason} This began at {outage.Since:u}. Active runs wait, and continue when the database is back.";
         return context.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase)
-            ? HtmlPage.Of(context, "The database is away",
-                Pages.Html.Of($"""<main id="main" tabindex="-1"><h1>The database is away</h1><p class="notice">{reason}</p></main>""").Text,
-                status: StatusCodes.Status503ServiceUnavailable)
+            ? new Message("The database is away", reason).Answer(StatusCodes.Status503ServiceUnavailable)
             : Problems.Of(StatusCodes.Status503ServiceUnavailable, reason, exitCode: ExitCodes.Store);
     }
 }

@@ -1,67 +1,71 @@
 namespace Masterplan.Host.Pages;
 
-/// <summary>Renders its sections again after events that matter, and sends those that differ.</summary>
-internal sealed record LivePage(string Title, Func<CancellationToken, Task<IReadOnlyList<PageSection>>> RenderAsync,
-    Predicate<RunEvent> Matters)
+/// <summary>Reads its view again after events that matter, and sends the sections that differ. The view is null once its subject is
+/// gone.</summary>
+internal sealed record LivePage(Func<CancellationToken, Task<View?>> ReadAsync, Predicate<RunEvent> Matters)
 {
+    public const string Suffix = "/live";
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>The state of nodes and the like change without an event.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
 
-    public const string Suffix = "/live";
+    /// <summary>A large page pauses longer, and so leaves the processor to the runs.</summary>
+    private const int PausesPerRendering = 4;
 
     public static void Map(IEndpointRouteBuilder app, string path, Func<HttpContext, Task<LivePage?>> find)
     {
-        app.MapGet(path, async (HttpContext context) => await find(context) is { } page ? await page.AnswerAsync(context)
-            : Missing(context)).Demand(AccessRole.Viewer);
-        app.MapGet(path.TrimEnd('/') + Suffix, async (HttpContext context) =>
+        // A handler that takes only the context would count as a request delegate, whose result is dropped.
+        app.MapGet(path, (HttpContext context, CancellationToken token) => AnswerAsync(find(context), token)).Demand(AccessRole.Viewer);
+        app.MapGet(path.TrimEnd('/') + Suffix, async (HttpContext context, CancellationToken _) =>
             await find(context) is { } page ? page.Stream(context) : Results.NoContent()).Demand(AccessRole.Viewer);
     }
 
-    private async Task<IResult> AnswerAsync(HttpContext context)
+    /// <summary>For lists of runs, which do not show steps.</summary>
+    public static bool ChangesARun(RunEvent happened) =>
+        happened.InstanceId == happened.RootInstanceId && happened.ActivityId is null || happened.EventName is "Faulted";
+
+    private static async Task<IResult> AnswerAsync(Task<LivePage?> finding, CancellationToken cancellationToken)
     {
-        var request = context.Request;
-        var body = Html.Of($"""
-            <main id="main" tabindex="-1" data-live="{request.Path.Value!.TrimEnd('/')}{Suffix}{request.QueryString.Value}">
-            <p id="offline" class="notice" hidden>This page may be out of date. Reconnecting…</p>
-            {Html.Each(await RenderAsync(context.RequestAborted), section => section.Render())}
-            </main>
-            <script src="/assets/live.js"></script>
-            """);
-        context.Response.Headers.CacheControl = "no-store";
-        return HtmlPage.Of(context, Title, body.Text);
+        var view = await finding is { } page ? await page.ReadAsync(cancellationToken) : null;
+        return view?.Answer() ?? Message.NotFound();
     }
 
-    private LiveResult Stream(HttpContext context) => new((stream, token) => WriteAsync(stream, context.RequestServices, token));
+    private LiveResult Stream(HttpContext context) => new((stream, token) => WriteAsync(stream, context, token));
 
-    private async Task WriteAsync(EventStream stream, IServiceProvider services, CancellationToken cancellationToken)
+    private async Task WriteAsync(EventStream stream, HttpContext context, CancellationToken cancellationToken)
     {
-        var clock = services.GetRequiredService<TimeProvider>();
-        await using var signal = new RunSignal(services.GetRequiredService<IRunEvents>(), Matters, clock);
-        var sent = new Dictionary<string, Html>(StringComparer.Ordinal);
-        var quiet = TimeSpan.Zero;
-        while (true)
+        var clock = context.RequestServices.GetRequiredService<TimeProvider>();
+        await using var signal = new RunSignal(context.RequestServices.GetRequiredService<IRunEvents>(), Matters, clock);
+        var sent = new Dictionary<string, string>(StringComparer.Ordinal);
+        var written = clock.GetTimestamp();
+        var began = written;
+        while (await ReadAsync(cancellationToken) is { } view)
         {
-            foreach (var section in await RenderAsync(cancellationToken))
+            var sections = await view.RenderSectionsAsync(context);
+            var changed = sections.Where(section => sent.GetValueOrDefault(section.Id) != section.Html).ToList();
+            foreach (var (id, html) in changed)
             {
-                if (sent.TryGetValue(section.Id, out var before) && before == section.Content)
-                    continue;
-                sent[section.Id] = section.Content;
-                quiet = TimeSpan.Zero;
-                await stream.SendAsync("section", null, new { section.Id, html = section.Content.Text }, cancellationToken);
+                sent[id] = html;
+                stream.Add("section", null, new { id, html });
             }
 
-            await Task.Delay(Pause, clock, cancellationToken);
-            quiet += await signal.WaitAsync(Longest, cancellationToken) ? Pause : Pause + Longest;
-            if (quiet < EventStream.Heartbeat)
-                continue;
-            quiet = TimeSpan.Zero;
-            await stream.BeatAsync(cancellationToken);
+            var pause = PauseAfter(clock.GetElapsedTime(began));
+            if (changed.Count > 0 || clock.GetElapsedTime(written) >= EventStream.Heartbeat)
+            {
+                await (changed.Count > 0 ? stream.FlushAsync(cancellationToken) : stream.BeatAsync(cancellationToken));
+                written = clock.GetTimestamp();
+            }
+
+            await Task.Delay(pause, clock, cancellationToken);
+            await signal.WaitAsync(Longest, cancellationToken);
+            began = clock.GetTimestamp();
         }
+
+        await stream.SendAsync("gone", null, new { }, cancellationToken);
     }
 
-    public static IResult Missing(HttpContext context) => HtmlPage.Of(
-        context, "Not found", "<main id=\"main\" tabindex=\"-1\" class=\"message\"><h1>Not found</h1><p>There is nothing at this address. "
-            + "<a href=\"/\">Clusters</a> and <a href=\"/runs\">runs</a> are here.</p></main>", status: StatusCodes.Status404NotFound);
+    private static TimeSpan PauseAfter(TimeSpan rendering) =>
+        TimeSpan.FromTicks(Math.Clamp(rendering.Ticks * PausesPerRendering, Pause.Ticks, Longest.Ticks));
 }

@@ -4,8 +4,8 @@ namespace Masterplan.Host.Pages;
 
 internal static class LoginEndpoints
 {
+    public const string ReturnUrl = "ReturnUrl";
     private const string Home = "/";
-    private const string ReturnUrl = "ReturnUrl";
 
     public static void MapLogin(this IEndpointRouteBuilder app)
     {
@@ -70,23 +70,12 @@ internal static class LoginEndpoints
     /// <summary>Only a path on this host, so that nobody is redirected elsewhere.</summary>
     private static string Target(string? asked) => asked is ['/', not ('/' or '\\'), ..] && !asked.Any(char.IsControl) ? asked : Home;
 
-    private static IResult Form(HttpContext context, string target, string? fault, int status = StatusCodes.Status200OK) => HtmlPage.Of(
-        context,
-        "Log in",
-        $"""
-        <main id="main" class="message">
-          <h1>Log in</h1>
-          <form class="login" method="post" action="/login">
-            <input type="hidden" name="{ReturnUrl}" value="{WebUtility.HtmlEncode(target)}">
-            <label>Name <input name="name" autocomplete="username" required autofocus></label>
-            <label>Password <input name="password" type="password" autocomplete="current-password" required></label>
-            {(fault is null ? "" : $"<p role=\"alert\">{WebUtility.HtmlEncode(fault)}</p>")}
-            <button>Log in</button>
-          </form>
-          {(context.RequestServices.GetService<IdentityProvider>() is { } provider
-              ? $"<p><a href=\"/login/sign-in?{ReturnUrl}={Uri.EscapeDataString(target)}\">Sign in at {WebUtility.HtmlEncode(
-                  provider.Issuer.Host)}</a></p>" : "")}
-        </main>
-        """,
-        status: status);
+    private static IResult Form(HttpContext context, string target, string? fault, int status = StatusCodes.Status200OK)
+    {
+        var provider = context.RequestServices.GetService<IdentityProvider>();
+        return View.Of<LoginPage>(new LoginView(target, fault, provider?.Issuer.Host)).Answer(status);
+    }
 }
+
+/// <summary>The provider is the host name of the identity provider, if there is one.</summary>
+internal sealed record LoginView(string Target, string? Fault, string? Provider);

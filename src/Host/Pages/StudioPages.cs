@@ -9,69 +9,53 @@ internal static class StudioPages
     private const string Definitions = $"{Base}/workflows/definitions";
     private const string Instances = $"{Base}/workflows/instances";
 
+    private const string Missing = "The program was built without npm, which fetches Elsa Studio's elements. "
+        + "Install Node.js with npm, delete the folder `.build`, and start Masterplan again. "
+        + "Runs, the command line and the API work without Studio.";
+
     public static void MapStudio(this IEndpointRouteBuilder app)
     {
         var open = app.MapGroup("").AllowAnonymous();
         open.MapGet(Base, () => Results.Redirect(Definitions));
         var pages = app.MapGroup("").Demand(AccessRole.Viewer);
-        pages.MapGet(Definitions, (HttpContext context, StudioPackage package) =>
-            Page(context, package, "Workflows", "<elsa-workflow-definition-list></elsa-workflow-definition-list>"));
-        pages.MapGet(Definitions + "/{id}/edit", (string id, HttpContext context, StudioPackage package) =>
-            Page(context, package, id, Element("elsa-workflow-definition-editor", "definition-id", id)));
-        pages.MapGet(Instances, (HttpContext context, StudioPackage package) =>
-            Page(context, package, "Runs", "<elsa-workflow-instance-list></elsa-workflow-instance-list>"));
-        pages.MapGet(Instances + "/{id}/view", (string id, HttpContext context, StudioPackage package) =>
-            Page(context, package, $"Run {id}", Element("elsa-workflow-instance-viewer", "instance-id", id)));
+        pages.MapGet(Definitions, (HttpContext context) => Page(context, new(StudioElement.DefinitionList, "Workflows")));
+        pages.MapGet(Definitions + "/{id}/edit", (string id, HttpContext context) => Page(context, new(StudioElement.Editor, id, id)));
+        pages.MapGet(Instances, (HttpContext context) => Page(context, new(StudioElement.InstanceList, "Runs")));
+        pages.MapGet(Instances + "/{id}/view", (string id, HttpContext context) =>
+            Page(context, new(StudioElement.Viewer, $"Run {id}", id)));
         open.MapGet(Base + "/{**path}", (string path, HttpContext context, StudioPackage package) => package.Answer(path, context));
         // The viewer's link to its definition leaves out the base.
-        open.MapGet("/workflows/definitions/{id}/edit", (string id) => Results.Redirect($"{Definitions}/{Uri.EscapeDataString(id)}/edit"));
-        open.MapGet("/workflows/instances/{id}/view", (string id) => Results.Redirect($"{Instances}/{Uri.EscapeDataString(id)}/view"));
+        open.MapGet("/workflows/definitions/{id}/edit", (string id) => Results.Redirect(Editor(id)));
+        open.MapGet("/workflows/instances/{id}/view", (string id) => Results.Redirect(Viewer(id)));
     }
 
-    private static string Element(string name, string attribute, string id) =>
-        $"<{name} {attribute}=\"{WebUtility.HtmlEncode(id)}\"></{name}>";
-
-    private static IResult Page(HttpContext context, StudioPackage package, string title, string element)
+    /// <summary>Studio's viewer opens on the activity, if one is named.</summary>
+    public static string Viewer(string run, string? activity = null)
     {
-        if (!package.IsThere)
-            return HtmlPage.Of(context, "Studio is not installed", Missing, status: StatusCodes.Status503ServiceUnavailable);
-        context.Response.Headers.ContentSecurityPolicy = SecurityHeaders.StudioPolicy;
-        return HtmlPage.Of(context, title, Body(context, title, element), Head);
+        var path = $"{Instances}/{Uri.EscapeDataString(run)}/view";
+        return activity is null ? path : $"{path}?activity={Uri.EscapeDataString(activity)}";
     }
 
-    private const string Missing = """
-        <main id="main" tabindex="-1" class="message">
-          <h1>Studio is not installed</h1>
-          <p>The program was built without npm, which fetches Elsa Studio's elements. Install Node.js with npm,
-          delete the folder <code>.build</code>, and start Masterplan again.</p>
-          <p>Runs, the command line and the API work without.</p>
-        </main>
-        """;
+    public static string Editor(string workflow) => $"{Definitions}/{Uri.EscapeDataString(workflow)}/edit";
 
-    private const string Head = """
-        <base href="/studio/">
-        <link href="_content/MudBlazor/MudBlazor.min.css" rel="stylesheet">
-        <link href="_content/CodeBeam.MudBlazor.Extensions/MudExtensions.min.css" rel="stylesheet">
-        <link href="_content/Radzen.Blazor/css/material-base.css" rel="stylesheet">
-        <link href="_content/Elsa.Studio.Shell/css/shell.css" rel="stylesheet">
-        <link href="Elsa.Studio.Host.CustomElements.styles.css" rel="stylesheet">
-        <link href="/assets/masterplan.css" rel="stylesheet">
-        """;
-
-    private static string Body(HttpContext context, string title, string element) => $"""
-        <elsa-backend-provider
-        remote-endpoint="{context.Request.Scheme}://{WebUtility.HtmlEncode(context.Request.Host.Value)}/elsa/api"></elsa-backend-provider>
-        <main id="main" tabindex="-1" class="studio" aria-busy="true"><h1 class="unseen">{WebUtility.HtmlEncode(title)}</h1><p
-        class="loading" role="status">Loading Studio …</p>{element}</main>
-        <div id="blazor-error-ui" role="alert">Studio met an error. <a href="">Load the page again</a>.</div>
-        <script src="_content/BlazorMonaco/jsInterop.js"></script>
-        <script src="_content/MudBlazor/MudBlazor.min.js"></script>
-        <script src="_content/CodeBeam.MudBlazor.Extensions/MudExtensions.min.js"></script>
-        <script src="_content/Radzen.Blazor/Radzen.Blazor.js"></script>
-        <script src="_framework/blazor.webassembly.js" autostart="false"></script>
-        <script src="/assets/studio.js"></script>
-        """;
+    private static IResult Page(HttpContext context, StudioView view)
+    {
+        if (!context.RequestServices.GetRequiredService<StudioPackage>().IsThere)
+            return new Message("Studio is not installed", Missing).Answer(StatusCodes.Status503ServiceUnavailable);
+        context.Response.Headers.ContentSecurityPolicy = SecurityHeaders.StudioPolicy;
+        return View.Of<StudioPage>(view).Answer();
+    }
 }
+
+internal enum StudioElement
+{
+    DefinitionList,
+    Editor,
+    InstanceList,
+    Viewer,
+}
+
+internal sealed record StudioView(StudioElement Element, string Title, string? Id = null);
 
 internal sealed class StudioPackage
 {

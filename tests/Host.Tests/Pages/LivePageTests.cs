@@ -33,7 +33,7 @@ public sealed class LivePageTests : IAsyncLifetime
         var run = await StartAsync();
         using var answer = await server.Client.SendAsync(await RequestAsync(HttpMethod.Get, $"/runs/{run}/live", AccessRole.Operator), HttpCompletionOption.ResponseHeadersRead, Token);
         using var reader = new StreamReader(await answer.Content.ReadAsStreamAsync(Token));
-        (await HeadAsync(reader)).ShouldContain("under way");
+        (await HeadAsync(reader)).ShouldContain("running");
         await server.Services.GetRequiredService<IWorkflowRuntime>().CancelAsync(run, Token);
         (await HeadAsync(reader)).ShouldContain("cancelled");
     }
@@ -42,7 +42,7 @@ public sealed class LivePageTests : IAsyncLifetime
     public async Task Only_operators_find_buttons_and_what_makes_no_sense_is_said()
     {
         var run = await StartAsync();
-        (await GetAsync($"/runs/{run}")).ShouldNotContain("<button aria-describedby");
+        (await GetAsync($"/runs/{run}")).ShouldNotContain("/pause\"");
         (await GetAsync($"/runs/{run}", AccessRole.Operator)).ShouldContain("/pause\"");
         using var cancelled = await server.Client.SendAsync(await RequestAsync(HttpMethod.Post, $"/runs/{run}/cancel", AccessRole.Operator), Token);
         cancelled.StatusCode.ShouldBe(HttpStatusCode.SeeOther);
@@ -58,6 +58,20 @@ public sealed class LivePageTests : IAsyncLifetime
     {
         await StartAsync("<img src=x>");
         (await GetAsync("/runs")).ShouldContain("&lt;img src=x&gt;");
+    }
+
+    [Fact]
+    public async Task The_stream_of_a_deleted_run_says_that_it_is_gone()
+    {
+        var run = await StartAsync();
+        await server.Services.GetRequiredService<IWorkflowRuntime>().CancelAsync(run, Token);
+        await server.Services.GetRequiredService<IWorkflowRuntime>().WaitAsync(run, Token);
+        var request = await RequestAsync(HttpMethod.Get, $"/runs/{run}/live", AccessRole.Viewer);
+        using var answer = await server.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Token);
+
+        (await server.Services.GetRequiredService<IWorkflowInstances>().DeleteAsync([run], Token)).ShouldBe(1);
+
+        (await answer.Content.ReadAsStringAsync(Token)).ShouldContain("event: gone");
     }
 
     [Theory]

@@ -26,9 +26,15 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     [JsonIgnore]
     public IEnumerable<Incident> Open => Incidents.Where(incident => incident.ResolvedAt is null);
 
-    public static async Task<RunDetail> ReadAsync(IRunHistory history, ChangeLog changes, string run, CancellationToken cancellationToken)
+    public static async Task<RunDetail> ReadAsync(
+        IRunHistory history, ChangeLog changes, string run, CancellationToken cancellationToken) =>
+        Of(await ReadTreeAsync(history, run, cancellationToken), await changes.ListAsync(run, cancellationToken));
+
+    public static Task<RunTree> ReadTreeAsync(IRunHistory history, string run, CancellationToken cancellationToken) =>
+        history.TreeAsync(run, [AttemptFailed, Waiting, MissedResult, Warning], cancellationToken);
+
+    public static RunDetail Of(RunTree tree, IReadOnlyList<string> changes)
     {
-        var tree = await history.TreeAsync(run, [AttemptFailed, Waiting, MissedResult, Warning], cancellationToken);
         var nodes = tree.Instances.ToDictionary(instance => instance.Id, NodeOf, StringComparer.Ordinal);
         var attempts = tree.Journal.Where(entry => entry.EventName != Warning)
             .ToLookup(entry => entry.ActivityInstanceId, entry => entry.Message ?? "", StringComparer.Ordinal);
@@ -40,7 +46,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             [.. tree.Executions.Where(execution => RunStep.IsStep(execution.ActivityType))
                 .Select(execution => Step(execution, nodes[execution.InstanceId], [.. attempts[execution.Id]], due[execution.Id].Min()))],
             tree.Incidents,
-            await changes.ListAsync(run, cancellationToken))
+            changes)
         {
             Root = tree.Instances[0].ParentInstanceId is null ? null : tree.Instances[0].RootInstanceId,
             Blocked = tree.Blocked,
@@ -59,6 +65,12 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     public static string? Input(WorkflowInstance instance, string name) =>
         instance.Input.TryGetValue(name, out var value) && value?.ToString() is { Length: > 0 } text ? text : null;
 
+    /// <summary>The error of the step's last attempt.</summary>
+    public static string? ErrorOf(ActivityExecutionRecord execution) => Text(JournalOf(execution), "Error");
+
+    private static JsonObject? JournalOf(ActivityExecutionRecord execution) =>
+        execution.Payload is null ? null : JsonNode.Parse(execution.Payload) as JsonObject;
+
     private static string? Output(ActivityExecutionRecord execution)
     {
         var values = execution.ActivityType.StartsWith("Masterplan.", StringComparison.Ordinal) ? null
@@ -69,7 +81,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
 
     private static RunStep Step(ActivityExecutionRecord execution, string node, IReadOnlyList<string> attempts, DateTimeOffset? next)
     {
-        var journal = execution.Payload is null ? null : JsonNode.Parse(execution.Payload) as JsonObject;
+        var journal = JournalOf(execution);
         var isUnderWay = execution.Status == ActivityStatus.Running;
         return new RunStep
         {

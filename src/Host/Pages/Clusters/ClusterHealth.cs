@@ -1,0 +1,86 @@
+using Masterplan.Host.Pages.Parts;
+
+namespace Masterplan.Host.Pages.Clusters;
+
+/// <summary>Something that needs attention. Findings with the same title are shown together.</summary>
+public sealed record Finding(Status Title, string? Cluster, string Detail)
+{
+    /// <summary>The page on which to act, if that is not the cluster's.</summary>
+    public (string Label, string Path)? Link { get; init; }
+}
+
+internal static class ClusterHealth
+{
+    public static Status Of(ClusterStatus cluster)
+    {
+        if (cluster.Problem is not null)
+            return Status.Bad("Broken");
+        var isComplete = cluster.Nodes.All(node => node.IsReady);
+        if (isComplete && !Outages(cluster).Any())
+            return Status.Good("Healthy");
+        if (cluster.Run is { } run)
+            return Status.Of(run).Tone == Tone.Busy ? Status.Busy("Changing") : Status.Warn("Incomplete");
+        if (cluster.Nodes.All(node => node.Address is null))
+            return Status.Warn("Not built");
+        return cluster.ApiServer is null ? Status.Bad("Unreachable") : Status.Warn("Degraded");
+    }
+
+    public static Status Of(ClusterNode node, ClusterStatus cluster) => node.State switch
+    {
+        "Ready" => Status.Good(node.State),
+        "not launched" => Status.Pending(node.State),
+        "unknown" or "not registered" => cluster.Run is null ? Status.Warn(node.State) : Status.Pending(node.State),
+        _ => node.IsReady ? Status.Warn(node.State) : Status.Bad(node.State),
+    };
+
+    public static string Readiness(ClusterStatus cluster) => $"{cluster.Nodes.Count(node => node.IsReady)} of {cluster.Nodes.Count}";
+
+    /// <summary>A run takes nodes and etcd members away on purpose, so they only count while there is none.</summary>
+    public static IEnumerable<Finding> Findings(ClusterStatus cluster)
+    {
+        var found = Care(cluster);
+        if (cluster.Problem is not null)
+            found = found.Prepend((Status.Bad("The cluster's records cannot be read"), cluster.Problem));
+        else if (cluster.Run is null)
+            found = Outages(cluster).Concat(found);
+        return found.Select(finding => new Finding(finding.Title, cluster.Cluster, Hints.Apply(finding.Detail)));
+    }
+
+    public static string Expiry(int days) =>
+        days < 0 ? $"The first certificate expired {Plural.Of(-days, "day")} ago." : $"The first expires in {Plural.Of(days, "day")}.";
+
+    private static IEnumerable<(Status Title, string Detail)> Outages(ClusterStatus cluster)
+    {
+        var away = cluster.Nodes.Where(node => !node.IsReady).Select(node => $"{node.Name} ({node.State})").ToList();
+        if (cluster.ApiServer is null && cluster.Nodes.Any(node => node.Address is not null))
+            yield return (Status.Bad("No API server answers"), "Check that the masters are running, and that this host can reach them.");
+        else if (away.Count > 0)
+            yield return (Status.Warn("Nodes are not ready"), Words.Some(away));
+
+        foreach (var etcd in cluster.Etcd)
+        {
+            var summary = $"{etcd.Id}-etcd: {etcd.Summary}";
+            if (!etcd.HasQuorum)
+                yield return (Status.Bad("etcd has no quorum"), summary);
+            else if (etcd.IsNearlyFull)
+                yield return (Status.Warn("etcd is nearly full"), summary);
+            else if (!etcd.AllHealthy)
+                yield return (Status.Warn("etcd members are unhealthy"), summary);
+        }
+    }
+
+    private static IEnumerable<(Status Title, string Detail)> Care(ClusterStatus cluster)
+    {
+        if (cluster.CertificateDays is { } days && CertificateLife.IsShort(days))
+            yield return (days < 0 ? Status.Bad("Certificates have expired") : Status.Warn("Certificates expire soon"), Expiry(days));
+        var overdue = Plural.Of((int)cluster.Backup.OverdueHours, "hour");
+        if (cluster.Backup.IsLate)
+            yield return (Status.Warn("Backups are overdue"), $"The next was due {overdue} ago.");
+        if (cluster.Backup.DescribeCopyFailure() is { } failure)
+            yield return (Status.Bad("Backups are not copied to the bucket"), failure);
+        foreach (var machine in cluster.UnknownMachines)
+            yield return (Status.Warn("An unknown instance has the cluster's label"), machine);
+        foreach (var warning in cluster.Warnings)
+            yield return (Status.Warn("The spec has a warning"), warning);
+    }
+}

@@ -1,0 +1,41 @@
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Pages.Schedules;
+
+namespace Masterplan.Host.Pages.Clusters;
+
+/// <summary>Without a time, the remark says why the work is not scheduled.</summary>
+internal sealed record NextWork(string Name, DateTimeOffset? At, string? Remark = null)
+{
+    /// <summary>Soonest first. The shipped schedules check often, so the time that counts is the one at which the cluster is due.</summary>
+    public static IReadOnlyList<NextWork> Of(ClusterStatus cluster, IReadOnlyList<ScheduleRow> schedules, DateTimeOffset now)
+    {
+        var work = new List<NextWork>();
+        if (cluster.Backup.EveryHours == 0)
+            work.Add(new("Backup", null, "switched off"));
+        else
+            work.Add(Due<BackupOperation>("Backup", cluster.Backup.TakenAt?.AddHours(cluster.Backup.EveryHours) ?? now, schedules));
+        foreach (var window in cluster.Maintenance)
+            work.Add(Due<MaintenanceOperation>($"Reboots of {window.Role}s", window.Opens, schedules));
+        if (cluster.CertificateDays is { } days && cluster.Maintenance is [var masters, ..])
+            work.Add(Due<RenewalOperation>("Certificate renewal", RenewalAt(days, masters, now), schedules));
+        var own = schedules.Where(row => row.Cluster == cluster.Cluster && !row.Line.ServesAll).Select(row => row.Line);
+        work.AddRange(own.Select(line => new NextWork(line.Name, line.NextAt, line.IsPaused ? "paused" : "not due again")));
+        return [.. work.OrderBy(one => one.At ?? DateTimeOffset.MaxValue)];
+    }
+
+    /// <summary>The masters' window is daily. Certificates that are about to expire do not wait for it.</summary>
+    private static DateTimeOffset RenewalAt(int daysLeft, MaintenanceView masters, DateTimeOffset now)
+    {
+        var daysToWait = daysLeft - IssueCertificate.UsualRenewBefore.Days;
+        return daysToWait < 0 ? now : masters.Opens.AddDays(daysToWait);
+    }
+
+    private static NextWork Due<TOperation>(string name, DateTimeOffset due, IReadOnlyList<ScheduleRow> schedules)
+        where TOperation : Operation
+    {
+        var lines = schedules.Select(row => row.Line).Where(line => line.Definition == Operation.Of<TOperation>().Id).ToList();
+        if (lines.Min(line => line.NextAt) is not { } check)
+            return new(name, null, lines.Exists(line => line.IsPaused) ? "paused" : "no schedule");
+        return new(name, due > check ? due : check);
+    }
+}

@@ -1,0 +1,139 @@
+using Masterplan.Host.Clusters.Operations;
+
+namespace Masterplan.Host.Pages.Forms;
+
+/// <summary>Every operation has a form, then a plan, and then starts its run.</summary>
+internal static class OperationPages
+{
+    public const string New = "/clusters/new";
+    public const string Name = "name";
+
+    /// <summary>The names of the plan's two buttons.</summary>
+    public const string Confirmed = "start";
+
+    public const string Back = "back";
+
+    public static void MapOperations(this IEndpointRouteBuilder app)
+    {
+        app.MapGet(New, (Delegate)((HttpContext context) => AskForNewAsync(context, null, []))).Demand(AccessRole.Operator);
+        app.MapPost(New, (Delegate)CreateAsync).Audited("New cluster", AccessRole.Operator);
+        foreach (var operation in Operation.All)
+        {
+            var path = $"/clusters/{{name}}/{operation.Page}";
+            app.MapGet(path, (string name, HttpContext context) => AskAsync(operation, name, context, null, []))
+                .Demand(AccessRole.Operator);
+            app.MapPost(path, (string name, HttpContext context) => ChangeAsync(operation, name, context))
+                .Audited(operation.Label, AccessRole.Operator);
+        }
+    }
+
+    private static async Task<IResult> CreateAsync(HttpContext context)
+    {
+        var form = await ReadAsync(context);
+        var name = form[Name];
+        if (await context.Service<ClusterRegistry>().FindAsync(name, context.RequestAborted) is not null)
+            return await AskForNewAsync(context, form, [$"Cluster '{name}' exists. Choose another name, or change its spec on its page."]);
+        return await SubmitAsync(Operation.Of<BootstrapOperation>(), new(name, "New cluster", IsNew: true), form, context,
+            faults => AskForNewAsync(context, form, faults));
+    }
+
+    private static async Task<IResult> ChangeAsync(Operation operation, string name, HttpContext context)
+    {
+        var form = await ReadAsync(context);
+        return await SubmitAsync(operation, new(name, operation.Label), form, context,
+            faults => AskAsync(operation, name, context, form, faults));
+    }
+
+    private static async Task<IResult> AskForNewAsync(HttpContext context, FormValues? posted, IReadOnlyList<string> faults)
+    {
+        var spec = Filled(FormField.Of(BootstrapOperation.Spec), posted);
+        var view = new FormView(new(posted?[Name] ?? "", "New cluster", IsNew: true), [spec], faults)
+        {
+            Spec = new(spec.Value, null, await context.Service<SpecChoices>().ReadAsync(context.RequestAborted)),
+        };
+        return Show(view);
+    }
+
+    private static async Task<IResult> AskAsync(
+        Operation operation, string name, HttpContext context, FormValues? posted, IReadOnlyList<string> faults)
+    {
+        if (await context.Service<ClusterRegistry>().FindAsync(name, context.RequestAborted) is not { } cluster)
+            return Message.NotFound();
+        try
+        {
+            var fields = await operation.FieldsAsync(new(context.RequestServices, RunInput.Of(name), context.RequestAborted));
+            var view = new FormView(new(name, operation.Label), [.. fields.Select(field => Filled(field, posted))], faults)
+            {
+                About = operation.Summary,
+            };
+            if (view.Fields.FirstOrDefault(field => field.Kind == FieldKind.Spec) is not { } spec)
+                return Show(view);
+            var choices = await context.Service<SpecChoices>().ReadAsync(context.RequestAborted);
+            return Show(view with { Spec = new(spec.Value, cluster.ReadSpec().LastKnown, choices) });
+        }
+        catch (ConfigurationException broken)
+        {
+            var message = new Message($"{operation.Label}: {name}", string.Join(' ', Faults(broken)));
+            return (message with { Link = ("Back to the cluster", $"/clusters/{name}") }).Answer(StatusCodes.Status409Conflict);
+        }
+    }
+
+    private static async Task<IResult> SubmitAsync(Operation operation, FormSubject subject, FormValues form, HttpContext context,
+        Func<IReadOnlyList<string>, Task<IResult>> askAgain)
+    {
+        context.Concerns(subject.Cluster);
+        if (form[Back].Length > 0)
+            return await askAgain([]);
+        try
+        {
+            var plan = await operation.PlanAsync(new(context.RequestServices, RunInput.Of(subject.Cluster), context.RequestAborted), form);
+            var runs = context.Service<ClusterRuns>();
+            await runs.CheckAsync(plan.Operation.Id, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
+            if (!form.IsConfirmed)
+            {
+                AuditTrail.Describe("Only the plan was shown");
+                var losses = await plan.Operation.LossesAsync(new(context.RequestServices, plan.Input, context.RequestAborted));
+                return View.Of<PlanPage>(new PlanView(subject, form, plan, losses)).Answer();
+            }
+
+            var run = await runs.StartAsync(new StartRequest(plan.Operation.Id) { Input = plan.Input.Values }, context.RequestAborted);
+            context.Concerns(subject.Cluster, run);
+            return SeeOther.To($"/runs/{run}", context);
+        }
+        catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
+        {
+            return await askAgain(Faults(exception));
+        }
+    }
+
+    private static async Task<FormValues> ReadAsync(HttpContext context)
+    {
+        var posted = await context.Request.ReadFormAsync(context.RequestAborted);
+        return new(posted, isConfirmed: posted[Confirmed] == "yes");
+    }
+
+    private static FormField Filled(FormField field, FormValues? posted) =>
+        posted is null ? field : field with { Value = posted[field.Name] };
+
+    private static IResult Show(FormView view) =>
+        View.Of<FormPage>(view).Answer(view.Faults.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest);
+
+    private static IReadOnlyList<string> Faults(Exception exception) =>
+        exception is ConfigurationException { Faults: var faults } ? [.. faults.Select(fault => fault.ToString())] : [exception.Message];
+}
+
+public sealed record FormSubject(string Cluster, string Label, bool IsNew = false)
+{
+    public string Title => Cluster.Length == 0 ? Label : $"{Label}: {Cluster}";
+
+    /// <summary>The page from which people come.</summary>
+    public string Origin => IsNew ? "/" : $"/clusters/{Cluster}";
+}
+
+internal sealed record FormView(FormSubject Subject, IReadOnlyList<FormField> Fields, IReadOnlyList<string> Faults)
+{
+    public string? About { get; init; }
+
+    /// <summary>Set if one of the fields is a spec.</summary>
+    public SpecForm? Spec { get; init; }
+}

@@ -1,0 +1,19 @@
+using Masterplan.Host.Pages.Clusters;
+using Masterplan.Host.Pages.Forms;
+using Masterplan.Host.Pages.Runs;
+
+namespace Masterplan.Host.Pages;
+
+internal static class PageServices
+{
+    public static IServiceCollection AddConsole(this IServiceCollection services) => services
+        .AddSingleton<StudioPackage>()
+        .AddSingleton<NamedRuns>()
+        .AddSingleton<RunStarters>()
+        .AddSingleton<RebootWatch>()
+        .AddSingleton<SpecChoices>()
+        .AddSingleton<OverviewReader>()
+        .AddSingleton<ClusterReader>()
+        .AddSingleton<RunListReader>()
+        .AddSingleton<RunReader>();
+}

@@ -1,0 +1,42 @@
+using Masterplan.Host.Pages.Parts;
+
+namespace Masterplan.Host.Pages.Runs;
+
+/// <summary>The steps that a run has executed on one node, or on the cluster as a whole.</summary>
+internal sealed record Lane(string Name, IReadOnlyList<RunStep> Steps, Status Status)
+{
+    /// <summary>The cluster comes first. Shorter names come before longer ones, so that node 2 is before node 10.</summary>
+    public static IReadOnlyList<Lane> Of(RunView view)
+    {
+        var failed = view.Failures.Select(incident => incident.ActivityInstanceId).ToHashSet(StringComparer.Ordinal);
+        var ofRun = RunDetail.NodeOf(view.Instance);
+        var isNamedById = ofRun == view.Instance.DefinitionId;
+        return
+        [
+            .. from step in view.Detail.Steps
+               group step by step.Node into steps
+               orderby steps.Key != ofRun, steps.Key.Length, steps.Key
+               let name = steps.Key == ofRun && isNamedById ? view.Run.Workflow : steps.Key
+               select new Lane(name, [.. steps], StatusOf([.. steps], failed)),
+        ];
+    }
+
+    public static Status StatusOf(RunStep step, DateTimeOffset now) => step switch
+    {
+        { Status: "completed" } => Status.Good(Words.Took((step.CompletedAt ?? now) - step.StartedAt)),
+        { Status: "faulted" } => Status.Bad("failed"),
+        { IsUnderWay: true, Error: not null } => Status.Warn($"retrying for {Words.Took(now - step.StartedAt)}"),
+        { IsUnderWay: true } => Status.Busy($"running for {Words.Took(now - step.StartedAt)}"),
+        _ => Status.Idle("cancelled"),
+    };
+
+    private static Status StatusOf(List<RunStep> steps, HashSet<string> failed)
+    {
+        if (steps.Find(step => failed.Contains(step.Execution)) is { } stopped)
+            return Status.Bad(stopped.Name);
+        if (steps.Find(step => step.IsUnderWay) is { } running)
+            return running.Error is null ? Status.Busy(running.Name) : Status.Warn(running.Name);
+        var isDone = steps.TrueForAll(step => step.Status == "completed");
+        return isDone ? Status.Good(Plural.Of(steps.Count, "step")) : Status.Idle("cancelled");
+    }
+}

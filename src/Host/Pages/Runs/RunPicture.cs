@@ -1,0 +1,173 @@
+using Masterplan.Host.Pages.Parts;
+
+namespace Masterplan.Host.Pages.Runs;
+
+/// <summary>Joins the definitions of a run and its child runs with their executions. Child runs of one step are drawn as one.</summary>
+internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions, IActivityRegistry activities, DateTimeOffset now,
+    CancellationToken cancellationToken)
+{
+    /// <summary>The runtime gives every workflow this node id.</summary>
+    private const string WorkflowNode = "Workflow1";
+
+    /// <summary>A workflow may start itself.</summary>
+    private const int DeepestWorkflow = 5;
+
+    private static readonly Status Failed = Status.Bad("failed");
+    private static readonly Status Retrying = Status.Warn("retrying");
+    private static readonly Status Running = Status.Busy("running");
+    private static readonly Status Done = Status.Good("done");
+    private static readonly Status Skipped = Status.Idle("skipped");
+    private static readonly Status Cancelled = Status.Idle("cancelled");
+    private static readonly Status NotRun = Status.Idle("not run");
+    private static readonly Status Pending = Status.Pending("pending");
+
+    /// <summary>Of several executions, the one that comes first here decides the state of the step.</summary>
+    private static readonly Status[] Urgency = [Failed, Retrying, Running, Cancelled, Done, Skipped];
+
+    private readonly ILookup<string, ActivityExecutionRecord> _executions = tree.Executions.ToLookup(execution => execution.NodeId);
+    private readonly ILookup<string, Incident> _incidents = tree.Incidents.ToLookup(incident => incident.ActivityInstanceId);
+
+    public async Task<IReadOnlyList<PictureStep>> DrawAsync()
+    {
+        var run = tree.Instances[0];
+        var definition = await definitions.FindByVersionIdAsync(run.DefinitionVersionId, cancellationToken);
+        return await WorkflowAsync(definition, new("step", WorkflowNode, [run.Id], run.FinishedAt is not null, []));
+    }
+
+    private async Task<IReadOnlyList<PictureStep>> WorkflowAsync(WorkflowDefinition? definition, Place place)
+    {
+        if (definition?.Document["root"] is not JsonObject root || place.Workflows.Count >= DeepestWorkflow)
+            return [];
+        place = place with { Workflows = [.. place.Workflows, definition.DefinitionId] };
+        return StepGraph.TypeOf(root) is "Elsa.Flowchart" or "Elsa.Sequence"
+            ? await ContainerAsync(root, place.Inside(root))
+            : [await StepAsync(root, place)];
+    }
+
+    private async Task<IReadOnlyList<PictureStep>> ContainerAsync(JsonObject container, Place place)
+    {
+        var graph = StepGraph.Of(container, (activity, isFirst) => IsRouting(activity, isFirst) && !HasFailed(activity, place));
+        var steps = new List<PictureStep>();
+        foreach (var activity in graph.Steps)
+            steps.Add(await StepAsync(activity, place));
+        return PictureStep.Arrange(steps, graph.Next);
+    }
+
+    private async Task<PictureStep> StepAsync(JsonObject activity, Place outer)
+    {
+        var executions = ExecutionsOf(activity, outer);
+        var status = StatusOf(executions, outer);
+        var children = ChildrenOf(activity, executions, outer);
+        var place = outer.Inside(activity) with { IsOver = status.Tone is Tone.Good or Tone.Idle || outer.IsOver };
+        var step = new PictureStep(place.Key, NameOf(activity), status)
+        {
+            Kind = StepGraph.TypeOf(activity) is "Elsa.FlowDecision" or "Elsa.FlowSwitch" ? StepKind.Decision : StepKind.Work,
+            Count = children.Count > 0 ? CountOf(children) : CountOf(executions, outer),
+            Took = executions.Count == 0 ? null : executions.Max(one => one.CompletedAt ?? now) - executions.Min(one => one.StartedAt),
+            Inner = await InnerAsync(activity, children, place),
+        };
+
+        // A loop around one step says nothing that the step does not.
+        if (step.Inner is [var body] && activity.ContainsKey("body"))
+            step = step with { Count = body.Count, Inner = body.Inner, Status = body.Status == Failed ? Failed : status };
+        var hasFailed = status == Running && step.Inner.Any(inner => inner.Status == Failed);
+        return hasFailed ? step with { Status = Failed } : step;
+    }
+
+    private async Task<IReadOnlyList<PictureStep>> InnerAsync(JsonObject activity, List<WorkflowInstance> children, Place place)
+    {
+        if (children is [var first, ..])
+        {
+            var isOver = place.IsOver && children.TrueForAll(child => child.FinishedAt is not null);
+            var ofChildren = new Place(place.Key, WorkflowNode, [.. children.Select(child => child.Id)], isOver, place.Workflows);
+            return await WorkflowAsync(await definitions.FindByVersionIdAsync(first.DefinitionVersionId, cancellationToken), ofChildren);
+        }
+
+        if (await definitions.FindEmbeddedAsync(activity, cancellationToken) is { } embedded)
+            return await WorkflowAsync(embedded, place with { Node = $"{place.Node}:{WorkflowNode}" });
+        if (StartedWorkflow(activity) is not { } workflow)
+            return await ContainerAsync(activity, place);
+        if (place.IsOver || place.Workflows.Contains(workflow))
+            return [];
+        var published = await definitions.FindAsync(workflow, VersionOptions.Published, cancellationToken);
+        return await WorkflowAsync(published, place with { Instances = [] });
+    }
+
+    private List<ActivityExecutionRecord> ExecutionsOf(JsonObject activity, Place place) =>
+        [.. _executions[place.Inside(activity).Node].Where(execution => place.Instances.Contains(execution.InstanceId))];
+
+    /// <summary>A child run knows its step only if the step waits for it.</summary>
+    private List<WorkflowInstance> ChildrenOf(JsonObject activity, List<ActivityExecutionRecord> executions, Place place)
+    {
+        if (executions.Count == 0)
+            return [];
+        var ids = executions.Select(execution => execution.Id).ToHashSet(StringComparer.Ordinal);
+        var workflow = StartedWorkflow(activity);
+        var children = tree.Instances.Where(child => child.ParentInstanceId is { } parent && place.Instances.Contains(parent));
+        return [.. children.Where(child => child.ParentActivityInstanceId is { } id ? ids.Contains(id) : child.DefinitionId == workflow)];
+    }
+
+    private Status StatusOf(List<ActivityExecutionRecord> executions, Place place)
+    {
+        if (executions.Count == 0)
+            return place.IsOver ? NotRun : Pending;
+        var status = executions.Select(StatusOf).MinBy(one => Array.IndexOf(Urgency, one))!;
+        var waitsForOthers = !place.IsOver && executions.Count < place.Instances.Count;
+        return status == Done && waitsForOthers ? Pending : status;
+    }
+
+    private Status StatusOf(ActivityExecutionRecord execution) => (execution.Status, _incidents[execution.Id].LastOrDefault()) switch
+    {
+        (_, { Resolution: "Skipped" }) => Skipped,
+        (_, { ResolvedAt: null }) => Failed,
+        (ActivityStatus.Completed, _) => Done,
+        (ActivityStatus.Canceled, _) => Cancelled,
+        (ActivityStatus.Faulted, { Resolution: "Retried" }) => Running,
+        (ActivityStatus.Faulted, _) => Failed,
+        _ => RunDetail.ErrorOf(execution) is null ? Running : Retrying,
+    };
+
+    private bool HasFailed(JsonObject activity, Place place) => ExecutionsOf(activity, place).Exists(one => StatusOf(one) == Failed);
+
+    private string NameOf(JsonObject activity)
+    {
+        var type = StepGraph.TypeOf(activity);
+        return StepGraph.DisplayText(activity) ?? activities.Find(type)?.DisplayName ?? type;
+    }
+
+    /// <summary>The rail shows what these activities do.</summary>
+    private static bool IsRouting(JsonObject activity, bool isFirst) => StepGraph.TypeOf(activity) switch
+    {
+        "Elsa.Start" or "Elsa.End" or "Elsa.FlowFork" or "Elsa.FlowJoin" => true,
+        "Elsa.HttpEndpoint" or "Elsa.Cron" or "Elsa.Timer" or "Elsa.StartAt" => isFirst,
+        _ => false,
+    };
+
+    private static string? StartedWorkflow(JsonObject activity) => StepGraph.Literal(activity, "workflowDefinitionId");
+
+    private static string? CountOf(List<WorkflowInstance> children) =>
+        CountOf(children.Count(child => child.SubStatus == WorkflowSubStatus.Finished), children.Count);
+
+    private static string? CountOf(List<ActivityExecutionRecord> executions, Place place)
+    {
+        var expected = place.IsOver || executions.Count == 0 ? executions.Count : Math.Max(executions.Count, place.Instances.Count);
+        return CountOf(executions.Count(execution => execution.Status == ActivityStatus.Completed), expected);
+    }
+
+    private static string? CountOf(int done, int all)
+    {
+        if (all <= 1)
+            return null;
+        return done == all ? $"× {all}" : $"{done} of {all}";
+    }
+
+    /// <summary>A container as the instances execute it. Once it is over, steps without an execution will get none.</summary>
+    private sealed record Place(string Key, string Node, HashSet<string> Instances, bool IsOver, IReadOnlyList<string> Workflows)
+    {
+        public Place Inside(JsonObject activity)
+        {
+            var id = StepGraph.IdOf(activity);
+            return this with { Key = $"{Key}-{Uri.EscapeDataString(id)}", Node = $"{Node}:{id}" };
+        }
+    }
+}

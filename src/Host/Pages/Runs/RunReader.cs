@@ -1,0 +1,104 @@
+using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Activities.Scheduling;
+
+namespace Masterplan.Host.Pages.Runs;
+
+internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, DateTimeOffset Now)
+{
+    /// <summary>The host adds these to a run's inputs. A request's headers may also contain secrets.</summary>
+    private static readonly string[] NotGiven = [HttpRequestData.InputKey, ScheduleFiring.InputKey, "Run"];
+
+    public required string? Starter { get; init; }
+
+    /// <summary>False if the cluster has been torn down, or is not stored yet.</summary>
+    public required bool HasCluster { get; init; }
+
+    public required IReadOnlyList<PictureStep> Picture { get; init; }
+
+    public required IReadOnlyList<WorkflowInstance> Webhooks { get; init; }
+
+    public WorkflowInstance Instance => Tree.Instances[0];
+
+    public int StepsDone => Detail.Steps.Count(step => step.Status == "completed");
+
+    public IReadOnlyList<(string Name, string Value)> Inputs =>
+    [
+        .. from name in Instance.Input.Keys.Except(NotGiven)
+           let text = Text(Instance.Input[name])
+           where !string.IsNullOrWhiteSpace(text)
+           select (name, text),
+    ];
+
+    /// <summary>The incidents that have stopped the run. A parent's incident only repeats its child's, so it comes last.</summary>
+    public IReadOnlyList<Incident> Failures
+    {
+        get
+        {
+            var stopping = Detail.Incidents.Where(incident => incident.Resolution is not ("Retried" or "Skipped"));
+            var failures = Detail.Run.Status == "failed" ? stopping : Detail.Open;
+            return [.. failures.OrderBy(incident => incident.ExceptionType == typeof(ChildFailedException).FullName)];
+        }
+    }
+
+    public string StudioPath =>
+        Failures is [var first, ..] ? StudioPages.Viewer(first.InstanceId, first.ActivityId) : StudioPages.Viewer(Run.Id);
+
+    /// <summary>Null for a step that concerns no single node.</summary>
+    public string? NodeOf(Incident incident) =>
+        RunDetail.Input(Tree.Instances.First(instance => instance.Id == incident.InstanceId), "Node");
+
+    private static string Text(object? value) => value switch
+    {
+        null => "",
+        string text => text,
+        _ => RuntimeJson.Serialize(value),
+    };
+}
+
+internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitions definitions, IActivityRegistry activities,
+    IRunHistory history, ChangeLog changes, ClusterRegistry registry, RunClouds clouds, NamedRuns names, RunStarters starters,
+    TimeProvider clock)
+{
+    public async Task<LivePage?> FindAsync(string id, CancellationToken cancellationToken)
+    {
+        if (await instances.FindAsync(id, cancellationToken) is not { } run)
+            return null;
+        var starter = await starters.FindAsync(run, cancellationToken);
+        return new(token => ReadAsync(id, starter, token), happened => Concerns(run, happened));
+    }
+
+    private static bool Concerns(WorkflowInstance run, RunEvent happened) =>
+        happened.RootInstanceId == run.RootInstanceId
+            || happened.DefinitionId == RunWebhooks.DefinitionId && happened.CorrelationId == run.Id;
+
+    private async Task<View?> ReadAsync(string id, string? starter, CancellationToken cancellationToken)
+    {
+        if (await FindTreeAsync(id, cancellationToken) is not { } tree)
+            return null;
+        var now = clock.GetUtcNow();
+        var detail = RunDetail.Of(tree, await changes.ListAsync(id, cancellationToken));
+        var run = await names.NameAsync(await clouds.CompleteAsync(detail.Run, cancellationToken), cancellationToken);
+        if (run.Cluster is null && detail.Root is not null)
+            run = run with { Cluster = RunDetail.Input(tree.Instances[0], "Cluster") };
+        var webhooks = new InstanceFilter { DefinitionId = RunWebhooks.DefinitionId, CorrelationId = id, Ascending = true };
+        return View.Of<RunPage>(new RunView(run, detail, tree, now)
+        {
+            Starter = starter,
+            HasCluster = run.Cluster is not null && await registry.FindAsync(run.Cluster, cancellationToken) is not null,
+            Picture = await new RunPicture(tree, definitions, activities, now, cancellationToken).DrawAsync(),
+            Webhooks = (await instances.ListAsync(webhooks, cancellationToken)).Items,
+        });
+    }
+
+    private async Task<RunTree?> FindTreeAsync(string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RunDetail.ReadTreeAsync(history, id, cancellationToken);
+        }
+        catch (RunNotFoundException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
+
+namespace Masterplan.Host.Pages;
+
+/// <summary>Shows how an edited workflow differs from the shipped one, and lets an admin choose.</summary>
+internal static class ShippedWorkflowEndpoints
+{
+    public const string Base = "/shipped-workflows";
+
+    public static void MapShippedWorkflowPage(this IEndpointRouteBuilder app)
+    {
+        app.MapGet(Base + "/{id}", (string id, HttpContext context) => ShowAsync(id, context, fault: null)).Demand(AccessRole.Viewer);
+        app.MapPost(Base + "/{id}/take", (string id, HttpContext context, ShippedWorkflows shipped) =>
+            ChooseAsync(id, context, shipped, shipped.TakeAsync)).AuditedWithId(WorkflowEndpoints.Take);
+        app.MapPost(Base + "/{id}/keep", (string id, HttpContext context, ShippedWorkflows shipped) =>
+            ChooseAsync(id, context, shipped, shipped.KeepAsync)).AuditedWithId(WorkflowEndpoints.Keep);
+    }
+
+    private static async Task<IResult> ChooseAsync(
+        string id, HttpContext context, ShippedWorkflows shipped, Func<string, CancellationToken, Task> choose)
+    {
+        if (!shipped.Has(id))
+            return Message.NotFound();
+        try
+        {
+            await choose(id, context.RequestAborted);
+        }
+        catch (DefinitionException exception)
+        {
+            return await ShowAsync(id, context, exception.Message);
+        }
+
+        return SeeOther.To($"{Base}/{id}", context);
+    }
+
+    private static async Task<IResult> ShowAsync(string id, HttpContext context, string? fault)
+    {
+        var shipped = context.RequestServices.GetRequiredService<ShippedWorkflows>();
+        if (!shipped.Has(id))
+            return Message.NotFound();
+        var registry = context.RequestServices.GetRequiredService<IActivityRegistry>();
+        var difference = WorkflowDifference.Of(await shipped.CompareAsync(id), registry);
+        var status = fault is null ? StatusCodes.Status200OK : StatusCodes.Status409Conflict;
+        return View.Of<ShippedWorkflowPage>(new ShippedWorkflowView(difference, fault)).Answer(status);
+    }
+}
+
+internal sealed record ShippedWorkflowView(WorkflowDifference Difference, string? Fault);

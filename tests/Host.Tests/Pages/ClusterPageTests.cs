@@ -1,0 +1,62 @@
+using System.Net;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
+using Masterplan.Host.Tests.Web;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Host.Tests.Pages;
+
+public sealed class ClusterPageTests(SharedServer shared) : IClassFixture<SharedServer>
+{
+    private const string WithPool = "masters: {count: 1}\nworkers: {count: 1}\nworkerPools: [{name: gpu, count: 2, diskGib: 77}]\n";
+
+    private TestServer Server => shared.Server;
+
+    [Fact]
+    public async Task Nodes_are_listed_by_pool_and_counts_have_the_right_plural()
+    {
+        await StoreAsync("pools", WithPool);
+
+        var text = (await Server.PageAsync("/clusters/pools")).Text();
+
+        text.ShouldContain("1 master, 3 workers");
+        text.ShouldMatch("Masters .* pools-master-1 .* Workers .* pools-worker-1 .* Pool gpu 0 of 2 ready .* pools-gpu-1 .* pools-gpu-2");
+        text.ShouldMatch(@"Cost a month CHF \d+");
+    }
+
+    [Fact]
+    public async Task Only_operators_see_the_spec_and_the_actions_and_only_admins_the_kubeconfig()
+    {
+        await StoreAsync("roles", WithPool);
+        string[] parts = ["diskGib: 77", "/clusters/roles/teardown", "/api/clusters/roles/kubeconfig"];
+
+        foreach (var (role, count) in new[] { (AccessRole.Viewer, 0), (AccessRole.Operator, 2), (AccessRole.Admin, 3) })
+        {
+            var page = await Server.PageAsync("/clusters/roles", role);
+            parts.Where(page.Contains).ShouldBe(parts.Take(count));
+        }
+    }
+
+    [Fact]
+    public async Task The_first_page_has_a_row_for_each_of_thirty_clusters_and_names_a_common_problem_once()
+    {
+        await using var server = await TestServer.StartAsync();
+        for (var number = 1; number <= 30; number++)
+            await server.Services.GetRequiredService<ClusterRegistry>().AcceptAsync($"c{number}", "", TestContext.Current.CancellationToken);
+
+        var page = await server.PageAsync("/");
+
+        (page.Split("<tr id=\"cluster-").Length - 1).ShouldBe(30);
+        (page.Text().Split("Nodes are not ready").Length - 1).ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task An_unknown_cluster_is_not_found()
+    {
+        using var answer = await Server.SendAsync(HttpMethod.Get, "/clusters/none", token: await Server.TokenAsync(AccessRole.Viewer));
+        answer.StatusCode.ShouldBe(HttpStatusCode.NotFound);
+    }
+
+    private Task StoreAsync(string name, string yaml) =>
+        Server.Services.GetRequiredService<ClusterRegistry>().AcceptAsync(name, yaml, TestContext.Current.CancellationToken);
+}

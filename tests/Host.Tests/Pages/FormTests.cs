@@ -1,0 +1,81 @@
+using System.Net;
+using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Pages.Forms;
+using Masterplan.Host.Tests.Web;
+using Microsoft.AspNetCore.Http;
+
+namespace Masterplan.Host.Tests.Pages;
+
+public sealed class FormTests
+{
+    private static readonly Dictionary<string, IReadOnlyList<SpecChoice>> NoChoices = [];
+
+    [Fact]
+    public async Task A_new_cluster_has_lists_and_switches_and_keeps_its_values_through_a_fault_and_the_plan()
+    {
+        await using var server = await TestServer.StartWithCloudAsync();
+        var form = await server.PageAsync("/clusters/new", AccessRole.Operator);
+        foreach (var option in new[] { "de-fra-1", "standard.huge", "v1.37.1" })
+            form.ShouldContain($"<option value=\"{option}\"");
+        form.ShouldContain("role=\"switch\" checked data-path=\"addOns.volumes\"");
+
+        var refused = await server.SubmitAsync("/clusters/new", AccessRole.Operator, ("name", "web"), ("value", "masters: {count: 2}"));
+        refused.Status.ShouldBe(HttpStatusCode.BadRequest);
+        refused.Page.ShouldContain("<option value=\"2\" selected");
+
+        (string, string)[] fields = [("name", "web"), ("value", "zone: de-fra-1\nmasters: {count: 1}\nworkers: {count: 1}")];
+        var plan = (await server.SubmitAsync("/clusters/new", AccessRole.Operator, fields)).Page.Text();
+        plan.ShouldMatch("1 master, 1 worker .* cloud resources to create.* create instance web-master-1, web-worker-1");
+
+        var back = await server.SubmitAsync("/clusters/new", AccessRole.Operator, [.. fields, ("back", "yes")]);
+        back.Page.ShouldContain("<option value=\"de-fra-1\" selected");
+    }
+
+    [Fact]
+    public void Losses_come_first_in_a_plan_and_deletions_before_other_changes()
+    {
+        var preview = new BootstrapPreview("demo", "ch-gva-2", "v1.36.5", 1, 1, [], [])
+        {
+            Losses = ["The disk of demo-worker-1."],
+            Warnings = ["A warning."],
+            Steps = [new(null, PlannedStep.Change, "api", "Labelling"), new("demo-worker-1", PlannedStep.Delete, "api", "Deleting")],
+        };
+        var plan = new OperationPlan(Operation.Of<BootstrapOperation>(), RunInput.Of("demo"), ["An effect.", "Loss: A pod."])
+        {
+            Preview = preview,
+        };
+
+        var groups = new PlanView(new("demo", "Change spec"), new(FormCollection.Empty, isConfirmed: false), plan, []).Groups;
+
+        groups.Select(group => group.Title).ShouldBe(["Losses", "Warnings", "Changes"]);
+        groups[0].Sentences.ShouldBe(["The disk of demo-worker-1.", "A pod."]);
+        groups[2].Rows.Select(row => row.Action).ShouldBe([PlannedStep.Delete, PlannedStep.Change]);
+    }
+
+    [Fact]
+    public void Controls_show_what_is_written_in_any_spelling_and_lock_what_cannot_change()
+    {
+        var yaml = "workers: {disk_gib: 20, labels: {tier: 'a b'}}\nworkerPools: [{name: gpu}]";
+        var form = new SpecForm(yaml, new ClusterSpec { Zone = "at-vie-1" }, NoChoices);
+
+        var controls = form.MainGroups.SelectMany(group => group.Controls).ToDictionary(control => control.Path);
+        controls["workers.diskGib"].Value.ShouldBe("20");
+        controls["workers.labels"].Value.ShouldBe("tier=a b");
+        (controls["zone"].Value, controls["zone"].IsLocked).ShouldBe(("at-vie-1", true));
+        form.Pools.ShouldHaveSingleItem().Controls[0].Value.ShouldBe("gpu");
+    }
+
+    [Theory]
+    [InlineData("masters: [")]
+    [InlineData("a: &a {count: 1}\nmasters: *a")]
+    [InlineData("zone: a\nzone: b")]
+    [InlineData("zone: a\n---\nzone: b")]
+    [InlineData("zone: !!str 1")]
+    [InlineData("[[[[[[[[[[[[[[[[[[[[")]
+    [InlineData("just words")]
+    public void Yaml_that_the_fields_cannot_write_again_is_left_alone(string yaml) => new SpecForm(yaml, null, NoChoices).Written.ShouldBeNull();
+}

@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
+using Masterplan.Host.Tests.Web;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Host.Tests.Pages;
+
+public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServer>
+{
+    private const string Child = """
+        {"definitionId":"child","name":"Check the node","options":{"incidentStrategyType":"ContinueWithIncidentsStrategy"},
+         "root":{"id":"steps","type":"Elsa.Sequence","version":1,"activities":[
+          {"id":"Greet","type":"Elsa.WriteLine","version":1,"metadata":{"displayText":"Say hello"},
+           "text":{"typeName":"String","expression":{"type":"Literal","value":"Hello"}}},
+          {"id":"Break","type":"Elsa.WriteLine","version":1,"metadata":{"displayText":"Read the disk"},
+           "text":{"typeName":"String","expression":{"type":"JavaScript","value":"missing.disk"}}},
+          {"id":"Leave","type":"Elsa.WriteLine","version":1,"metadata":{"displayText":"Say goodbye"},
+           "text":{"typeName":"String","expression":{"type":"Literal","value":"Goodbye"}}}]}}
+        """;
+
+    private const string Parent = """
+        {"definitionId":"0bc11d45ce51969d","name":"Nightly check",
+         "inputs":[{"name":"Cluster","type":"String"},{"name":"Depth","type":"Int32"},{"name":"Spec","type":"String"}],
+         "root":{"id":"flow","type":"Elsa.Flowchart","version":1,"connections":[],"activities":[
+          {"id":"Call","type":"Elsa.ExecuteWorkflow","version":1,"metadata":{"displayText":"Check every node"},
+           "workflowDefinitionId":{"typeName":"String","expression":{"type":"Literal","value":"child"}},
+           "waitForCompletion":{"typeName":"Boolean","expression":{"type":"Literal","value":true}}}]}}
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private TestServer Server => shared.Server;
+
+    [Fact]
+    public async Task A_failure_in_a_child_run_is_shown_with_its_cause_and_leads_to_that_step_in_Studio()
+    {
+        var run = await SuspendAsync("first");
+        var incident = (await Server.Services.GetRequiredService<IWorkflowInstances>().IncidentsAsync(run, cancellationToken: Token))[0];
+
+        var page = await Server.PageAsync($"/runs/{run}");
+
+        incident.InstanceId.ShouldNotBe(run);
+        page.ShouldContain($"href=\"/studio/workflows/instances/{incident.InstanceId}/view?activity=Break\">Follow it in Studio");
+        page.Text().ShouldMatch("Read the disk failed .* Cause .*missing.* Remedy Correct the expression");
+    }
+
+    [Fact]
+    public async Task The_picture_has_the_state_of_each_step_of_a_child_workflow()
+    {
+        var text = (await Server.PageAsync($"/runs/{await SuspendAsync("second")}")).Text();
+
+        text.ShouldContain("Check every node done: Say hello failed: Read the disk pending: Say goodbye failed");
+    }
+
+    [Fact]
+    public async Task The_page_names_who_started_the_run_and_not_who_steered_it()
+    {
+        var run = await SuspendAsync("third");
+        await Server.SubmitAsync($"/runs/{run}/pause", AccessRole.Admin);
+
+        var text = (await Server.PageAsync($"/runs/{run}")).Text();
+
+        text.ShouldContain("Started by Operator");
+        text.ShouldContain("Cluster third Depth 3");
+    }
+
+    [Fact]
+    public async Task Viewers_do_not_see_the_spec_among_the_inputs()
+    {
+        var run = await SuspendAsync("fourth");
+
+        (await Server.PageAsync($"/runs/{run}")).ShouldNotContain("ch-dk-2");
+        (await Server.PageAsync($"/runs/{run}", AccessRole.Operator)).ShouldContain("ch-dk-2");
+    }
+
+    [Fact]
+    public async Task An_own_workflow_appears_by_its_name_and_cluster()
+    {
+        await Server.Services.GetRequiredService<ClusterRegistry>().AcceptAsync("fifth", "", Token);
+        await SuspendAsync("fifth");
+
+        (await Server.PageAsync("/runs")).Text().ShouldContain("Nightly check fifth");
+        (await Server.PageAsync("/clusters/fifth")).Text().ShouldContain("Nightly check suspended");
+        var first = (await Server.PageAsync("/")).Text();
+        first.ShouldContain("Nightly check is suspended at 'Read the disk'");
+        first.ShouldNotContain("0bc11d45ce51969d");
+    }
+
+    private async Task<string> SuspendAsync(string cluster)
+    {
+        var definitions = Server.Services.GetRequiredService<IWorkflowDefinitions>();
+        await definitions.ImportAsync(Child, Token);
+        await definitions.ImportAsync(Parent, Token);
+        var body = $$$"""{"input":{"Cluster":"{{{cluster}}}","Depth":3,"Spec":"zone: ch-dk-2"}}""";
+        using var answer = await Server.SendAsync(
+            HttpMethod.Post, "/elsa/api/workflow-definitions/0bc11d45ce51969d/dispatch", body, await Server.TokenAsync(AccessRole.Operator));
+        var run = (string)JsonNode.Parse(await answer.Content.ReadAsStringAsync(Token))!["workflowInstanceId"]!;
+        await Server.Services.GetRequiredService<IWorkflowRuntime>().WaitAsync(run, Token);
+        return run;
+    }
+}
