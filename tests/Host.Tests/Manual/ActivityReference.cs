@@ -54,7 +54,13 @@ internal static class ActivityReference
 
     private static string[] Row(InputDescriptor input)
     {
-        var standard = input.DefaultValue is null or "" or false ? null : $"Default: `{input.DefaultValue}`.";
+        var standard = input.DefaultValue switch
+        {
+            null or "" or false => null,
+            true => "Default: `true`.",
+            Array items => $"Default: `[{string.Join(", ", items.Cast<object>())}]`.",
+            var value => $"Default: `{value}`.",
+        };
         var description = Markdown.Sentences(input.Description, input.IsRequired ? "Required." : null, standard);
         return [Markdown.Code(input.JsonName), NameOf(input.Type), description];
     }
