@@ -20,7 +20,7 @@ public sealed class DefinitionsTests(Chromium chromium) : BrowserTests
         await list.NextAsync();
         await list.PlaceIsAsync($"11-20 of {all}");
         await list.RowsAreAsync(10);
-        await list.SearchAsync("teardown");
+        await list.SearchAsync("cluster-teardown");
         await list.PlaceIsAsync("1-1 of 1");
         await list.Row("cluster-teardown").ClickAsync();
         await window.Page.WaitForURLAsync($"**{Address}/cluster-teardown/edit");

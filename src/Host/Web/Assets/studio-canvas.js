@@ -24,9 +24,9 @@ const visibleSize = ({ container }) => {
   return { width: canvas.width, height: Math.min(canvas.bottom, pane.bottom) - canvas.top };
 };
 
-// Studio measures each step after it has drawn it.
-const untilMeasured = async graph => {
-  for (let before, still = 0; still < 5 && graph.container.isConnected;) {
+// Studio draws a few steps at a time.
+const untilDrawn = async graph => {
+  for (let before, still = 0; still < 2 && graph.container.isConnected;) {
     await nextFrame();
     const isDrawn = graph.container.querySelectorAll('.x6-node .activity-label').length >= graph.getNodes().length;
     const area = isDrawn && JSON.stringify([areaOf(graph), visibleSize(graph)]);
@@ -36,6 +36,8 @@ const untilMeasured = async graph => {
 };
 
 const fit = graph => {
+  for (const edge of graph.getEdges())
+    graph.findViewByCell(edge)?.update();
   const area = areaOf(graph);
   const { width, height } = visibleSize(graph);
   const scale = Math.max(smallestScale, Math.min(1, width / area.width, height / area.height));
@@ -43,6 +45,10 @@ const fit = graph => {
   const top = Math.max(0, (height - scale * area.height) / 2);
   graph.scale(scale, scale);
   graph.translate(left - scale * area.x, top - scale * area.y);
+  const selected = graph.getCellsBBox(graph.getSelectedCells());
+  const { right, bottom, center } = selected ? graph.localToGraph(selected) : {};
+  if (right > width || bottom > height)
+    graph.translateBy(width / 2 - center.x, height / 2 - center.y);
 };
 
 // Ways from the right of one step to the left of another, the simplest first. A lane runs above or below the target's row.
@@ -94,13 +100,8 @@ const contains = (value, id) =>
 const selectNamedStep = graph => {
   const id = new URLSearchParams(location.search).get('activity');
   const node = id && (graph.getCellById(id) ?? graph.getNodes().find(candidate => contains(candidate.getData(), id)));
-  if (!node)
-    return;
-  graph.resetSelection(node);
-  const { width, height } = visibleSize(graph);
-  const { right, bottom } = graph.localToGraph(node.getBBox());
-  if (right > width || bottom > height)
-    graph.centerCell(node);
+  if (node)
+    graph.resetSelection(node);
 };
 
 const childOf = activity => {
@@ -122,13 +123,11 @@ const offerChild = graph => {
 
 const place = async graph => {
   delete main.dataset.placed;
-  await untilMeasured(graph);
+  await untilDrawn(graph);
   if (!graph.container.isConnected || graph.getNodes().length === 0)
     return;
-  for (const edge of graph.getEdges())
-    graph.findViewByCell(edge)?.update();
-  fit(graph);
   selectNamedStep(graph);
+  fit(graph);
   main.dataset.placed = '';
 };
 
@@ -141,11 +140,31 @@ const widen = container => {
   pane.parentElement.lastElementChild.style.flexBasis = '26%';
 };
 
+// Steps get their sizes after they are drawn, and the window may change. The view follows until the user has touched it.
+const keepFitted = graph => {
+  let isDue = false;
+  const refit = async () => {
+    if (isDue)
+      return;
+    isDue = true;
+    await untilDrawn(graph);
+    isDue = false;
+    if (graph.container.isConnected && graph.getNodes().length > 0)
+      fit(graph);
+  };
+  const events = ['node:change:size', 'resize'];
+  for (const name of events)
+    graph.on(name, refit);
+  for (const touch of ['pointerdown', 'wheel', 'drop'])
+    graph.container.parentElement.addEventListener(touch, () => events.forEach(name => graph.off(name, refit)), { capture: true, once: true });
+};
+
 const stepsOf = cells => cells.filter(cell => cell.isNode()).map(cell => cell.id).sort().join();
 
 const adopt = graph => {
   widen(graph.container);
   route(graph);
+  keepFitted(graph);
   graph.on('selection:changed', () => offerChild(graph));
   // Studio loads a drawing again after some edits. The view moves only if it loads other steps, as for the body of a loop.
   graph.model.on('reseted', ({ previous, current }) => {
