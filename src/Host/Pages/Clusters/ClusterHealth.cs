@@ -13,16 +13,15 @@ internal static class ClusterHealth
 {
     public static Status Of(ClusterStatus cluster)
     {
-        if (cluster.Problem is not null)
-            return Status.Bad("Broken");
-        var isComplete = cluster.Nodes.All(node => node.IsReady);
-        if (isComplete && !Outages(cluster).Any())
-            return Status.Good("Healthy");
-        if (cluster.Run is { } run)
-            return Status.Of(run).Tone == Tone.Busy ? Status.Busy("Changing") : Status.Warn("Incomplete");
-        if (cluster.Nodes.All(node => node.Address is null))
-            return Status.Warn("Not built");
-        return cluster.ApiServer is null ? Status.Bad("Unreachable") : Status.Warn("Degraded");
+        var health = cluster.Health;
+        var tone = health switch
+        {
+            HealthVerdict.Healthy => Tone.Good,
+            HealthVerdict.Changing => Tone.Busy,
+            HealthVerdict.Broken or HealthVerdict.Unreachable => Tone.Bad,
+            _ => Tone.Warn,
+        };
+        return new(tone, char.ToUpperInvariant(health[0]) + health[1..]);
     }
 
     public static Status Of(ClusterNode node, ClusterStatus cluster) => node.State switch
@@ -35,18 +34,18 @@ internal static class ClusterHealth
 
     public static string Readiness(ClusterStatus cluster) => $"{cluster.Nodes.Count(node => node.IsReady)} of {cluster.Nodes.Count}";
 
-    /// <summary>A run takes nodes and etcd members away on purpose, so they only count while there is none.</summary>
+    /// <summary>A run takes nodes and etcd members away on purpose, so they only count while none changes the cluster.</summary>
     public static IEnumerable<Finding> Findings(ClusterStatus cluster)
     {
         var found = Care(cluster);
         if (cluster.Problem is not null)
             found = found.Prepend((Status.Bad("The cluster's records cannot be read"), cluster.Problem));
-        else if (cluster.Run is null)
+        else if (cluster.Health is not (HealthVerdict.Changing or HealthVerdict.Incomplete))
             found = Outages(cluster).Concat(found);
         return found.Select(finding => new Finding(finding.Title, cluster.Cluster, Hints.Apply(finding.Detail)));
     }
 
-    public static string Expiry(int days) =>
+    private static string Expiry(int days) =>
         days < 0 ? $"The first certificate expired {Plural.Of(-days, "day")} ago." : $"The first expires in {Plural.Of(days, "day")}.";
 
     private static IEnumerable<(Status Title, string Detail)> Outages(ClusterStatus cluster)

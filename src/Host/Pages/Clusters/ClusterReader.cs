@@ -48,7 +48,7 @@ internal sealed class ClusterReader(ClusterRegistry registry, ClusterWatch watch
             return null;
         var stored = row.ReadSpec();
         var runs = await HistoryAsync(row, cancellationToken);
-        var occasion = $"{runs.Max(run => run.FinishedAt):O} {ClusterHealth.Readiness(cluster)}";
+        var occasion = $"{runs.Max(run => run.FinishedAt):O} {cluster.Health}";
         var now = clock.GetUtcNow();
         return View.Of<ClusterPage>(new ClusterView(cluster, now)
         {

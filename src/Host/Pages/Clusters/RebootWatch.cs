@@ -1,13 +1,9 @@
-using Masterplan.Activities.Nodes;
-
 namespace Masterplan.Host.Pages.Clusters;
 
-/// <summary>Finds the nodes that wait for a reboot. That takes a connection to every node, so a result is kept for a while.</summary>
-internal sealed class RebootWatch(ClusterSecrets secrets, IEnumerable<INodeConnector> connectors, TimeProvider clock)
+/// <summary>A survey of pending reboots takes a connection to every node, so its result is kept for a while.</summary>
+internal sealed class RebootWatch(RebootSurvey surveys, TimeProvider clock)
 {
-    private const int AtOnce = 16;
     private static readonly TimeSpan Fresh = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     /// <summary>A page waits this long for a survey, and is completed later otherwise.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(300);
@@ -32,37 +28,8 @@ internal sealed class RebootWatch(ClusterSecrets secrets, IEnumerable<INodeConne
             var now = clock.GetUtcNow();
             if (last is not null && (!last.Result.IsCompleted || last.Occasion == occasion && now - last.At < Fresh))
                 return last;
-            return _surveys[cluster.Cluster] = new(occasion, now, Task.Run(() => SurveyAsync(cluster)), last?.Latest);
-        }
-    }
-
-    private async Task<PendingReboots> SurveyAsync(ClusterStatus cluster)
-    {
-        using var late = new CancellationTokenSource(Patience, clock);
-        var answers = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
-        var nodes = cluster.Nodes.Where(node => node is { IsReady: true, Address: not null });
-        await Parallel.ForEachAsync(nodes, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (node, _) =>
-        {
-            if (await AskAsync(cluster.Cluster, node, late.Token) is { } isPending)
-                answers[node.Name] = isPending;
-        });
-        return new([.. answers.Where(answer => answer.Value).Select(answer => answer.Key)], answers.Count);
-    }
-
-    private async Task<bool?> AskAsync(string cluster, ClusterNode asked, CancellationToken cancellationToken)
-    {
-        if (connectors.FirstOrDefault() is not { } connector)
-            return null;
-        try
-        {
-            await using var node = await connector.OpenAsync(
-                new(cluster, asked.Name, asked.Address!, secrets.SshKey(cluster)), cancellationToken);
-            return (await node.InspectAsync([RebootNode.Flag], cancellationToken)).Count > 0;
-        }
-        catch (Exception exception) when (exception is MasterplanException or OperationCanceledException
-            || Transience.IsTransient(exception))
-        {
-            return null;
+            var result = Task.Run(() => surveys.TakeAsync(cluster, CancellationToken.None));
+            return _surveys[cluster.Cluster] = new(occasion, now, result, last?.Latest);
         }
     }
 
@@ -71,5 +38,3 @@ internal sealed class RebootWatch(ClusterSecrets secrets, IEnumerable<INodeConne
         public PendingReboots? Latest => Result.IsCompletedSuccessfully ? Result.Result : Before;
     }
 }
-
-internal sealed record PendingReboots(HashSet<string> Nodes, int Answered);

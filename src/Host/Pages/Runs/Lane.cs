@@ -5,17 +5,21 @@ namespace Masterplan.Host.Pages.Runs;
 /// <summary>The steps that a run has executed on one node, or on the cluster as a whole.</summary>
 internal sealed record Lane(string Name, IReadOnlyList<RunStep> Steps, Status Status)
 {
-    /// <summary>The cluster comes first. Shorter names come before longer ones, so that node 2 is before node 10.</summary>
+    private static readonly char[] Digits = [.. "0123456789"];
+
+    /// <summary>The cluster comes first, then its masters, then each pool. Shorter names come first, so that 2 is before 10.</summary>
     public static IReadOnlyList<Lane> Of(RunView view)
     {
         var failed = view.Failures.Select(incident => incident.ActivityInstanceId).ToHashSet(StringComparer.Ordinal);
         var ofRun = RunDetail.NodeOf(view.Instance);
         var isNamedById = ofRun == view.Instance.DefinitionId;
+        var masters = $"{ofRun}-{ClusterPlan.Word(NodeRole.Master)}-";
         return
         [
             .. from step in view.Detail.Steps
                group step by step.Node into steps
-               orderby steps.Key != ofRun, steps.Key.Length, steps.Key
+               let pool = steps.Key.TrimEnd(Digits)
+               orderby steps.Key != ofRun, pool != masters, pool, steps.Key.Length, steps.Key
                let name = steps.Key == ofRun && isNamedById ? view.Run.Workflow : steps.Key
                select new Lane(name, [.. steps], StatusOf([.. steps], failed)),
         ];

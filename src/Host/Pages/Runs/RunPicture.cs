@@ -19,6 +19,7 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     private static readonly Status Skipped = Status.Idle("skipped");
     private static readonly Status Cancelled = Status.Idle("cancelled");
     private static readonly Status NotRun = Status.Idle("not run");
+    private static readonly Status NothingToDo = Status.Idle("nothing to do");
     private static readonly Status Pending = Status.Pending("pending");
 
     /// <summary>Of several executions, the one that comes first here decides the state of the step.</summary>
@@ -67,11 +68,20 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
             Inner = await InnerAsync(activity, children, place),
         };
 
+        return WithInner(step, activity, hasChildren: children.Count > 0);
+    }
+
+    private static PictureStep WithInner(PictureStep step, JsonObject activity, bool hasChildren)
+    {
+        var isLoop = activity.ContainsKey("body");
+        var hadNoItems = isLoop ? step.Inner.All(inner => inner.Status == NotRun) : activity.ContainsKey("items") && !hasChildren;
+        if (step.Status == Done && hadNoItems)
+            return step with { Status = NothingToDo, Inner = [] };
+        if (step.Status == Running && step.Inner.Any(inner => inner.Status == Failed))
+            step = step with { Status = Failed };
+
         // A loop around one step says nothing that the step does not.
-        if (step.Inner is [var body] && activity.ContainsKey("body"))
-            step = step with { Count = body.Count, Inner = body.Inner, Status = body.Status == Failed ? Failed : status };
-        var hasFailed = status == Running && step.Inner.Any(inner => inner.Status == Failed);
-        return hasFailed ? step with { Status = Failed } : step;
+        return isLoop && step.Inner is [var body] ? step with { Count = body.Count, Inner = body.Inner } : step;
     }
 
     private async Task<IReadOnlyList<PictureStep>> InnerAsync(JsonObject activity, List<WorkflowInstance> children, Place place)
