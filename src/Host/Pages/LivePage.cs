@@ -26,7 +26,7 @@ internal sealed record LivePage(Func<CancellationToken, Task<View?>> ReadAsync, 
     public static bool ChangesARun(RunEvent happened) =>
         happened.InstanceId == happened.RootInstanceId && happened.ActivityId is null || happened.EventName is "Faulted";
 
-    private static async Task<IResult> AnswerAsync(Task<LivePage?> finding, CancellationToken cancellationToken)
+    public static async Task<IResult> AnswerAsync(Task<LivePage?> finding, CancellationToken cancellationToken)
     {
         var view = await finding is { } page ? await page.ReadAsync(cancellationToken) : null;
         return view?.Answer() ?? Message.NotFound();

@@ -51,6 +51,17 @@ public sealed class ClusterPageTests(SharedServer shared) : IClassFixture<Shared
     }
 
     [Fact]
+    public async Task A_cluster_called_new_has_a_page_and_the_form_stays_closed_to_viewers()
+    {
+        await StoreAsync("new", WithPool);
+
+        (await Server.PageAsync("/")).ShouldContain("href=\"/clusters/new?existing\"");
+        (await Server.PageAsync("/clusters/new?existing")).ShouldContain("new-gpu-1");
+        using var form = await Server.SendAsync(HttpMethod.Get, "/clusters/new", token: await Server.TokenAsync(AccessRole.Viewer));
+        form.StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+    }
+
+    [Fact]
     public async Task An_unknown_cluster_is_not_found()
     {
         using var answer = await Server.SendAsync(HttpMethod.Get, "/clusters/none", token: await Server.TokenAsync(AccessRole.Viewer));

@@ -30,6 +30,21 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
            "waitForCompletion":{"typeName":"Boolean","expression":{"type":"Literal","value":true}}}]}}
         """;
 
+    private const string Embedded = """
+        {"definitionId":"greeting","name":"Greeting","options":{"usableAsActivity":true},
+         "root":{"id":"steps","type":"Elsa.Sequence","version":1,"activities":[
+          {"id":"Greet","type":"Elsa.WriteLine","version":1,"metadata":{"displayText":"Say hello"},
+           "text":{"typeName":"String","expression":{"type":"Literal","value":"Hello"}}}]}}
+        """;
+
+    private const string WithEmptyLoop = """
+        {"definitionId":"loop","root":{"id":"steps","type":"Elsa.Sequence","version":1,"activities":[
+          {"id":"Each","type":"Elsa.ForEach","version":1,"metadata":{"displayText":"Replace machines"},
+           "items":{"typeName":"Object","expression":{"type":"JavaScript","value":"[]"}},
+           "body":{"id":"One","type":"Elsa.WriteLine","version":1,"text":{"typeName":"String","expression":{"type":"Literal","value":"x"}}}},
+          {"id":"Greet","type":"Greeting","version":1,"workflowDefinitionId":"greeting"}]}}
+        """;
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private TestServer Server => shared.Server;
@@ -53,6 +68,21 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
         var text = (await Server.PageAsync($"/runs/{await SuspendAsync("second")}")).Text();
 
         text.ShouldContain("Check every node done: Say hello failed: Read the disk pending: Say goodbye failed");
+    }
+
+    [Fact]
+    public async Task A_loop_without_items_is_not_shown_as_done_and_an_embedded_workflow_shows_its_steps()
+    {
+        var definitions = Server.Services.GetRequiredService<IWorkflowDefinitions>();
+        await definitions.ImportAsync(Embedded, Token);
+        await definitions.ImportAsync(WithEmptyLoop, Token);
+        var runtime = Server.Services.GetRequiredService<IWorkflowRuntime>();
+        var run = await runtime.StartAsync(new("loop"), Token);
+        await runtime.WaitAsync(run, Token);
+
+        var text = (await Server.PageAsync($"/runs/{run}")).Text();
+
+        text.ShouldContain("Replace machines nothing to do Greeting done: Say hello");
     }
 
     [Fact]

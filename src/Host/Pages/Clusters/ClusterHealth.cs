@@ -34,16 +34,19 @@ internal static class ClusterHealth
 
     public static string Readiness(ClusterStatus cluster) => $"{cluster.Nodes.Count(node => node.IsReady)} of {cluster.Nodes.Count}";
 
-    /// <summary>A run takes nodes and etcd members away on purpose, so they only count while none changes the cluster.</summary>
     public static IEnumerable<Finding> Findings(ClusterStatus cluster)
     {
         var found = Care(cluster);
         if (cluster.Problem is not null)
             found = found.Prepend((Status.Bad("The cluster's records cannot be read"), cluster.Problem));
-        else if (cluster.Health is not (HealthVerdict.Changing or HealthVerdict.Incomplete))
+        else if (!IsExplainedByARun(cluster))
             found = Outages(cluster).Concat(found);
         return found.Select(finding => new Finding(finding.Title, cluster.Cluster, Hints.Apply(finding.Detail)));
     }
+
+    /// <summary>A run takes nodes and etcd members away on purpose. A halted bootstrap may not have started an API server yet.</summary>
+    private static bool IsExplainedByARun(ClusterStatus cluster) =>
+        cluster is { Health: HealthVerdict.Changing } or { Health: HealthVerdict.Incomplete, ApiServer: null };
 
     private static string Expiry(int days) =>
         days < 0 ? $"The first certificate expired {Plural.Of(-days, "day")} ago." : $"The first expires in {Plural.Of(days, "day")}.";
@@ -60,7 +63,7 @@ internal static class ClusterHealth
         {
             var summary = $"{etcd.Id}-etcd: {etcd.Summary}";
             if (!etcd.HasQuorum)
-                yield return (Status.Bad("etcd has no quorum"), summary);
+                yield return (Status.Bad("etcd does not accept changes"), summary);
             else if (etcd.IsNearlyFull)
                 yield return (Status.Warn("etcd is nearly full"), summary);
             else if (!etcd.AllHealthy)

@@ -1,11 +1,12 @@
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Pages.Clusters;
 
 namespace Masterplan.Host.Pages.Forms;
 
 /// <summary>Every operation has a form, then a plan, and then starts its run.</summary>
 internal static class OperationPages
 {
-    public const string New = "/clusters/new";
+    public const string New = $"/clusters/{ClusterPath.New}";
     public const string Name = "name";
 
     /// <summary>The names of the plan's two buttons.</summary>
@@ -15,7 +16,7 @@ internal static class OperationPages
 
     public static void MapOperations(this IEndpointRouteBuilder app)
     {
-        app.MapGet(New, (Delegate)((HttpContext context) => AskForNewAsync(context, null, []))).Demand(AccessRole.Operator);
+        app.MapGet(New, (Delegate)ShowNewAsync).Demand(AccessRole.Viewer);
         app.MapPost(New, (Delegate)CreateAsync).Audited("New cluster", AccessRole.Operator);
         foreach (var operation in Operation.All)
         {
@@ -25,6 +26,17 @@ internal static class OperationPages
             app.MapPost(path, (string name, HttpContext context) => ChangeAsync(operation, name, context))
                 .Audited(operation.Label, AccessRole.Operator);
         }
+    }
+
+    private static async Task<IResult> ShowNewAsync(HttpContext context)
+    {
+        if (context.Request.Query.ContainsKey(ClusterPath.Existing))
+        {
+            var finding = context.Service<ClusterReader>().FindAsync(ClusterPath.New, context.RequestAborted);
+            return await LivePage.AnswerAsync(finding, context.RequestAborted);
+        }
+
+        return WorkflowRequests.Refusal(context.User, AccessRole.Operator) ?? await AskForNewAsync(context, null, []);
     }
 
     private static async Task<IResult> CreateAsync(HttpContext context)
@@ -74,7 +86,7 @@ internal static class OperationPages
         catch (ConfigurationException broken)
         {
             var message = new Message($"{operation.Label}: {name}", string.Join(' ', Faults(broken)));
-            return (message with { Link = ("Back to the cluster", $"/clusters/{name}") }).Answer(StatusCodes.Status409Conflict);
+            return (message with { Link = ("Back to the cluster", ClusterPath.Of(name)) }).Answer(StatusCodes.Status409Conflict);
         }
     }
 
@@ -91,7 +103,7 @@ internal static class OperationPages
             await runs.CheckAsync(plan.Operation.Id, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
             if (!form.IsConfirmed)
             {
-                AuditTrail.Describe("Only the plan was shown");
+                AuditTrail.Describe($"Show the plan of '{plan.Operation.Id}'");
                 var losses = await plan.Operation.LossesAsync(new(context.RequestServices, plan.Input, context.RequestAborted));
                 return View.Of<PlanPage>(new PlanView(subject, form, plan, losses)).Answer();
             }
@@ -127,7 +139,7 @@ public sealed record FormSubject(string Cluster, string Label, bool IsNew = fals
     public string Title => Cluster.Length == 0 ? Label : $"{Label}: {Cluster}";
 
     /// <summary>The page from which people come.</summary>
-    public string Origin => IsNew ? "/" : $"/clusters/{Cluster}";
+    public string Origin => IsNew ? "/" : ClusterPath.Of(Cluster);
 }
 
 internal sealed record FormView(FormSubject Subject, IReadOnlyList<FormField> Fields, IReadOnlyList<string> Faults)

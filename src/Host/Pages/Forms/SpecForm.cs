@@ -116,7 +116,12 @@ internal sealed partial class SpecForm
         var description = property.GetCustomAttribute<DescriptionAttribute>()?.Description ?? "";
         var rule = _exists && section is not WorkerPoolSpec ? property.GetCustomAttribute<OnChangeAttribute>() : null;
         var isLocked = rule?.Effect is ChangeEffect.Fixed or ChangeEffect.NeedsUpgrade;
-        var effect = isLocked || rule?.Effect == ChangeEffect.ReplacesNodes ? rule!.EffectText : "";
+        var effect = rule?.Effect switch
+        {
+            ChangeEffect.Fixed or ChangeEffect.NeedsUpgrade => rule.EffectText,
+            ChangeEffect.ReplacesNodes => "A change replaces the nodes.",
+            _ => "",
+        };
         var label = LabelOf(path.Contains('.') && !path.StartsWith("autoscale.", StringComparison.Ordinal) ? path.Split('.', 2)[1] : path);
         var isPlain = isLocked || SelfExplaining.Contains(name) || path == "kubernetes.version";
         return new(path, label, KindOf(property, description), value, isPlain ? effect : $"{description} {effect}".TrimEnd())

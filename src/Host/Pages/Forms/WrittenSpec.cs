@@ -59,11 +59,18 @@ internal static class WrittenSpec
         var map = new JsonObject();
         while (!parser.TryConsume<MappingEnd>(out _))
         {
-            if (!map.TryAdd(Source(parser.Consume<Scalar>()), Node(parser, depth + 1)))
+            if (!map.TryAdd(Key(parser.Consume<Scalar>()), Node(parser, depth + 1)))
                 throw new YamlException("The YAML repeats a key.");
         }
 
         return map;
+    }
+
+    /// <summary>A spec that came as JSON has quotes around every key.</summary>
+    private static string Key(Scalar key)
+    {
+        var isName = key.Value.Length > 0 && key.Value.All(char.IsAsciiLetter);
+        return isName && !key.Value.Equals("null", StringComparison.OrdinalIgnoreCase) ? key.Value : Source(key);
     }
 
     private static string Source(Scalar scalar)

@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Pages.Parts;
 
@@ -9,6 +10,9 @@ public sealed record NamedRun(string Id, string Workflow, string? Cluster, Statu
     public DateTimeOffset? FinishedAt { get; init; }
 
     public string? Cloud { get; init; }
+
+    /// <summary>Whether it works on every cluster that is due, as a shipped schedule's run does.</summary>
+    public bool ServesAll { get; init; }
 
     public string Path => $"/runs/{Id}";
 
@@ -31,6 +35,7 @@ internal sealed class NamedRuns(IWorkflowDefinitions definitions, IWorkflowInsta
         {
             FinishedAt = run.FinishedAt,
             Cloud = run.Cloud,
+            ServesAll = cluster is null && Operation.Find(run.Definition) is { ServesAll: true },
         };
     }
 

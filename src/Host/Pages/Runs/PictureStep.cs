@@ -17,6 +17,9 @@ public sealed record PictureStep(string Key, string Name, Status Status)
     /// <summary>Fewer branches are easier to read as lines.</summary>
     private const int FewestParallel = 3;
 
+    /// <summary>For the steps of a branch that the run has not taken.</summary>
+    public static Status NotRun { get; } = Status.Idle("not run");
+
     public StepKind Kind { get; init; }
 
     public Rail Rail { get; init; } = Rail.Alone;
@@ -32,6 +35,7 @@ public sealed record PictureStep(string Key, string Name, Status Status)
     /// <summary>The inner steps that are shown while this one is closed.</summary>
     public IEnumerable<PictureStep> Outline => Inner
         .SelectMany(step => step.Kind == StepKind.Parallel ? step.Inner : [step])
+        .Where(step => step.Status != NotRun)
         .Where(step => step.Kind != StepKind.Decision || step.Status.Tone == Tone.Bad);
 
     /// <summary>Puts the branches of a wide fork into one row, and lays the rails. <c>next</c> has each step's successors.</summary>

@@ -18,7 +18,6 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     private static readonly Status Done = Status.Good("done");
     private static readonly Status Skipped = Status.Idle("skipped");
     private static readonly Status Cancelled = Status.Idle("cancelled");
-    private static readonly Status NotRun = Status.Idle("not run");
     private static readonly Status NothingToDo = Status.Idle("nothing to do");
     private static readonly Status Pending = Status.Pending("pending");
 
@@ -74,7 +73,8 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     private static PictureStep WithInner(PictureStep step, JsonObject activity, bool hasChildren)
     {
         var isLoop = activity.ContainsKey("body");
-        var hadNoItems = isLoop ? step.Inner.All(inner => inner.Status == NotRun) : activity.ContainsKey("items") && !hasChildren;
+        var isDispatch = !isLoop && activity.ContainsKey("items");
+        var hadNoItems = isLoop && step.Inner.All(inner => inner.Status == PictureStep.NotRun) || isDispatch && !hasChildren;
         if (step.Status == Done && hadNoItems)
             return step with { Status = NothingToDo, Inner = [] };
         if (step.Status == Running && step.Inner.Any(inner => inner.Status == Failed))
@@ -120,7 +120,7 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     private Status StatusOf(List<ActivityExecutionRecord> executions, Place place)
     {
         if (executions.Count == 0)
-            return place.IsOver ? NotRun : Pending;
+            return place.IsOver ? PictureStep.NotRun : Pending;
         var status = executions.Select(StatusOf).MinBy(one => Array.IndexOf(Urgency, one))!;
         var waitsForOthers = !place.IsOver && executions.Count < place.Instances.Count;
         return status == Done && waitsForOthers ? Pending : status;

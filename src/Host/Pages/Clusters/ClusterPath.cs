@@ -1,0 +1,12 @@
+namespace Masterplan.Host.Pages.Clusters;
+
+internal static class ClusterPath
+{
+    /// <summary>The form for new clusters has the path of a cluster with this name, so a query selects that cluster's page.</summary>
+    public const string New = "new";
+
+    public const string Existing = "existing";
+
+    public static string Of(string cluster) =>
+        cluster == New ? $"/clusters/{New}?{Existing}" : $"/clusters/{Uri.EscapeDataString(cluster)}";
+}
