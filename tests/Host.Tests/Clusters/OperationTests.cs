@@ -31,6 +31,18 @@ public sealed class OperationTests
         }
     }
 
+    [Fact]
+    public void No_definition_id_is_written_twice_in_the_source()
+    {
+        var files = Directory.EnumerateFiles(Repository.PathOf("src"), "*.*", SearchOption.AllDirectories)
+            .Where(file => Path.GetExtension(file) is ".cs" or ".razor" && !file.Contains("/obj/", StringComparison.Ordinal));
+        var source = string.Concat(files.Select(File.ReadAllText));
+        // "webhook" is also the name of an input.
+        var ids = Directory.GetFiles(Repository.PathOf("workflows")).Select(Path.GetFileNameWithoutExtension).Except(["webhook"]);
+
+        ids.Where(id => source.Split($"\"{id}\"").Length > 2).ShouldBeEmpty();
+    }
+
     private static string TypeOf(InputKind kind) => kind switch
     {
         InputKind.Number => "Int32",
