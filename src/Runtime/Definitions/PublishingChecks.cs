@@ -25,8 +25,11 @@ internal static class PublishingChecks
     private static IEnumerable<ActivityNode> WithEmbedded(ActivityNode node) =>
         node.Activity is WorkflowDefinitionActivity ? WorkflowGraph.Below(node).SelectMany(WithEmbedded) : [node];
 
-    private static string NameOf(ActivityNode node) =>
-        node.Activity.Metadata.TryGetValue("displayText", out var text) && text is string { Length: > 0 } shown
-            ? shown
-            : node.Descriptor.DisplayName;
+    /// <summary>As the designer shows it.</summary>
+    private static string NameOf(ActivityNode node)
+    {
+        if (node.Activity.Metadata.TryGetValue("displayText", out var text) && text is string { Length: > 0 } shown)
+            return shown;
+        return node.Activity.Name is { Length: > 0 } name ? name : node.Descriptor.DisplayName;
+    }
 }

@@ -1,4 +1,6 @@
+using System.Reflection;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 
@@ -15,18 +17,8 @@ public sealed class EveryFieldTests
         }
         """;
 
-    /// <summary>Nothing on the cluster holds these. Each is read from the stored spec by the work that is named.</summary>
-    private static readonly Dictionary<string, string> ReadWhenUsed = new()
-    {
-        ["maintenance."] = "maintenance, upgrade",
-        ["backup."] = "backup",
-        ["artifacts.mirror"] = "downloads",
-        ["artifacts.checksums"] = "downloads",
-        ["workers.autoscale."] = "the autoscaler's requests",
-        ["workerPools.autoscale."] = "the autoscaler's requests",
-        ["addOns.loadBalancers"] = "the publishing of Services",
-        ["images.cilium"] = "clusters with Cilium",
-    };
+    /// <summary>This cluster has no Service of type LoadBalancer, and no Cilium.</summary>
+    private static readonly string[] Unused = ["addOns.loadBalancers", "images.cilium", "images.ciliumOperator"];
 
     /// <summary>For fields whose type does not suggest another valid value, by the end of their path.</summary>
     private static readonly Dictionary<string, JsonNode> Others = JsonNode.Parse("""
@@ -47,7 +39,7 @@ public sealed class EveryFieldTests
         """.Replace("SHA512", new('a', 128), StringComparison.Ordinal))!.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!);
 
     [Fact]
-    public async Task A_change_of_any_field_is_applied_or_refused()
+    public async Task A_change_of_any_field_is_refused_or_has_the_effect_that_the_field_declares()
     {
         await using var stage = new Stage();
         (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Write(Cluster), "--speed", Stage.Speed)).ShouldSucceed();
@@ -59,14 +51,33 @@ public sealed class EveryFieldTests
         {
             var plan = await stage.RunAsync("plan", "demo", "--spec", stage.Write(With(path, OtherValue(path, field))));
             var isRefused = plan.ExitCode == 2 && plan.Errors.Contains(path.Split('.')[0], StringComparison.Ordinal);
-            var isApplied = plan.ExitCode == 0 && plan.Texts("changes").Count > 0
-                && (plan.Steps().Count > 0 || ReadWhenUsed.Keys.Any(start => path.StartsWith(start, StringComparison.Ordinal)));
-            if (!isRefused && !isApplied)
-                ignored.Add($"{path}: exit code {plan.ExitCode} {plan.Errors}");
+            var effect = EffectOf(path);
+            if (!isRefused && (plan.ExitCode != 0 || plan.Texts("changes").Count == 0 || !HasEffect(plan, path, effect)))
+                ignored.Add($"{path} ({effect}): exit code {plan.ExitCode} {plan.Errors}");
         }
 
         fields.Count.ShouldBeGreaterThan(80);
         ignored.ShouldBeEmpty();
+    }
+
+    private static bool HasEffect(Ended plan, string path, ChangeEffect effect) => effect switch
+    {
+        ChangeEffect.Fixed or ChangeEffect.FixedForExistingNodes or ChangeEffect.NeedsUpgrade => false,
+        ChangeEffect.NextUse => plan.Steps().Count == 0,
+        ChangeEffect.ReplacesNodes => plan.Texts("losses").Count > 0,
+        _ => plan.Texts("losses").Count == 0 && (plan.Steps().Count > 0 || Unused.Contains(path)),
+    };
+
+    private static ChangeEffect EffectOf(string path)
+    {
+        var (owner, property) = (typeof(ClusterSpec), default(PropertyInfo));
+        foreach (var name in path.Split('.'))
+        {
+            property = owner.GetProperty(name, BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase)!;
+            owner = name == "workerPools" ? typeof(WorkerPoolSpec) : property.PropertyType;
+        }
+
+        return property!.GetCustomAttribute<OnChangeAttribute>()!.Effect;
     }
 
     private static IEnumerable<(string Path, JsonNode Field)> Fields(JsonNode schema, string prefix) =>
