@@ -59,7 +59,7 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
 
         incident.InstanceId.ShouldNotBe(run);
         page.ShouldContain($"href=\"/studio/workflows/instances/{incident.InstanceId}/view?activity=Break\">Follow it in Studio");
-        page.Text().ShouldMatch("Read the disk failed .* Cause .*missing.* Remedy Correct the expression");
+        page.Text().ShouldMatch("The step 'Read the disk' failed .* Cause .*missing.* Remedy Correct the expression");
     }
 
     [Fact]
@@ -116,6 +116,7 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
         (await Server.PageAsync("/clusters/fifth")).Text().ShouldContain("Nightly check suspended");
         var first = (await Server.PageAsync("/")).Text();
         first.ShouldContain("Nightly check is suspended at 'Read the disk'");
+        first.ShouldMatch("Recent runs .* Nightly check fifth");
         first.ShouldNotContain("0bc11d45ce51969d");
     }
 

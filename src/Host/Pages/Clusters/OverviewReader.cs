@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Pages.Parts;
@@ -7,14 +8,16 @@ using Masterplan.Host.Pages.Schedules;
 namespace Masterplan.Host.Pages.Clusters;
 
 internal sealed record OverviewView(IReadOnlyList<OverviewRow> Clusters, IReadOnlyList<Finding> Findings,
-    IReadOnlyList<string> WorkflowUpdates);
+    IReadOnlyList<string> WorkflowUpdates, IReadOnlyList<NamedRun> Recent, DateTimeOffset Now);
 
 /// <summary>The run is the active one, else the latest.</summary>
 internal sealed record OverviewRow(ClusterStatus Cluster, NamedRun? Run);
 
 internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances instances, ShippedWorkflows shipped, NamedRuns names,
-    ScheduleBoard schedules)
+    ScheduleBoard schedules, TimeProvider clock)
 {
+    private const int RecentRuns = 6;
+
     public LivePage Page() => new(ReadAsync, LivePage.ChangesARun);
 
     private async Task<View?> ReadAsync(CancellationToken cancellationToken)
@@ -27,7 +30,15 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
         findings.AddRange(rows.Select(Stopped).OfType<Finding>());
         var paused = (await schedules.ListAsync(cancellationToken)).Where(line => line is { ServesAll: true, IsPaused: true });
         findings.AddRange(paused.Select(Paused));
-        return View.Of<OverviewPage>(new OverviewView(rows, findings, await shipped.OfferedAsync()));
+        var recent = await RecentAsync(cancellationToken);
+        return View.Of<OverviewPage>(new OverviewView(rows, findings, await shipped.OfferedAsync(), recent, clock.GetUtcNow()));
+    }
+
+    private async Task<IReadOnlyList<NamedRun>> RecentAsync(CancellationToken cancellationToken)
+    {
+        var filter = new InstanceFilter { Idle = new(IsIdle: false, Operation.Ids), Take = RecentRuns };
+        var runs = await RunLine.ListAsync(instances, filter, cancellationToken);
+        return await names.NameAsync(runs.Items, cancellationToken);
     }
 
     private async Task<NamedRun?> RunOfAsync(ClusterStatus cluster, CancellationToken cancellationToken)
