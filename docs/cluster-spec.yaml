@@ -41,7 +41,7 @@ workers:
   antiAffinity: true
   # Existing private networks of Exoscale, in the cluster's zone, to which the nodes are attached.
   privateNetworks: []
-  # Numbers that no worker has. `worker-remove --node` adds those of the workers that it removes.
+  # Worker numbers to leave unused. `worker-remove --node` adds those of the workers that it removes.
   skip: []
   # Whether the workers have public addresses. Without them, they need network.private and a way to the internet there.
   publicAddress: true
@@ -52,7 +52,7 @@ workers:
     # The highest number of workers. 0 switches autoscaling off for the pool.
     max: 0
 
-# More pools of workers, each with a name and the members of workers. The nodes of pool gpu are called <name>-gpu-1 and
+# More pools of workers, each with a name and the fields of workers. The nodes of pool gpu are called <name>-gpu-1 and
 # so on.
 workerPools: []
 
@@ -173,13 +173,13 @@ maintenance:
   masters:
     # The time of day at which the window opens, every day, as in 04:00.
     start: 04:00
-    # How many minutes it stays open, 15 to 1440. No node is begun that would not be done before its end.
+    # How many minutes it stays open, 15 to 1440. A reboot starts only if it can finish within the window.
     minutes: 60
   # When workers may be rebooted.
   workers:
     # The time of day at which the window opens, every day, as in 04:00.
     start: 05:00
-    # How many minutes it stays open, 15 to 1440. No node is begun that would not be done before its end.
+    # How many minutes it stays open, 15 to 1440. A reboot starts only if it can finish within the window.
     minutes: 60
   # How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.
   maxUnavailable: 1

@@ -97,7 +97,9 @@ public static class EtcdVerdict
     private static string Summarize(int healthy, int total, IReadOnlyList<(string Name, string? Fault)> faults, EtcdObservation observation)
     {
         var parts = new List<string> { $"{healthy} of {total} members are healthy" };
-        parts.AddRange(faults.Where(member => member.Fault is not null).Select(member => $"'{member.Name}' {member.Fault}"));
+        // Every member repeats the alarms as its errors.
+        var own = faults.Where(member => member.Fault is not null && !observation.Alarms.Contains(member.Fault.Trim()));
+        parts.AddRange(own.Select(member => $"'{member.Name}' {member.Fault}"));
         parts.AddRange(observation.Alarms.Select(alarm => $"alarm {alarm}"));
         if (observation.Alarms.Any(Defragmentation.IsNoSpace))
             parts.Add("it is full, and refuses changes until you run `masterplan compact NAME`");

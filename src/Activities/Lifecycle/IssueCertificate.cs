@@ -49,7 +49,7 @@ public sealed class IssueCertificate : ClusterActivity
 }
 
 [Activity("Masterplan", "Certificates", "Finds the clusters whose certificates are due for renewal: in the masters' maintenance "
-    + "window, or at any time in the last week. Skips clusters with a conflicting run.", DisplayName = "Find ending certificates")]
+    + "window, or at any time in the last week. Skips clusters with a conflicting run.", DisplayName = "Find due certificates")]
 public sealed class FindEndingCertificates : FindClusters
 {
     /// <summary>With less time left, certificates are renewed outside the window too.</summary>

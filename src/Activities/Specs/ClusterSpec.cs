@@ -20,7 +20,7 @@ public sealed record ClusterSpec
     [Description("The nodes that run workloads. They are the pool 'worker'.")]
     public WorkersSpec Workers { get; init; } = new() { Count = 3, InstanceType = "standard.large", DiskGib = 100 };
 
-    [Description("More pools of workers, each with a name and the members of workers. The nodes of pool gpu are called "
+    [Description("More pools of workers, each with a name and the fields of workers. The nodes of pool gpu are called "
         + "<name>-gpu-1 and so on.")]
     public IReadOnlyList<WorkerPoolSpec> WorkerPools { get; init; } = [];
 
@@ -215,7 +215,7 @@ public sealed record MaintenanceWindowSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public string Start { get; init; } = "";
 
-    [Description("How many minutes it stays open, 15 to 1440. No node is begun that would not be done before its end.")]
+    [Description("How many minutes it stays open, 15 to 1440. A reboot starts only if it can finish within the window.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int Minutes { get; init; } = 60;
 }
@@ -290,7 +290,7 @@ public record NodePoolSpec
 
 public record WorkersSpec : NodePoolSpec
 {
-    [Description("Numbers that no worker has. `worker-remove --node` adds those of the workers that it removes.")]
+    [Description("Worker numbers to leave unused. `worker-remove --node` adds those of the workers that it removes.")]
     [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
     public IReadOnlyList<int> Skip { get; init; } = [];
 

@@ -24,18 +24,21 @@ internal static class RunEndpoints
     }
 
     private static async Task<IResult> ListAsync([AsParameters] RunListQuery query, IWorkflowInstances instances, HostSetup host,
-        RunClouds clouds, CancellationToken cancellationToken)
+        RunClouds clouds, WorkflowNames names, CancellationToken cancellationToken)
     {
-        var runs = await RunLine.ListAsync(instances, query.Filter, cancellationToken);
-        var lines = await clouds.CompleteAsync(runs.Items, cancellationToken);
-        return Results.Ok(new RunList([.. lines.Select(run => run.At(host))], query.Number, query.Size, runs.TotalCount));
+        var runs = await RunLine.ListAsync(instances, await names.WidenAsync(query.Filter, cancellationToken), cancellationToken);
+        var lines = new List<RunLine>();
+        foreach (var run in await clouds.CompleteAsync(runs.Items, cancellationToken))
+            lines.Add(await names.CompleteAsync(run.At(host), cancellationToken));
+        return Results.Ok(new RunList(lines, query.Number, query.Size, runs.TotalCount));
     }
 
     private static async Task<RunDetail> FindAsync(string id, IRunHistory history, ChangeLog changes, HostSetup host,
-        RunClouds clouds, CancellationToken cancellationToken)
+        RunClouds clouds, WorkflowNames names, CancellationToken cancellationToken)
     {
         var detail = await RunDetail.ReadAsync(history, changes, id, cancellationToken);
-        return detail with { Run = await clouds.CompleteAsync(detail.Run.At(host), cancellationToken) };
+        var run = await clouds.CompleteAsync(detail.Run.At(host), cancellationToken);
+        return detail with { Run = await names.CompleteAsync(run, cancellationToken) };
     }
 
     private static async Task<IResult> ActAsync(RunAction action, string id, HttpContext context, RunSteering steering,

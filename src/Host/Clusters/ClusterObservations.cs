@@ -69,6 +69,7 @@ internal sealed class ClusterObservations(ClusterSecrets secrets, IKubernetesCli
                         cancellationToken);
                     var view = View(cluster, await new EtcdCtl(node, cluster, held.MasterAddresses(plan)).ObserveAsync(cancellationToken),
                         plan.Masters.Count);
+                    view = view with { Summary = view.Summary.Replace(" NAME`", $" {plan.Name}`", StringComparison.Ordinal) };
                     if (view.HasQuorum)
                         return view;
                     best ??= view;

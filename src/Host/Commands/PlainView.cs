@@ -6,7 +6,7 @@ internal sealed class PlainView(StepTracker steps) : ProgressView
     private static readonly TimeSpan LongWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    /// <summary>The last message that was printed for each step that has waited long.</summary>
+    /// <summary>The last message that was printed for each unfinished step.</summary>
     private readonly Dictionary<StepState, (string Message, DateTimeOffset At)> _reported = [];
     private readonly Lock _lock = new();
 
@@ -33,9 +33,24 @@ internal sealed class PlainView(StepTracker steps) : ProgressView
         Console.WriteLine(summary.Next);
     }
 
-    /// <summary>Returns the lines to print for an event.</summary>
-    public IReadOnlyList<string> Take(RunEvent happened) =>
-        steps.Take(happened) is { } step && (step.EndedAt is not null || happened.EventName == "Attempt failed") ? [Line(step)] : [];
+    /// <summary>Returns the lines to print for an event. The same failure is repeated once a minute.</summary>
+    public IReadOnlyList<string> Take(RunEvent happened)
+    {
+        if (steps.Take(happened) is not { } step)
+            return [];
+        if (step.EndedAt is not null)
+            return [Line(step)];
+        if (happened.EventName != "Attempt failed")
+            return [];
+
+        lock (_lock)
+        {
+            if (_reported.TryGetValue(step, out var last) && last.Message == step.Message && steps.Now - last.At < LongWait)
+                return [];
+            _reported[step] = (step.Message, steps.Now);
+            return [Line(step)];
+        }
+    }
 
     /// <summary>Returns a line for each step that has waited long for something new, at most one a minute.</summary>
     public IReadOnlyList<string> LongWaits()
@@ -67,6 +82,7 @@ internal sealed class PlainView(StepTracker steps) : ProgressView
         var attempts = step.IsError && step.Attempts > 1 ? $", attempt {step.Attempts}" : "";
         var next = step.NextIn.Length > 0 ? $", next in {step.NextIn}" : "";
         var message = step.Message.Length > 0 ? $": {step.Message}" : "";
-        return $"{step.Node}  {step.Step}  {step.Status} ({step.Elapsed(steps.Now)}{attempts}{next}){message}";
+        var status = step is { IsError: true, EndedAt: null } ? "retrying" : step.Status;
+        return $"{step.Node}  {step.Step}  {status} ({step.Elapsed(steps.Now)}{attempts}{next}){message}";
     }
 }

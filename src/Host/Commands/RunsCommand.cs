@@ -23,7 +23,7 @@ internal static class RunsCommand
     public static Command Create()
     {
         Option[] filters = [Cluster, Status, Search, All, CommonOptions.Server];
-        var command = CommonOptions.Create("runs", "List runs, look into one, and steer it.", filters);
+        var command = CommonOptions.Create("runs", "List runs, or show, retry, pause or cancel one.", filters);
         command.Subcommands.Add(CommonOptions.Create("list", $"List the newest {Shown} runs.", filters).Asking(ListAsync));
         command.Subcommands.Add(Show());
         foreach (var action in RunAction.All)
@@ -90,50 +90,14 @@ internal static class RunsCommand
     private static void Write(IReadOnlyList<RunLine> runs)
     {
         if (runs.Count == 0)
-            Console.WriteLine("No such runs. `masterplan bootstrap NAME` starts one.");
+            Console.WriteLine("No runs were found.");
         else
-            Output.PrintTable(["ID", "DEFINITION", "CLUSTER", "STATUS", "STARTED", "TOOK", "CLOUD"], runs.Select(run => new[]
+            Output.PrintTable(["ID", "WORKFLOW", "CLUSTER", "STATUS", "STARTED", "TOOK", "CLOUD"], runs.Select(run => new[]
             {
-                run.Id[..Math.Min(ShortId, run.Id.Length)], run.Definition, run.Cluster ?? "", run.StatusText,
+                run.Id[..Math.Min(ShortId, run.Id.Length)], run.Workflow ?? run.Definition, run.Cluster ?? "", run.StatusText,
                 $"{run.StartedAt:MM-dd HH:mm}",
                 run.FinishedAt is { } finished ? $"{(finished - run.StartedAt).TotalSeconds:0.0} s" : "",
                 CloudName.Label(run.Cloud),
             }));
-    }
-}
-
-internal static class RunDetailText
-{
-    public static void Write(RunDetail detail)
-    {
-        var run = detail.Run;
-        var subject = run.Cluster is null ? run.Definition : $"{run.Definition} of '{run.Cluster}'";
-        var cloud = CloudName.Suffix(run.Cloud);
-        Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}{cloud}"));
-        foreach (var step in detail.Steps)
-        {
-            var took = step.CompletedAt is { } completed ? $"{(completed - step.StartedAt).TotalSeconds:0.0} s" : "under way";
-            Console.WriteLine(Printable.Line($"{step.StartedAt:HH:mm:ss.f}  {step.Node}  {step.Name}  {step.Status}  {took}"));
-            if (step.Output is { } output)
-                Console.WriteLine($"            {output}");
-            foreach (var attempt in step.Attempts)
-                Console.WriteLine($"            {attempt}");
-        }
-
-        Console.WriteLine(Plural.Of(detail.Changes.Count, "change"));
-        foreach (var warning in detail.Warnings)
-            LiveView.WriteLabelled($"[yellow]warning[/]", warning);
-        if (detail.Missed is { } missed)
-            Console.WriteLine(missed);
-        foreach (var incident in detail.Incidents)
-            LiveView.WriteLabelled($"[red]incident at '{incident.DisplayName}'[/] ({incident.Resolution ?? "open"})", incident.Message);
-        if (detail.Blocked is { } blocked)
-        {
-            if (detail.Open.All(incident => incident.Message != blocked))
-                Console.WriteLine(blocked);
-            Console.WriteLine(RunDetail.CancelAdvice(detail.Root ?? run.Id));
-        }
-        else if (detail.Open.Any())
-            Console.WriteLine($"{IncidentRemedy.Of(detail.Open, run.Cluster)} Then: ./masterplan runs retry {run.Id}");
     }
 }

@@ -16,7 +16,7 @@ internal static class ServeCommand
 
     public static Command Create() =>
         new Command("serve",
-            "Work the queue until stopped; serves clusters, runs, Studio, their APIs, and /health/live and /health/ready.")
+            "Run the server until it is stopped: workflows, schedules, the console, Studio and the APIs.")
         {
             Urls, Certificate, Key, InsecureHttp, AutoscalerPort,
         }.WithRehearsal().Running(RunAsync);

@@ -17,6 +17,9 @@ public sealed record InstanceFilter
 
     public string? CorrelationId { get; init; }
 
+    /// <summary>The runs of these definitions match <see cref="CorrelationId"/> too, if they have none.</summary>
+    public IReadOnlyCollection<string> CorrelatedDefinitionIds { get; init; } = [];
+
     public WorkflowStatus? Status { get; init; }
 
     public IReadOnlyCollection<WorkflowStatus> Statuses { get; init; } = [];
@@ -107,7 +110,7 @@ internal static class InstanceSelection
         if (filter.ExceptDefinitionId is { } other) rows = rows.Where(row => row.DefinitionId != other);
         if (filter.DefinitionVersionId is { } version) rows = rows.Where(row => row.DefinitionVersionId == version);
         if (filter.Version is { } number) rows = rows.Where(row => row.Version == number);
-        if (filter.CorrelationId is { } correlation) rows = rows.Where(row => row.CorrelationId == correlation);
+        if (filter.CorrelationId is { } correlation) rows = Correlated(rows, correlation, filter.CorrelatedDefinitionIds);
         if (filter.Status is { } status) rows = rows.Where(row => row.Status == status);
         if (filter.Statuses.Count > 0) rows = rows.Where(row => filter.Statuses.Contains(row.Status));
         if (filter.SubStatuses.Count > 0) rows = rows.Where(row => filter.SubStatuses.Contains(row.SubStatus));
@@ -148,6 +151,11 @@ internal static class InstanceSelection
         };
         return filter.Ascending ? ordered.ThenBy(row => row.Id) : ordered.ThenByDescending(row => row.Id);
     }
+
+    private static IQueryable<InstanceRow> Correlated(IQueryable<InstanceRow> rows, string id, IReadOnlyCollection<string> definitions) =>
+        definitions.Count == 0
+            ? rows.Where(row => row.CorrelationId == id)
+            : rows.Where(row => row.CorrelationId == id || (row.CorrelationId == null && definitions.Contains(row.DefinitionId)));
 
     private static IQueryable<InstanceRow> WithIncidents(
         RuntimeDbContext context, IQueryable<InstanceRow> rows, bool hasIncidents, bool includesDescendants)

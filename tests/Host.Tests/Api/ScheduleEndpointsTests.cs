@@ -27,6 +27,9 @@ public sealed class ScheduleEndpointsTests
         var paused = await FindAsync(server, "report");
         ($"{paused["last"]!["id"]}", $"{paused["last"]!["status"]}", (bool)paused["isPaused"]!).ShouldBe((run, "succeeded", true));
 
+        using var runs = await server.SendAsync(HttpMethod.Get, "/api/runs", token: await server.TokenAsync(AccessRole.Viewer));
+        $"{JsonNode.Parse(await runs.Content.ReadAsStringAsync(Token))!["runs"]![0]!["workflow"]}".ShouldBe("report");
+
         $"{(await PostAsync(server, "report/resume", HttpStatusCode.OK))["nextAt"]}".ShouldBe($"{listed["nextAt"]}");
         var audit = await server.Services.GetRequiredService<AuditLog>().ReadAsync(null, 0, 100, Token);
         audit.Select(entry => entry.Detail).ShouldContain("Pause the schedule 'report' (report)");

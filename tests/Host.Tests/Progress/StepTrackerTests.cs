@@ -84,7 +84,8 @@ public sealed class StepTrackerTests
         var clock = new FakeTimeProvider(Start);
         var view = new PlainView(new StepTracker(_ => "demo-worker-1", "run", clock));
         view.Take(Event("Started")).ShouldBeEmpty();
-        view.Take(Event("Attempt failed") with { Data = new Dictionary<string, object?> { ["Error"] = "held" } }).ShouldHaveSingleItem();
+        view.Take(Event("Attempt failed") with { Data = new Dictionary<string, object?> { ["Error"] = "held" } }).ShouldHaveSingleItem().ShouldContain("retrying");
+        view.Take(Event("Attempt failed") with { Data = new Dictionary<string, object?> { ["Error"] = "held" } }).ShouldBeEmpty();
         view.Take(Event("Waiting") with { Data = new Dictionary<string, object?> { ["Waiting"] = "booting" } }).ShouldBeEmpty();
         view.LongWaits().ShouldBeEmpty();
 
@@ -94,6 +95,11 @@ public sealed class StepTrackerTests
         view.LongWaits().ShouldBeEmpty();
         view.Take(Event("Completed") with { Timestamp = clock.GetUtcNow() }).ShouldBe(["demo-worker-1  Launch node  done (120.0 s)"]);
     }
+
+    [Fact]
+    public void Attempts_that_fail_alike_are_counted() =>
+        RunDetailText.Condense(["Attempt 1: full. Next attempt in 1 s.", "Attempt 2: full. Next attempt in 1.5 s.", "Attempt 3: away. Next attempt in 2 min."])
+            .ShouldBe(["Attempt 1: full. Next attempt in 1 s.", "The same happened 1 more time.", "Attempt 3: away. Next attempt in 2 min."]);
 
     private StepState? Take(string name, double at = 0, Dictionary<string, object?>? data = null) =>
         tracker.Take(Event(name) with { Timestamp = Start.AddSeconds(at), Data = data });

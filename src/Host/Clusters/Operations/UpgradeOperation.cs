@@ -67,13 +67,9 @@ internal sealed class UpgradeOperation : Operation
         var outlook = await scope.Get<UpgradeCheck>().ReadAsync(scope.Cluster, version, scope.CancellationToken);
         return plan with
         {
-            Effects =
-            [
-                "A backup is taken first.",
-                $"Masters are drained and upgraded to {version} one by one, then the workers.",
-                .. outlook.Losses.Select(loss => $"Loss: {loss}"),
-                .. outlook.Findings.Select(finding => $"Fix first: {finding}"),
-            ],
+            Effects = ["A backup is taken first.", $"Masters are drained and upgraded to {version} one by one, then the workers."],
+            Losses = outlook.Losses,
+            Obstacles = outlook.Findings,
         };
     }
 

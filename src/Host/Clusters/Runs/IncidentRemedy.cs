@@ -106,6 +106,8 @@ internal static class IncidentRemedy
         if (OfFaults.TryGetValue(fault, out var remedy))
             return remedy;
         var step = incident.ActivityType.Split('.')[^1];
+        if (incident.ActivityType == "Elsa.Fault")
+            return "The workflow stops here on purpose. Remove the cause that its message names, then skip this step or cancel the run.";
         if (fault == nameof(NotInTimeException))
             remedy = OfWaits.GetValueOrDefault(step) ?? OfFolders.GetValueOrDefault(Folders[step].FirstOrDefault() ?? "");
         return remedy ?? $"Check the inputs of '{incident.DisplayName}' in Studio, and the host's log.";

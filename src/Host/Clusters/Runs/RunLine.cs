@@ -16,6 +16,9 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
     public string? Cloud { get; init; }
 
+    /// <summary>The name of a user's own workflow. Null for shipped ones, whose ids are readable.</summary>
+    public string? Workflow { get; init; }
+
     /// <summary>A scheduled run that found no cluster to work on.</summary>
     public bool IsIdle { get; init; }
 

@@ -81,12 +81,15 @@ internal sealed record RunSummary(
     [JsonIgnore]
     public string SeeWarnings => $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}";
 
+    /// <summary>A run for all clusters has no name to put into the operation's hints.</summary>
+    private string? OfOperation => Cluster.Length == 0 ? null : Operation.Find(Definition)?.ClosingText(this);
+
     /// <summary>With an empty path, kubectl would use the user's default cluster. With a missing file, it fails.</summary>
     private string Kubectl =>
         $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" get nodes";
 
     [JsonIgnore]
-    public string Next => Operation.Find(Definition)?.ClosingText(this) ?? Status switch
+    public string Next => OfOperation ?? Status switch
     {
         "succeeded" when Definition == RunWebhooks.DefinitionId => "The webhook was notified.",
         "succeeded" when Cluster.Length == 0 => $"See what it did with: ./masterplan runs show {Run}{There}",

@@ -61,7 +61,7 @@ internal static class ClusterHealth
 
         foreach (var etcd in cluster.Etcd)
         {
-            var summary = $"{etcd.Id}-etcd: {etcd.Summary}".Replace(" NAME`", $" {cluster.Cluster}`", StringComparison.Ordinal);
+            var summary = $"{etcd.Id}-etcd: {etcd.Summary}";
             if (!etcd.HasQuorum)
                 yield return (Status.Bad("etcd does not accept changes"), summary);
             else if (etcd.IsNearlyFull)

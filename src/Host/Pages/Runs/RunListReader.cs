@@ -5,8 +5,9 @@ namespace Masterplan.Host.Pages.Runs;
 internal sealed record RunListView(RunListQuery Query, IReadOnlyList<NamedRun> Runs, long Total, IReadOnlyList<string> WorkflowUpdates,
     DateTimeOffset Now);
 
-internal sealed class RunListReader(IWorkflowInstances instances, ShippedWorkflows shipped, RunClouds clouds, NamedRuns names,
-    TimeProvider clock)
+internal sealed class RunListReader(
+    IWorkflowInstances instances, ShippedWorkflows shipped, RunClouds clouds, NamedRuns names,
+    TimeProvider clock, WorkflowNames workflows)
 {
     /// <summary>Null for an invalid query.</summary>
     public LivePage? Find(HttpRequest request)
@@ -33,7 +34,7 @@ internal sealed class RunListReader(IWorkflowInstances instances, ShippedWorkflo
 
     private async Task<View?> ReadAsync(RunListQuery query, InstanceFilter filter, CancellationToken cancellationToken)
     {
-        var page = await RunLine.ListAsync(instances, filter, cancellationToken);
+        var page = await RunLine.ListAsync(instances, await workflows.WidenAsync(filter, cancellationToken), cancellationToken);
         var runs = await names.NameAsync(await clouds.CompleteAsync(page.Items, cancellationToken), cancellationToken);
         return View.Of<RunListPage>(new RunListView(query, runs, page.TotalCount, await shipped.OfferedAsync(), clock.GetUtcNow()));
     }

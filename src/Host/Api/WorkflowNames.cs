@@ -1,0 +1,68 @@
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Elsa.Definitions.Shipped;
+
+namespace Masterplan.Host.Api;
+
+/// <summary>The names of workflows, and the clusters of users' own ones. The store has only ids.</summary>
+internal sealed class WorkflowNames(IWorkflowDefinitions definitions, IWorkflowInstances instances, ShippedWorkflows shipped)
+{
+    private KnownWorkflows? _known;
+
+    /// <summary>Gives the run of a user's own workflow that workflow's name, and its cluster.</summary>
+    public async Task<RunLine> CompleteAsync(RunLine run, CancellationToken cancellationToken)
+    {
+        if (shipped.Has(run.Definition))
+            return run;
+        var workflow = (await AllAsync(cancellationToken)).GetValueOrDefault(run.Definition);
+        var cluster = run.Cluster ?? await InputOfAsync(run, cancellationToken) ?? workflow?.Cluster;
+        return run with { Workflow = workflow?.Name, Cluster = cluster };
+    }
+
+    /// <summary>A filter for a cluster then also finds the runs of users' workflows whose steps name it.</summary>
+    public async Task<InstanceFilter> WidenAsync(InstanceFilter filter, CancellationToken cancellationToken)
+    {
+        if (filter.CorrelationId is not { } cluster)
+            return filter;
+        var naming = (await AllAsync(cancellationToken)).Where(workflow => workflow.Value.Cluster == cluster);
+        return filter with { CorrelatedDefinitionIds = [.. naming.Select(workflow => workflow.Key)] };
+    }
+
+    /// <summary>By definition id.</summary>
+    public async Task<IReadOnlyDictionary<string, KnownWorkflow>> AllAsync(CancellationToken cancellationToken)
+    {
+        var changes = definitions.Changes;
+        if (_known is { } known && known.Changes == changes)
+            return known.ById;
+        var latest = await definitions.ListAsync(VersionOptions.Latest, cancellationToken);
+        _known = known = new(changes, latest.ToDictionary(definition => definition.DefinitionId, Describe, StringComparer.Ordinal));
+        return known.ById;
+    }
+
+    private static KnownWorkflow Describe(WorkflowDefinition definition)
+    {
+        var name = string.IsNullOrWhiteSpace(definition.Name) ? definition.DefinitionId : definition.Name;
+        var clusters = ClustersIn(definition.Document["root"]).Distinct().ToList();
+        return new(name, clusters is [var only] ? only : null);
+    }
+
+    private static IEnumerable<string> ClustersIn(JsonNode? node) => node switch
+    {
+        JsonObject step when LiteralCluster(step) is { Length: > 0 } cluster => [cluster],
+        JsonObject fields => fields.SelectMany(field => ClustersIn(field.Value)),
+        JsonArray items => items.SelectMany(ClustersIn),
+        _ => [],
+    };
+
+    private static string? LiteralCluster(JsonObject step) =>
+        (step["cluster"] as JsonObject)?["expression"] is JsonObject expression && References.Text(expression["type"]) == "Literal"
+            ? References.Text(expression["value"])
+            : null;
+
+    private async Task<string?> InputOfAsync(RunLine run, CancellationToken cancellationToken) =>
+        await instances.FindAsync(run.Id, cancellationToken) is { } instance ? RunDetail.Input(instance, RunInput.ClusterName) : null;
+
+    private sealed record KnownWorkflows(long Changes, IReadOnlyDictionary<string, KnownWorkflow> ById);
+}
+
+/// <summary>The cluster is null unless the workflow's steps name exactly one.</summary>
+internal sealed record KnownWorkflow(string Name, string? Cluster);

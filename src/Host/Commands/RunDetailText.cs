@@ -1,0 +1,62 @@
+using System.Text.RegularExpressions;
+
+namespace Masterplan.Host.Commands;
+
+internal static partial class RunDetailText
+{
+    private const string Indent = "            ";
+
+    public static void Write(RunDetail detail)
+    {
+        var run = detail.Run;
+        var workflow = run.Workflow ?? run.Definition;
+        var subject = run.Cluster is null ? workflow : $"{workflow} of '{run.Cluster}'";
+        var cloud = CloudName.Suffix(run.Cloud);
+        Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}{cloud}"));
+        foreach (var step in detail.Steps)
+            Write(step);
+
+        Console.WriteLine(Plural.Of(detail.Changes.Count, "change"));
+        foreach (var warning in detail.Warnings)
+            LiveView.WriteLabelled($"[yellow]warning[/]", warning);
+        if (detail.Missed is { } missed)
+            Console.WriteLine(missed);
+        foreach (var incident in detail.Incidents)
+            LiveView.WriteLabelled($"[red]incident at '{incident.DisplayName}'[/] ({incident.Resolution ?? "open"})", incident.Message);
+        if (detail.Blocked is { } blocked)
+        {
+            if (detail.Open.All(incident => incident.Message != blocked))
+                Console.WriteLine(blocked);
+            Console.WriteLine(RunDetail.CancelAdvice(detail.Root ?? run.Id));
+        }
+        else if (detail.Open.Any())
+            Console.WriteLine($"{IncidentRemedy.Of(detail.Open, run.Cluster)} Then: ./masterplan runs retry {run.Id}");
+    }
+
+    /// <summary>Of attempts in a row that failed for the same reason, only the first is kept, and the others are counted.</summary>
+    public static IEnumerable<string> Condense(IReadOnlyList<string> attempts)
+    {
+        for (var first = 0; first < attempts.Count;)
+        {
+            var reason = Numbering().Replace(attempts[first], "");
+            var same = attempts.Skip(first + 1).TakeWhile(attempt => Numbering().Replace(attempt, "") == reason).Count();
+            yield return attempts[first];
+            if (same > 0)
+                yield return $"The same happened {Plural.Of(same, "more time")}.";
+            first += same + 1;
+        }
+    }
+
+    private static void Write(RunStep step)
+    {
+        var took = step.CompletedAt is { } completed ? $"{(completed - step.StartedAt).TotalSeconds:0.0} s" : "under way";
+        Console.WriteLine(Printable.Line($"{step.StartedAt:HH:mm:ss.f}  {step.Node}  {step.Name}  {step.Status}  {took}"));
+        if (step.Output is { } output)
+            Console.WriteLine(Indent + output);
+        foreach (var attempt in Condense(step.Attempts))
+            Console.WriteLine(Indent + attempt);
+    }
+
+    [GeneratedRegex(@"\AAttempt \d+: | Next attempt in [\d.]+ \w+\.\z")]
+    private static partial Regex Numbering();
+}
