@@ -53,8 +53,14 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         await FillAsync(page, "Name", name);
         await page.ClickAsync(".mud-dialog-actions button:has-text('OK')");
         await page.WaitForSelectorAsync(".x6-graph");
-        await page.Locator(".mud-input-control", new() { Has = page.Locator("label:text-is('Incident handling strategy')") }).ClickAsync();
-        await page.Locator(".mud-popover-open [role=option]", new() { HasText = "Continue with incidents" }).ClickAsync();
+        var strategy = page.Locator(".mud-input-control", new() { Has = page.Locator("label:text-is('Incident handling strategy')") });
+        var option = page.Locator(".mud-popover-open [role=option]", new() { HasText = "Continue with incidents" });
+        await Window.RepeatAsync(async () =>
+        {
+            if (!await option.IsVisibleAsync())
+                await strategy.Locator(".mud-input-adornment-end").ClickAsync(new() { Timeout = Window.Soon });
+            await option.ClickAsync(new() { Timeout = Window.Soon });
+        });
     }
 
     private static async Task AddInputAsync(IPage page, string name)
