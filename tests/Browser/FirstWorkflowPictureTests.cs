@@ -49,9 +49,15 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
     private static async Task CreateAsync(IPage page, string name)
     {
         await page.GotoAsync("/studio/workflows/definitions");
-        await page.ClickAsync("button:has-text('Create workflow')");
-        await FillAsync(page, "Name", name);
-        await page.ClickAsync(".mud-dialog-actions button:has-text('OK')");
+        await page.WaitForSelectorAsync("td:has-text('bootstrap')");
+        // Studio closes its dialogs when the list has loaded.
+        await Window.RepeatAsync(async () =>
+        {
+            if (!await page.IsVisibleAsync(".mud-dialog"))
+                await page.ClickAsync("button:has-text('Create workflow')", new() { Timeout = Window.Soon });
+            await FillAsync(page, "Name", name);
+            await page.ClickAsync(".mud-dialog-actions button:has-text('OK')", new() { Timeout = Window.Soon });
+        });
         await page.WaitForSelectorAsync(".x6-graph");
         var strategy = page.Locator(".mud-input-control", new() { Has = page.Locator("label:text-is('Incident handling strategy')") });
         var option = page.Locator(".mud-popover-open [role=option]", new() { HasText = "Continue with incidents" });
