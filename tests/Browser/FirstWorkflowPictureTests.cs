@@ -60,11 +60,11 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         });
         await page.WaitForSelectorAsync(".x6-graph");
         var strategy = page.Locator(".mud-input-control", new() { Has = page.Locator("label:text-is('Incident handling strategy')") });
-        var option = page.Locator(".mud-popover-open [role=option]", new() { HasText = "Continue with incidents" });
+        var option = page.Locator(".mud-popover-open .mud-list-item", new() { HasText = "Continue with incidents" });
         await Window.RepeatAsync(async () =>
         {
             if (!await option.IsVisibleAsync())
-                await strategy.Locator(".mud-input-adornment-end").ClickAsync(new() { Timeout = Window.Soon });
+                await strategy.ClickAsync(new() { Timeout = Window.Soon });
             await option.ClickAsync(new() { Timeout = Window.Soon });
         });
     }
