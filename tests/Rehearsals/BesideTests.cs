@@ -22,7 +22,7 @@ public sealed class BesideTests
         (await growing).ShouldSucceed();
         await stage.ShouldBeAsPlannedAsync();
         (await stage.RunAsync("audit")).ShouldSucceed().Lines.Select(line => line["who"]).ShouldContain($"{Environment.UserName} (command line)");
-        (await stage.BashAsync("./masterplan audit | grep '(command line) *POST /workflows/cluster-bootstrap '")).ShouldSucceed();
+        (await stage.BashAsync("./masterplan audit | grep '(command line) *Start .worker-add. version 1 with workers: 1 -> 2'")).ShouldSucceed();
         (await stage.RunAsync("audit", "--verify")).ShouldSucceed();
         serving.Stop();
         (await serving.EndAsync()).ShouldSucceed();

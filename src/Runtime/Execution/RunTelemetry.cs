@@ -39,6 +39,9 @@ internal static class RunTelemetry
         Durations.Record(
             took.TotalSeconds, new KeyValuePair<string, object?>("activity", context.Activity.Type),
             new KeyValuePair<string, object?>("outcome", Outcome(context)));
+        // A step that counts its own attempts leaves out its waits.
+        if (span is not null && context.JournalData.TryGetValue("Attempt", out var attempt))
+            span.SetTag("masterplan.attempt", attempt);
         if (context.Status == ActivityStatus.Faulted)
             span?.SetStatus(ActivityStatusCode.Error, context.Exception?.Message);
         span?.Dispose();

@@ -144,10 +144,6 @@
   };
   offerShipped();
 
-  // These styles give Studio a dark scheme.
-  const onload = () => document.documentElement.classList.remove('light');
-  document.head.append(make('link', { rel: 'stylesheet', href: '/assets/studio.css', onload }));
-
   // The designer's script has 3.6 MB, so it is not loaded before Studio needs it.
   new MutationObserver((_, observer) => {
     if (document.querySelector('.graph-container')) {
