@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
@@ -116,10 +117,11 @@ public sealed class RunEndpointsTests : IAsyncLifetime
         var document = (await SendAsync(HttpMethod.Get, "/api/openapi.json")).Body!;
         document["paths"]!.AsObject().Select(path => path.Key).ShouldBe(
             ["/api/clusters", "/api/clusters/{name}", "/api/clusters/{name}/certificates", "/api/clusters/{name}/backups", "/api/clusters/{name}/backups/fetch", "/api/clusters/{name}/plan", "/api/clusters/{name}/artifacts", "/api/clusters/{name}/volumes", "/api/clusters/{name}/losses", "/api/clusters/{name}/locks/{holder}", "/api/clusters/{name}/registries/{host}", "/api/clusters/{name}/kubeconfig", "/api/clusters/{name}/kubeconfig/sign-in", "/api/clusters/{name}/ssh-key", "/api/clusters/{name}/upgrade-check", "/api/runs", "/api/runs/{id}", "/api/runs/{id}/events", "/api/runs/{id}/summary", "/api/audit", "/api/audit/check",
+             "/api/schedules", "/api/schedules/{id}/pause", "/api/schedules/{id}/resume", "/api/schedules/{id}/run",
              "/api/host", "/api/users", "/api/users/{name}", "/api/users/{name}/password", "/api/keys", "/api/keys/{name}",
              "/api/runs/{id}/pause", "/api/runs/{id}/resume", "/api/runs/{id}/retry", "/api/runs/{id}/retry-alike", "/api/runs/{id}/skip", "/api/runs/{id}/cancel", "/api/workflows/{id}/shipped",
              "/api/workflows", "/api/workflows/updates", "/api/workflows/{id}/difference", "/api/workflows/{id}/keep", "/api/clusters/{name}/reboot-lock/{machine}", "/api/clusters/{name}/spec",
-             "/api/clusters/{name}/upgrade-outlook", "/workflows/etcd-compaction", "/workflows/cluster-bootstrap", "/workflows/worker-add", "/workflows/worker-remove", "/workflows/cluster-upgrade", "/workflows/os-maintenance", "/workflows/master-replace", "/workflows/certificate-renewal", "/workflows/encryption-key-rotation", "/workflows/cluster-backup", "/workflows/cluster-restore", "/workflows/cluster-teardown"],
+             "/api/clusters/{name}/upgrade-outlook", .. Operation.Ids.Select(id => $"/workflows/{id}")],
             ignoreOrder: true);
         document["paths"]!["/api/clusters/{name}/kubeconfig"]!["get"]!["description"]!.ToString().ShouldBe("For admins.");
         using var page = await server.SendAsync(HttpMethod.Get, "/api", token: await server.TokenAsync(AccessRole.Viewer));

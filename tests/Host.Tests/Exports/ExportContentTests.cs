@@ -54,6 +54,7 @@ public sealed class ExportContentTests
     }
 
     [Theory]
+    [InlineData(3, "Unknown", "Name")]
     [InlineData(2, "Unknown", "Name")]
     [InlineData(2, "Documents", "Name\") VALUES (1); DROP TABLE Audit; --")]
     [InlineData(0, "Clusters", "Name")]

@@ -14,7 +14,7 @@ public sealed class BrokerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_one_host_sends_every_host_gets_whole_and_again_after_the_broker_was_away()
+    public async Task What_one_host_sends_every_host_gets_whole()
     {
         await using var broker = await RabbitMqServer.StartAsync(cancellationToken: Token);
         await using var one = new Member(broker.Address);
@@ -28,6 +28,19 @@ public sealed class BrokerTests
         got.Answer.ShouldBeEquivalentTo(message.Answer);
         got.Events.Single().ShouldBeEquivalentTo(message.Events.Single() with { Data = got.Events.Single().Data });
         got.Events.Single().Data!["Attempt"].ShouldBe(3L);
+    }
+
+    // MassTransit waits up to 30 s between two attempts to connect.
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Messages_arrive_again_after_the_broker_was_away()
+    {
+        await using var broker = await RabbitMqServer.StartAsync(cancellationToken: Token);
+        await using var one = new Member(broker.Address);
+        await using var two = new Member(broker.Address);
+        await one.StartAsync();
+        await two.StartAsync();
+        await SendUntilGotAsync(one, two, Message("first"));
 
         await broker.StopAsync();
         await UntilAsync(() => one.Post.Failure is not null);

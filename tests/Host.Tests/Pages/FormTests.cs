@@ -44,8 +44,9 @@ public sealed class FormTests
             Warnings = ["A warning."],
             Steps = [new(null, PlannedStep.Change, "api", "Labelling"), new("demo-worker-1", PlannedStep.Delete, "api", "Deleting")],
         };
-        var plan = new OperationPlan(Operation.Of<BootstrapOperation>(), RunInput.Of("demo"), ["An effect.", "Loss: A pod."])
+        var plan = new OperationPlan(Operation.Of<BootstrapOperation>(), RunInput.Of("demo"), ["An effect."])
         {
+            Losses = ["A pod."],
             Preview = preview,
         };
 

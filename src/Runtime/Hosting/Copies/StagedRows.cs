@@ -44,8 +44,21 @@ internal sealed class StagedRows : IAsyncDisposable
         await using var transaction = await _connection.BeginTransactionAsync(cancellationToken);
         engine.Apply(_connection, schema, 0, version);
         await foreach (var rows in content.WithCancellation(cancellationToken))
-            await SqliteRows.WriteAsync(_connection, rows.Table, rows, cancellationToken);
+            await WriteAsync(rows, version, cancellationToken);
         engine.Apply(_connection, schema, version, schema.Version);
         await transaction.CommitAsync(cancellationToken);
+    }
+
+    private async Task WriteAsync(TableRows rows, int version, CancellationToken cancellationToken)
+    {
+        const int InvalidStatement = 1;
+        try
+        {
+            await SqliteRows.WriteAsync(_connection, rows.Table, rows, cancellationToken);
+        }
+        catch (SqliteException exception) when (exception.SqliteErrorCode == InvalidStatement)
+        {
+            throw new InvalidOperationException($"Version {version} has no table '{rows.Table}' with these columns.", exception);
+        }
     }
 }
