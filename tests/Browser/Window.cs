@@ -9,7 +9,7 @@ namespace Masterplan.Browser;
 internal sealed class Window : IAsyncDisposable
 {
     /// <summary>On a busy machine Studio takes its time; nothing waits this long otherwise.</summary>
-    private const float Patience = 60_000;
+    private const float Patience = 180_000;
 
     /// <summary>How long something may take that a page does not do when it is drawn again at that moment, in milliseconds.</summary>
     public const float Soon = 10_000;

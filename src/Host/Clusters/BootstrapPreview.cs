@@ -130,7 +130,7 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
                 + "server may not answer at the elastic IP.";
     }
 
-    /// <summary>Durations as measured on Exoscale.</summary>
+    /// <summary>Estimates from the rehearsal's waits. Masterplan has not measured them on Exoscale.</summary>
     private static IReadOnlyList<BootstrapPreview.Link> Chain(ClusterPlan plan) =>
     [
         new("cloud resources side by side, the OS template longest", 90),
