@@ -7,6 +7,7 @@ using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ssh;
+using Masterplan.Activities.Notifications;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Composition;
@@ -26,6 +27,8 @@ public static class ClusterServices
         .AddSingleton<EtcdBackups>()
         .AddSingleton<BackupCopies>()
         .AddSingleton<CopyFailures>()
+        .AddSingleton<NotificationChannels>()
+        .AddSingleton<Notifier>()
         .AddSingleton<RunCleanup>()
         .AddSingleton<UpgradeReview>()
         .AddSingleton<IWaitDiagnosis, StartFailures>()

@@ -91,6 +91,7 @@ internal static class ApiEndpoints
         api.MapClusters();
         api.MapRuns();
         api.MapSchedules();
+        api.MapNotifications();
         api.MapShippedWorkflows();
         api.MapAccess();
         api.MapGet("/host", (HostSetup setup) => Results.Ok(new HostView(setup.Cloud?.IsRehearsal)))

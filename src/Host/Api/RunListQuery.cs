@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Masterplan.Host.Clusters.Operations;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Masterplan.Host.Api;
@@ -47,7 +46,7 @@ internal sealed record RunListQuery
     {
         CorrelationId = Text(Cluster),
         DefinitionId = Text(Definition),
-        Idle = IncludesIdle || Text(Definition) is not null ? null : new(IsIdle: false, Operation.Ids),
+        Idle = IncludesIdle || Text(Definition) is not null ? null : new(IsIdle: false, RunLine.MayIdle),
         SearchTerm = Text(Search),
         Skip = (int)Math.Min((long)Number * Size, int.MaxValue),
         Take = Size,

@@ -93,6 +93,7 @@ internal static class RootCommandFactory
         KubeconfigCommand.SshKey(),
         RunsCommand.Create(),
         SchedulesCommand.Create(),
+        NotificationsCommand.Create(),
         WorkflowsCommand.Create(),
         RehearsalCommand.Create(),
         ServeCommand.Create(),

@@ -1,4 +1,6 @@
+using Masterplan.Activities.Notifications;
 using Masterplan.Host.Clusters.Messaging;
+using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Rehearsal.Nodes.Client;
@@ -26,6 +28,8 @@ internal static class HostServices
         .AddSingleton<IWorkflowCancellationHandler, CancellationCleanup>()
         .AddSingleton<IRunAnnouncer, RunWebhooks>()
         .AddSingleton<IWebhookSender, WebhookSender>()
+        .AddSingleton<INotificationSender, NotificationSender>()
+        .AddSingleton<IProblemReports, ProblemReports>()
         .AddSingleton<WebhookAddress>()
         .AddSingleton<WebhookRuns>()
         .AddSingleton(_ => Release.OfProgram())

@@ -13,6 +13,9 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     public const string Suspended = "suspended";
     public const string UnderWay = "under way";
 
+    /// <summary>The shipped workflows whose scheduled runs often have nothing to do.</summary>
+    public static IReadOnlyList<string> MayIdle { get; } = [.. Operation.Ids, "problem-check", "drift-check"];
+
     /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
     public string? Cloud { get; init; }
 
@@ -50,7 +53,7 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
 
     /// <summary>Whether the run is idle if it has dispatched no other run.</summary>
     public static bool MayBeIdle(WorkflowInstance run) =>
-        run is { CorrelationId: null, SubStatus: WorkflowSubStatus.Finished } && Operation.Ids.Contains(run.DefinitionId);
+        run is { CorrelationId: null, SubStatus: WorkflowSubStatus.Finished } && MayIdle.Contains(run.DefinitionId);
 
     public static string StatusOf(WorkflowInstance run, int incidents = 0) => run.SubStatus switch
     {
@@ -85,7 +88,7 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         var candidates = runs.Where(MayBeIdle).Select(run => run.Id).ToList();
         if (candidates.Count == 0)
             return [];
-        var filter = new InstanceFilter { Ids = candidates, Idle = new(true, Operation.Ids), Take = candidates.Count };
+        var filter = new InstanceFilter { Ids = candidates, Idle = new(true, MayIdle), Take = candidates.Count };
         return [.. (await instances.ListAsync(filter, cancellationToken)).Items.Select(run => run.Id)];
     }
 }

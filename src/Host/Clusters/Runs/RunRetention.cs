@@ -1,5 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
-
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory history, ChangeLog changes, TimeProvider clock,
@@ -26,7 +24,7 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
             var ended = await instances.ListAsync(new()
             {
                 RootsOnly = true, Status = WorkflowStatus.Finished, OrderBy = InstanceOrder.Finished, Ascending = true, Take = Batch,
-                Idle = new(isIdle, Operation.Ids),
+                Idle = new(isIdle, RunLine.MayIdle),
             }, cancellationToken);
             var old = ended.Items.Where((run, index) => run.FinishedAt < oldest || index < ended.TotalCount - settings.Most).ToList();
             if (old.Count == 0)

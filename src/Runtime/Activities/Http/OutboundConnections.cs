@@ -24,18 +24,27 @@ public sealed class OutboundConnections(bool allowsPrivate)
             Check(url.Host, literal, allowsPrivate);
     }
 
-    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    /// <summary>For protocols other than HTTP. Throws <see cref="ForbiddenAddressException"/>.</summary>
+    public ValueTask<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken) =>
+        ConnectAsync(host, port, allowsPrivate, cancellationToken);
+
+    private ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         var host = context.DnsEndPoint.Host;
-        var addresses = await Dns.GetHostAddressesAsync(host, cancellationToken);
         // The operator's proxy may have a private address.
         var isProxy = context.InitialRequestMessage.RequestUri?.IdnHost.Trim('[', ']') != host.Trim('[', ']');
+        return ConnectAsync(host, context.DnsEndPoint.Port, isProxy || allowsPrivate, cancellationToken);
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(string host, int port, bool allowsPrivate, CancellationToken cancellationToken)
+    {
+        var addresses = await Dns.GetHostAddressesAsync(host, cancellationToken);
         foreach (var address in addresses)
-            Check(host, address, isProxy || allowsPrivate);
+            Check(host, address, allowsPrivate);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(addresses, context.DnsEndPoint.Port, cancellationToken);
+            await socket.ConnectAsync(addresses, port, cancellationToken);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

@@ -1,0 +1,21 @@
+namespace Masterplan.Activities.Notifications;
+
+[Activity("Masterplan", "Notifications", "Reports workflows with a suspended or failed run, and those that work again.",
+    DisplayName = "Report suspended and failed runs")]
+public sealed class ReportRunProblems : DurableActivity
+{
+    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        if (context.GetRequiredService<Notifier>().HasChannels)
+            await context.GetRequiredService<IProblemReports>().OfRunsAsync(cancellationToken);
+        return Progress.Done;
+    }
+}
+
+/// <summary>Raises and resolves problems at the <see cref="Notifier"/>.</summary>
+public interface IProblemReports
+{
+    Task OfRunsAsync(CancellationToken cancellationToken);
+
+    Task OfClustersAsync(CancellationToken cancellationToken);
+}

@@ -1,0 +1,16 @@
+namespace Masterplan.Activities.Notifications;
+
+[Activity("Masterplan", "Notifications", "Sends the stored notifications. Those that a channel does not take stay for the next run.",
+    DisplayName = "Send notifications")]
+public sealed class SendNotifications : DurableActivity
+{
+    internal static async Task<Progress> SendAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        foreach (var error in await context.GetRequiredService<Notifier>().SendAsync(cancellationToken))
+            context.AddExecutionLogEntry("Warning", $"{error} The message is sent later.");
+        return Progress.Done;
+    }
+
+    protected override Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken) =>
+        SendAsync(context, cancellationToken);
+}
