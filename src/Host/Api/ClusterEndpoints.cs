@@ -40,6 +40,7 @@ internal static class ClusterEndpoints
             .Answers<IReadOnlyList<CertificateLine>>("The certificates of a cluster, the first to end first.", 404);
         known.MapGet("/backups", BackupsAsync).Answers<IReadOnlyList<EtcdBackup>>("The backups of a cluster, newest first.", 404);
         known.MapLosses();
+        known.MapSupportBundle();
         known.MapGet("/volumes", VolumesAsync)
             .Answers<IReadOnlyList<ClusterVolume>>("The volumes and snapshots that a cluster has in the cloud.", 404);
         known.MapDelete("/locks/{holder}", UnlockAsync).Audited("Release a lock", AccessRole.Operator)

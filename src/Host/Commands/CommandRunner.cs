@@ -94,6 +94,7 @@ internal static class RootCommandFactory
         RunsCommand.Create(),
         SchedulesCommand.Create(),
         NotificationsCommand.Create(),
+        SupportBundleCommand.Create(),
         WorkflowsCommand.Create(),
         RehearsalCommand.Create(),
         ServeCommand.Create(),

@@ -2,6 +2,7 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Host.Clusters.Messaging;
 using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Clusters.Support;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Runtime.Execution.Hosts;
@@ -74,6 +75,7 @@ internal static class HostServices
         .AddSingleton<ClusterStatusReader>()
         .AddSingleton<ClusterWatch>()
         .AddSingleton<RebootSurvey>()
+        .AddSingleton<KnownSecrets>()
         .AddSingleton<BackupHistory>()
         .AddSingleton<RunClouds>()
         .AddSingleton<ScheduleBoard>()

@@ -2,7 +2,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Host.Access;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters;
+using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Clusters.Webhooks;
@@ -25,6 +27,9 @@ internal static class JsonSurface
         ("certificates", typeof(CertificateLine)),
         ("export", Anonymous("file", "bytes")),
         ("import", Anonymous("file", "madeAt")),
+        ("notifications", typeof(NotificationsView)),
+        ("notifications add", typeof(NewChannel)),
+        ("notifications test", typeof(ChannelTest)),
         ("plan", typeof(BootstrapPreview)),
         ("rehearsal os-update", Anonymous("nodes")),
         ("rehearsal start", typeof(RehearsalDescription)),
@@ -36,6 +41,7 @@ internal static class JsonSurface
         ("spec", typeof(PrintedSpec)),
         ("status", typeof(ListedCluster)),
         ("status NAME", typeof(ClusterStatus)),
+        ("support-bundle", typeof(SavedBundle)),
         ("upgrade --check", Anonymous("finding")),
         ("workflows", typeof(WorkflowLine)),
         ("workflows diff", typeof(WorkflowDifference)),
@@ -44,6 +50,7 @@ internal static class JsonSurface
         ("a run's last line", Anonymous("waitChainSeconds", "next")),
         ("a run's incident", Anonymous("Id", "step")),
         ("an error", Anonymous("error", "exitCode")),
+        ("a notification", typeof(NoticeLine)),
         ("a webhook", typeof(WebhookNotice)),
     ];
 

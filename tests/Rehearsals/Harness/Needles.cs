@@ -12,7 +12,7 @@ public static class Needles
     /// <summary>The needles of a secret as it is stored: JSON with PEM keys in it, or a bare string.</summary>
     public static IReadOnlyList<byte[]> Of(string stored) => [.. Strings(JsonSerializer.Deserialize<JsonElement>(stored)).SelectMany(OfText).Select(text => Encoding.UTF8.GetBytes(text)), .. Strings(JsonSerializer.Deserialize<JsonElement>(stored)).SelectMany(Scalars)];
 
-    private static IEnumerable<string> Strings(JsonElement element) => element.ValueKind switch
+    public static IEnumerable<string> Strings(JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.String => [element.GetString()!],
         JsonValueKind.Object => element.EnumerateObject().SelectMany(member => Strings(member.Value)),

@@ -1,0 +1,60 @@
+using System.Text.RegularExpressions;
+
+namespace Masterplan.Host.Clusters.Support;
+
+/// <summary>Removes secrets from a text: those that are known, and whatever looks like one.</summary>
+internal sealed class Redactor(IEnumerable<string> known)
+{
+    public const string Mark = "[redacted]";
+
+    private const int Shortest = 4;
+    private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking;
+
+    /// <summary>Without its last line, it extends over all characters that a key or its escaped line ends can have.</summary>
+    private static readonly Regex PrivateKey = new(@"-----BEGIN [A-Z ]*PRIVATE KEY-----[a-z0-9+/=\s\\]*", Options);
+
+    private static readonly Regex Named = new(
+        """((?:password|passwd|secret|token|api[-_]?key|authorization|auth)\\?["']?(?:=|: ?)\\?["']?(?:Bearer |Basic )?)[^\s"',\\]+""",
+        Options);
+
+    private static readonly Regex Credentials = new(@"((?:Bearer|Basic) )[a-z0-9+/=._-]{16,}", Options);
+    private static readonly Regex Login = new("""(://)[^/\s"]*@""", Options);
+    private static readonly Regex WebToken = new(@"eyJ[a-z0-9_-]+\.[a-z0-9_-]+\.[a-z0-9_-]*", Options);
+    private static readonly Regex Encoded = new("[a-z0-9+/_-]{40,}={0,2}", Options);
+
+    /// <summary>The longest first, because one may contain another.</summary>
+    private readonly List<string> _known =
+        [.. known.Where(secret => secret.Length >= Shortest).SelectMany(Forms).Distinct().OrderByDescending(form => form.Length)];
+
+    public string Clean(string text)
+    {
+        foreach (var secret in _known)
+            text = text.Replace(secret, Mark, StringComparison.Ordinal);
+        text = PrivateKey.Replace(text, Mark);
+        text = WebToken.Replace(text, Mark);
+        text = Login.Replace(text, $"$1{Mark}@");
+        text = Credentials.Replace(text, $"$1{Mark}");
+        text = Named.Replace(text, $"$1{Mark}");
+        return Encoded.Replace(text, run => IsRandom(run.Value) ? Mark : run.Value);
+    }
+
+    /// <summary>Cleans the strings one by one, so that the document stays valid.</summary>
+    public JsonNode? Clean(JsonNode? node) => node switch
+    {
+        JsonObject fields => new JsonObject(fields.Select(field => KeyValuePair.Create(field.Key, Clean(field.Value)))),
+        JsonArray items => new JsonArray([.. items.Select(Clean)]),
+        JsonValue value when value.GetValueKind() == JsonValueKind.String => Clean(value.ToString()),
+        _ => node?.DeepClone(),
+    };
+
+    private static IEnumerable<string> Forms(string secret) =>
+    [
+        secret,
+        Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)).TrimEnd('='),
+        Uri.EscapeDataString(secret),
+        JsonEncodedText.Encode(secret).Value,
+    ];
+
+    /// <summary>Paths, ids and hashes have few capitals, and keys in base64 have many.</summary>
+    private static bool IsRandom(string run) => run.Count(char.IsAsciiLetterUpper) * 5 > run.Length && run.Any(char.IsAsciiLetterLower);
+}
