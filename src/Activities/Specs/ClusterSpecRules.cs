@@ -303,6 +303,9 @@ public static class ClusterSpecRules
             if (window.Minutes is < 15 or > 1440)
                 yield return new($"{path}.minutes", $"{window.Minutes} minutes are not possible; use 15 to 1440.");
         }
+
+        foreach (var fault in MaintenanceCalendar.Faults(spec.Maintenance))
+            yield return fault;
     }
 
     private static IEnumerable<ConfigurationFault> Backups(ClusterSpec spec)

@@ -3,23 +3,34 @@ namespace Masterplan.Activities.Specs;
 public readonly record struct MaintenanceWindow(DateTimeOffset Opens, DateTimeOffset Closes)
 {
     public static MaintenanceWindow? Open(MaintenanceSpec spec, NodeRole role, DateTimeOffset now) =>
-        Around(spec, role, now).Where(window => window.Opens <= now && now < window.Closes).Cast<MaintenanceWindow?>().FirstOrDefault();
+        Since(spec, role, now).First(window => now < window.Closes) is var first && first.Opens <= now ? first : null;
 
     public static MaintenanceWindow Next(MaintenanceSpec spec, NodeRole role, DateTimeOffset now) =>
-        Around(spec, role, now).First(window => window.Opens > now);
+        Since(spec, role, now).First(window => window.Opens > now);
 
     public bool HasRoom(DateTimeOffset now, TimeSpan expected) => now >= Opens && now + expected <= Closes;
 
-    /// <summary>A window may reach into the next day. Its length is real time, also when the clocks change.</summary>
-    private static IEnumerable<MaintenanceWindow> Around(MaintenanceSpec spec, NodeRole role, DateTimeOffset now)
+    /// <summary>
+    /// The windows from yesterday's on, without end. One may reach into the next day, unless that is frozen. Its length is real time, also
+    /// when the clocks change.
+    /// </summary>
+    private static IEnumerable<MaintenanceWindow> Since(MaintenanceSpec spec, NodeRole role, DateTimeOffset now)
     {
         var window = role == NodeRole.Master ? spec.Masters : spec.Workers;
         var zone = TimeZoneInfo.FindSystemTimeZoneById(spec.TimeZone);
         var start = TimeOnly.ParseExact(window.Start, "HH:mm", CultureInfo.InvariantCulture);
         var today = DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, zone).DateTime);
-        return from day in Enumerable.Range(-1, 4)
-               let opens = Instant(today.AddDays(day).ToDateTime(start), zone)
-               select new MaintenanceWindow(opens, opens.AddMinutes(window.Minutes));
+        var weekdays = MaintenanceCalendar.Weekdays(window);
+        var isFrozen = MaintenanceCalendar.FrozenDays(spec);
+        for (var day = today.AddDays(-1); day < DateOnly.MaxValue; day = day.AddDays(1))
+        {
+            if (!weekdays.Contains(day.DayOfWeek) || isFrozen(day))
+                continue;
+            var opens = Instant(day.ToDateTime(start), zone);
+            var closes = opens.AddMinutes(window.Minutes);
+            var midnight = Instant(day.AddDays(1).ToDateTime(TimeOnly.MinValue), zone);
+            yield return new(opens, closes > midnight && isFrozen(day.AddDays(1)) ? midnight : closes);
+        }
     }
 
     /// <summary>A time that the clocks skip becomes the first one after the gap. Of a time that occurs twice, the first counts.</summary>

@@ -75,5 +75,13 @@ public sealed class RunConflictsTests
         AutoscaledPool.Of(plan, "worker", pool, null, Work(new ActiveRun("1", active, pace, []))).Limits.ShouldBe((min, max));
     }
 
+    [Fact]
+    public void In_a_freeze_the_autoscaler_may_only_add_workers()
+    {
+        var plan = new ClusterPlan(ClusterSpecReader.Read("workers: { count: 3 }", "demo"));
+        var pool = plan.Spec.Workers with { Autoscale = new() { Min = 1, Max = 5 } };
+        (AutoscaledPool.Of(plan, "worker", pool, null, Work()) with { IsFrozen = true }).Limits.ShouldBe((3, 5));
+    }
+
     private static ClusterWork Work(params ActiveRun[] runs) => new(runs, ["master"], Built);
 }

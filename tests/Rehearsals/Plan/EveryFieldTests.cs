@@ -34,7 +34,7 @@ public sealed class EveryFieldTests
           "addOns.ingress": "none", "addOns.autoscaler": "other.example.org:8443", "mirror": "https://mirror.example.org",
           "registries": {"docker.io": "https://mirror.example.org"}, "timeZone": "Europe/Zurich", "start": "02:00", "bucket": "backups",
           "checksums": {"https://example.org/file": "SHA512"},
-          "backup.endpoint": "https://s3.example.org", "settingsVersion": 1
+          "backup.endpoint": "https://s3.example.org", "settingsVersion": 1, "days": ["Sat"], "freezes": ["2026-12-24"]
         }
         """.Replace("SHA512", new('a', 128), StringComparison.Ordinal))!.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!);
 

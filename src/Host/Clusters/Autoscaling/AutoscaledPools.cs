@@ -17,8 +17,9 @@ internal sealed class AutoscaledPools(
         var work = await active.ReadAsync(plan.Name, cancellationToken);
         var run = work.Runs.FirstOrDefault(run => Operation.Find(run.Workflow) is WorkerAddOperation or WorkerRemoveOperation);
         var whole = run is null ? null : await instances.GetAsync(run.Id, cancellationToken);
+        var isFrozen = MaintenanceCalendar.IsFrozen(plan.Spec.Maintenance, audit.Now);
         return [.. plan.Spec.PoolsOfWorkers().Where(pool => pool.Pool.Autoscale.IsOn())
-            .Select(pool => AutoscaledPool.Of(plan, pool.Name, pool.Pool, whole, work))];
+            .Select(pool => AutoscaledPool.Of(plan, pool.Name, pool.Pool, whole, work) with { IsFrozen = isFrozen })];
     }
 
     public async Task<AutoscaledPool> FindAsync(ClusterPlan plan, string name, CancellationToken cancellationToken) =>
@@ -69,6 +70,8 @@ internal sealed class AutoscaledPools(
         var staying = nodes.Except(pool.Leaving).ToList();
         if (staying.Count == 0)
             return;
+        if (pool.IsFrozen)
+            throw pool.Refuse("No worker is removed today, because of maintenance.freezes.");
         if (pool.Target - staying.Count < pool.Spec.Autoscale.Min)
             throw pool.Refuse(
                 $"It cannot lose {string.Join(", ", staying)}: it has {pool.Target} workers and needs {pool.Spec.Autoscale.Min}.");
@@ -125,9 +128,11 @@ internal sealed class AutoscaledPools(
 internal sealed record AutoscaledPool(
     ClusterPlan Plan, string Name, WorkersSpec Spec, int Target, IReadOnlyList<string> Nodes, IReadOnlyList<string> Leaving)
 {
+    public bool IsFrozen { get; init; }
+
     private bool MayGrow { get; init; }
 
-    private bool MayShrink { get; init; }
+    private bool MayShrink { get => field && !IsFrozen; init; }
 
     /// <summary>The limits allow no change that another run excludes. Otherwise, the autoscaler would drain nodes before it is
     /// refused.</summary>
