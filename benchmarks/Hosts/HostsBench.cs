@@ -61,11 +61,11 @@ internal static class HostsBench
         await fleet.Hosts[0].PublishAsync((JsonObject)definition.DeepClone());
         var id = (string)definition["definitionId"]!;
         await fleet.DispatchAsync(id, hosts * WarmUp);
-        await fleet.UntilAsync($"SELECT count(*) = {hosts * WarmUp} FROM instances WHERE status = 1");
+        await fleet.UntilAsync($"SELECT count(*) = {hosts * WarmUp} FROM instances WHERE status = 1 AND definitionid LIKE 'bench-%'");
         var cpu = fleet.Hosts.Sum(host => ProcessFacts.Cpu(host.ProcessId).TotalSeconds);
         var began = Stopwatch.GetTimestamp();
         await fleet.DispatchAsync(id, count);
-        await fleet.UntilAsync($"SELECT count(*) = {count + (hosts * WarmUp)} FROM instances WHERE status = 1");
+        await fleet.UntilAsync($"SELECT count(*) = {count + (hosts * WarmUp)} FROM instances WHERE status = 1 AND definitionid LIKE 'bench-%'");
         var time = Stopwatch.GetElapsedTime(began);
         cpu = fleet.Hosts.Sum(host => ProcessFacts.Cpu(host.ProcessId).TotalSeconds) - cpu;
         return (count / time.TotalSeconds, TimeSpan.FromSeconds(cpu), await WrongAsync(fleet, count + (hosts * WarmUp)));
@@ -81,7 +81,7 @@ internal static class HostsBench
         await using var fleet = await HostFleet.StartAsync(program, folder, 2);
         await fleet.Hosts[0].PublishAsync(ServedDefinitions.Waits("bench-waits", Steps, Milliseconds));
         await fleet.DispatchAsync("bench-waits", 40);
-        await fleet.UntilAsync("SELECT count(*) = 40 FROM instances WHERE status = 1");
+        await fleet.UntilAsync("SELECT count(*) = 40 FROM instances WHERE status = 1 AND definitionid LIKE 'bench-%'");
         await fleet.AskAsync<object>("WITH gone AS (DELETE FROM activityexecutions) SELECT 1");
         var starts = new List<Task>();
         var began = Stopwatch.GetTimestamp();
@@ -93,7 +93,7 @@ internal static class HostsBench
         }
 
         await Task.WhenAll(starts);
-        await fleet.UntilAsync($"SELECT count(*) = {count + 40} FROM instances WHERE status = 1");
+        await fleet.UntilAsync($"SELECT count(*) = {count + 40} FROM instances WHERE status = 1 AND definitionid LIKE 'bench-%'");
         const string Waits = "SELECT (completedat - startedat) / 10000.0 - 100 AS late FROM activityexecutions WHERE activityid LIKE 'step%'";
         const string Starts = "SELECT (min(e.startedat) - min(i.createdat)) / 10000.0 AS late FROM instances i JOIN activityexecutions e ON e.instanceid = i.id GROUP BY i.id";
         return

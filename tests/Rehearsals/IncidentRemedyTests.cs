@@ -34,6 +34,10 @@ public sealed class IncidentRemedyTests
             (await node.RunAsync(new("systemctl", "reboot"), Token)).Succeeded.ShouldBeTrue();
         }
 
+        using var limit = new CancellationTokenSource(ProgramUnderTest.Guard);
+        while ((await stage.RunAsync("status", "demo")).ShouldSucceed().Summary["health"] == "healthy")
+            limit.Token.ThrowIfCancellationRequested();
+
         // At a much higher speed, three slow attempts use up the deadline before the node has booted.
         using var running = stage.Start("upgrade", "demo", "--to", "v1.37.1", "--speed", Stage.Speed);
         (await running.NextAsync(line => line.Event == "Waiting" && line["message"].Contains(heading, StringComparison.Ordinal))).ShouldNotBeNull();

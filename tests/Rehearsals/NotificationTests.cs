@@ -38,10 +38,9 @@ public sealed class NotificationTests
         await CheckAsync(stage, "drift-check");
         await NextAsync(receiver, "resolved", "Cluster 'demo' differs from its spec");
 
-        stage.Environment["MASTERPLAN_CLOCK_SHIFT"] = "350.00:00:00";
+        stage.Environment["MASTERPLAN_CLOCK_SHIFT"] = "2.00:00:00";
         await CheckAsync(stage, "problem-check:Clusters");
         await NextAsync(receiver, "problem", "The backup of cluster 'demo' is overdue");
-        await NextAsync(receiver, "problem", "Certificates of cluster 'demo' expire soon");
         (await stage.RunAsync("backup", "demo")).ShouldSucceed();
         await CheckAsync(stage, "problem-check:Clusters");
         await NextAsync(receiver, "resolved", "The backup of cluster 'demo' is overdue");

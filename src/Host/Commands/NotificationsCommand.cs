@@ -36,8 +36,13 @@ internal static class NotificationsCommand
         var address = Console.IsInputRedirected ? Console.ReadLine()?.TrimStart('\uFEFF') : Passphrase.ReadHidden("Address: ");
         var request = new ChannelRequest(parsed.GetValue(Kind), address, parsed.GetValue(From), parsed.GetValue(To));
         var added = await host.PostAsync<NewChannel>(PathOf(parsed.GetValue(Name)!), request, cancellationToken);
-        var key = added.SigningKey is null ? "" : $"Its signing key is shown this once: {added.SigningKey}\n";
-        parsed.Print(added, $"The channel '{added.Name}' is added.\n{key}Next: masterplan notifications test {added.Name}");
+        parsed.Print([added], () =>
+        {
+            Console.WriteLine($"The channel '{added.Name}' is added.");
+            if (added.SigningKey is { } key)
+                Console.WriteLine($"Its signing key is shown this once: {key}");
+            Console.WriteLine($"Next: masterplan notifications test {added.Name}");
+        });
     }
 
     private static async Task<int> TestAsync(ParseResult parsed, CancellationToken cancellationToken)

@@ -23,9 +23,12 @@ internal static class SupportBundleCommand
         await SaveAsync(answer.Content, file, cancellationToken);
 
         var missing = await MissingAsync(file, cancellationToken);
-        var lines = missing.Select(line => $"Missing: {line}")
-            .Append($"Wrote '{file.FullName}'. It has addresses and the names of workloads, so read it before you share it.");
-        parsed.Print(new SavedBundle(file.FullName, missing), string.Join('\n', lines));
+        parsed.Print([new SavedBundle(file.FullName, missing)], () =>
+        {
+            foreach (var line in missing)
+                Console.WriteLine($"Missing: {line}");
+            Console.WriteLine($"Wrote '{file.FullName}'. It has addresses and the names of workloads, so read it before you share it.");
+        });
         return ExitCodes.Success;
     }
 

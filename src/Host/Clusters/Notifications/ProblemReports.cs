@@ -41,7 +41,7 @@ internal sealed class ProblemReports(
     private static bool IsOfGoneCluster(Notice problem, HashSet<string> known) =>
         problem.Cluster is { } cluster && !known.Contains(cluster) && !Is(problem, Suspended) && !Is(problem, Failed);
 
-    private static IEnumerable<Notice> Problems(ClusterStatus status)
+    public static IEnumerable<Notice> Problems(ClusterStatus status)
     {
         var name = status.Cluster;
         if (status.Problem is { } problem)

@@ -88,6 +88,7 @@ internal static class IncidentRemedy
         ["Kubernetes"] = Api,
         ["Nodes"] = Machines,
         ["Lifecycle"] = $"`masterplan status {Name}` shows which part of the cluster does not answer. Bring it back.",
+        ["Notifications"] = "Check that Masterplan's database answers. `masterplan notifications` shows the channels' errors.",
         ["Records"] = "Check that Masterplan's database answers and has room.",
     };
 
