@@ -167,20 +167,26 @@ artifacts:
 
 # When nodes may be rebooted into a new version of their operating system.
 maintenance:
-  # The time zone of both windows, as in Europe/Zurich.
+  # The time zone of the windows and freezes, as in Europe/Zurich.
   timeZone: UTC
   # When masters may be rebooted.
   masters:
-    # The time of day at which the window opens, every day, as in 04:00.
+    # The weekdays on which the window opens, as in Sat or Mon-Thu. Empty: every day.
+    days: []
+    # The time of day at which the window opens, as in 04:00.
     start: 04:00
     # How many minutes it stays open, 15 to 1440. A reboot starts only if it can finish within the window.
     minutes: 60
   # When workers may be rebooted.
   workers:
-    # The time of day at which the window opens, every day, as in 04:00.
+    # The weekdays on which the window opens, as in Sat or Mon-Thu. Empty: every day.
+    days: []
+    # The time of day at which the window opens, as in 04:00.
     start: 05:00
     # How many minutes it stays open, 15 to 1440. A reboot starts only if it can finish within the window.
     minutes: 60
+  # Days on which no window opens and cluster-autoscaler removes no worker, as in 2026-12-24 or 2026-12-20..2027-01-05.
+  freezes: []
   # How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.
   maxUnavailable: 1
 
