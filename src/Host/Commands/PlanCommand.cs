@@ -50,7 +50,7 @@ internal static class PlanCommand
     private static void Write(BootstrapPreview preview)
     {
         Console.WriteLine($"Cluster '{preview.Cluster}' in {preview.Zone}{CloudName.Suffix(preview.Cloud)}: "
-            + $"{preview.Masters} masters, {preview.Workers} workers, Kubernetes {preview.Version}");
+            + $"{Plural.Of(preview.Masters, "master")}, {Plural.Of(preview.Workers, "worker")}, Kubernetes {preview.Version}");
         if (preview.CostPerMonth is { } cost)
             Console.WriteLine($"On Exoscale it costs about "
                 + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic).");
