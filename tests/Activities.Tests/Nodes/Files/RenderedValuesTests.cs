@@ -36,6 +36,7 @@ public sealed class RenderedValuesTests
         workers: {count: 1, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a]}
         workerPools: [{name: gpu, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a]}]
         network: {private: inner}
+        maintenance: {masters: {days: [Sat]}, workers: {days: [Sun]}, freezes: [2026-12-24]}
         kubernetes: {serviceAccountIssuers: ['https://tokens.example.org']}
         addOns: {autoscaler: 'masterplan.example.org:8443'}
         access: {oidc: {issuer: 'https://id.example.org', clientId: kubectl} }
