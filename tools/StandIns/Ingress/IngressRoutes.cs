@@ -13,7 +13,7 @@ internal sealed record IngressRoutes(
     public string? Token { get; init; }
 
     /// <summary>
-    /// haproxy's configuration. Pods are told the client's address as by NGINX: X-Real-IP, X-Forwarded-For, X-Forwarded-Proto.
+    /// haproxy's configuration. Pods get the client's address as from NGINX: X-Real-IP, X-Forwarded-For, X-Forwarded-Proto.
     /// </summary>
     public string Render(string certificates)
     {
