@@ -14,7 +14,8 @@ public static class WaitChain
     {
         var log = new Waits(waits);
         var masters = plan.Masters.Max(node => log.Launch(node.Name));
-        var workers = plan.Workers.Select(node => log.Launch(node.Name)).DefaultIfEmpty(0).Max();
+        var workers = plan.Workers.Select(node => log.Launch(node.Name) + log.Longest(node.Name, LatencySteps.ImagePull))
+            .DefaultIfEmpty(0).Max();
         return Resources.Max(log.Longest) + Math.Max(masters + ControlPlane(plan, log), workers) + Joining(plan, log);
     }
 
@@ -59,9 +60,10 @@ public static class WaitChain
             + Math.Max(log.Longest(node.Name, LatencySteps.EtcdStart) + election, log.Longest(node.Name, LatencySteps.ApiServerStart)));
     }
 
-    /// <summary>On a worker haproxy starts first, then the node registers, then the pods of add-ons start.</summary>
+    /// <summary>A worker has pulled images since its boot. haproxy starts first, then the node registers, then the pods of add-ons start.</summary>
     private static double Joining(ClusterPlan plan, Waits log) =>
-        plan.Workers.Select(node => Images(log, node) + log.Longest(node.Name, LatencySteps.PodStart) + AddOns(log, node))
+        plan.Workers
+            .Select(node => log.Longest(node.Name, LatencySteps.Stop) + log.Longest(node.Name, LatencySteps.PodStart) + AddOns(log, node))
             .Append(plan.Masters.Max(node => AddOns(log, node)))
             .Max();
 

@@ -22,7 +22,7 @@ public static class IgnitionConfig
                 ["users"] = new JsonArray(new JsonObject { ["name"] = "core", ["sshAuthorizedKeys"] = new JsonArray(sshPublicKey) }),
             },
             ["storage"] = new JsonObject { ["files"] = Files(plan, node, version, checksums), ["links"] = new JsonArray(withoutDocker) },
-            ["systemd"] = new JsonObject { ["units"] = Units(plan.Spec, node.Role) },
+            ["systemd"] = new JsonObject { ["units"] = Units(plan, node, version) },
         };
         var text = config.ToJsonString(
             new JsonSerializerOptions { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
@@ -33,12 +33,13 @@ public static class IgnitionConfig
                 + $"cloud takes at most {MaximumBytes}. Shorten the texts that go into it (mirror address, SSH key comment).");
     }
 
-    /// <summary>Keys and checksums have fixed lengths, so placeholders stand in for them. Masters have the most downloads.</summary>
+    /// <summary>Keys and checksums have fixed lengths, so placeholders stand in for them. The first nodes have the most downloads.</summary>
     public static void CheckSize(ClusterPlan plan)
     {
         var version = KubernetesVersion.Parse(plan.Spec.Kubernetes.Version);
         var checksums = NodeArtifacts.Urls(plan.Spec, version).ToDictionary(url => url, _ => new string('0', 128), StringComparer.Ordinal);
-        Render(plan, plan.Masters[0], version, new string('x', 160), checksums);
+        foreach (var node in plan.Workers.Take(1).Prepend(plan.Masters[0]))
+            Render(plan, node, version, new string('x', 160), checksums);
     }
 
     private static JsonArray Files(
@@ -55,11 +56,16 @@ public static class IgnitionConfig
             .Select(url => Remote(NodeArtifacts.Path(url), NodeArtifacts.Download(plan.Spec, url), checksums[url])),
     ];
 
-    private static JsonArray Units(ClusterSpec spec, NodeRole role) =>
+    private static JsonArray Units(ClusterPlan plan, PlannedNode node, KubernetesVersion version) =>
     [
         new JsonObject { ["name"] = "locksmithd.service", ["mask"] = true },
-        new JsonObject { ["name"] = NodeArtifacts.UnpackUnit, ["enabled"] = true, ["contents"] = UnpackUnit(spec, role) },
+        Enabled(NodeArtifacts.UnpackUnit, UnpackUnit(plan.Spec, node.Role)),
+        .. EarlyPulls.Images(plan, node, version)
+            .Select((image, index) => Enabled($"masterplan-pull-{index + 1}.service", EarlyPulls.Unit(image))),
     ];
+
+    private static JsonObject Enabled(string name, string contents) =>
+        new() { ["name"] = name, ["enabled"] = true, ["contents"] = contents };
 
     private static string UnpackUnit(ClusterSpec spec, NodeRole role)
     {

@@ -164,8 +164,8 @@ public sealed class Unit(SimulatedMachine machine, string name)
 
     private async Task RunCommand(UnitFile file, string line, CancellationToken stop)
     {
-        var result = await machine.Commands.RunAsync(file.Words(line), null, stop);
-        if (!result.Succeeded)
+        var result = await machine.Commands.RunAsync(file.Words(line.TrimStart('-')), null, stop);
+        if (!result.Succeeded && !line.StartsWith('-'))
             throw new RefusalException(result.Error, result.ExitCode);
     }
 

@@ -74,6 +74,20 @@ public sealed class IgnitionConfigTests
         text.ShouldNotContain("https://github.com");
     }
 
+    [Theory]
+    [InlineData("", "demo-worker-1", true)]
+    [InlineData("", "demo-master-1", false)]
+    [InlineData("artifacts: {registries: {registry.k8s.io: 'https://mirror.example.org'}}", "demo-worker-1", false)]
+    public void Only_a_worker_without_registry_mirrors_pulls_images_at_its_first_boot(string spec, string node, bool pulls) =>
+        Render(TestPlans.Plan(spec), node).Contains("crictl pull registry.k8s.io/kube-proxy:").ShouldBe(pulls);
+
+    [Theory]
+    [InlineData("workers: {count: 4}", "demo-worker-3", true)]
+    [InlineData("workers: {count: 4}", "demo-worker-4", false)]
+    [InlineData("addOns: {coreDns: false}", "demo-worker-1", false)]
+    public void The_first_three_workers_also_pull_the_images_of_wanted_add_ons(string spec, string node, bool pulls) =>
+        Render(TestPlans.Plan(spec), node).Contains("coredns").ShouldBe(pulls);
+
     [Fact]
     public void A_mirror_that_asks_for_a_password_is_left_to_the_time_after_the_first_boot()
     {
