@@ -71,6 +71,13 @@ kubernetes:
   # More issuers of service account tokens, as in https://id.example.org/prod. New tokens name the first. Tokens of the
   # others and of https://kubernetes.default.svc.<clusterDomain> stay valid.
   serviceAccountIssuers: []
+  # The Pod Security Standard of namespaces that have no label of their own.
+  podSecurity:
+    # The level that is enforced: privileged, baseline or restricted. With privileged, a pod can become root on its
+    # node.
+    level: baseline
+    # Namespaces in which no level applies, besides kube-system and nginx-ingress.
+    exemptNamespaces: []
 
 # Both etcd clusters: infra-etcd and kubernetes-etcd.
 etcd:
@@ -120,6 +127,8 @@ access:
   # Networks from which ports 80 and 443 of the workers can be reached.
   ingressCidrs:
     - 0.0.0.0/0
+  # More ports of the nodes to open, such as NodePorts.
+  firewallRules: []
   # Sign-in with kubectl at an identity provider (OpenID Connect).
   oidc:
     # The provider's address, as in https://id.example.org. Empty: people have certificates only.

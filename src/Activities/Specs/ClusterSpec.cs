@@ -73,49 +73,6 @@ public sealed record ClusterSpec
     ];
 }
 
-public sealed record AccessSpec
-{
-    [Description("Networks from which SSH to the nodes is allowed. The default serves rehearsals only; on Exoscale, write your own "
-        + "address here.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public IReadOnlyList<string> OperatorCidrs { get; init; } = ["127.0.0.0/8"];
-
-    [Description("Networks from which the API server can be reached. On Exoscale a port behind a managed elastic IP must be open to all: a "
-        + "narrower list can cut the elastic IP off.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public IReadOnlyList<string> ApiCidrs { get; init; } = ["0.0.0.0/0"];
-
-    [Description("Networks from which ports 80 and 443 of the workers can be reached.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public IReadOnlyList<string> IngressCidrs { get; init; } = ["0.0.0.0/0"];
-
-    [Description("Sign-in with kubectl at an identity provider (OpenID Connect).")]
-    public OidcSpec Oidc { get; init; } = new();
-}
-
-public sealed record OidcSpec
-{
-    [Description("The provider's address, as in https://id.example.org. Empty: people have certificates only.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public string Issuer { get; init; } = "";
-
-    [Description("The id of kubectl there.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public string ClientId { get; init; } = "";
-
-    [Description("The certificates (PEM) of the provider's private authority. Empty: the system's authorities are trusted.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public string CertificateAuthority { get; init; } = "";
-
-    [Description("The claim with a person's name. Kubernetes knows them as oidc:NAME.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public string UsernameClaim { get; init; } = "email";
-
-    [Description("The claim with a person's groups. Kubernetes knows them as oidc:GROUP.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public string GroupsClaim { get; init; } = "groups";
-}
-
 public sealed record ArtifactsSpec
 {
     public const string OtherRegistries = "_default";
@@ -164,70 +121,6 @@ public sealed record EtcdSpec
     public string Version { get; init; } = SupportedVersions.Etcd;
 }
 
-public sealed record KubernetesSpec
-{
-    [Description("Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.")]
-    [OnChange(ChangeEffect.NeedsUpgrade, ChangedBy.Operator)]
-    public string Version { get; init; } = SupportedVersions.Kubernetes;
-
-    [Description("The services' addresses; the first is the API server's, the tenth the cluster DNS's.")]
-    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
-    public string ServiceCidr { get; init; } = "10.100.0.0/16";
-
-    [Description("The cluster's DNS domain.")]
-    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
-    public string ClusterDomain { get; init; } = "cluster.local";
-
-    [Description("The API servers' port, on masters and on the elastic IP.")]
-    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
-    public int ApiPort { get; init; } = 6443;
-
-    [Description("A DNS name that points at the elastic IP, put into certificates and kubeconfigs; empty uses the address.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public string EndpointName { get; init; } = "";
-
-    [Description("More issuers of service account tokens, as in https://id.example.org/prod. New tokens name the first. Tokens of the "
-        + "others and of https://kubernetes.default.svc.<clusterDomain> stay valid.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public IReadOnlyList<string> ServiceAccountIssuers { get; init; } = [];
-}
-
-public sealed record MaintenanceSpec
-{
-    [Description("The time zone of the windows and freezes, as in Europe/Zurich.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public string TimeZone { get; init; } = "UTC";
-
-    [Description("When masters may be rebooted.")]
-    public MaintenanceWindowSpec Masters { get; init; } = new() { Start = "04:00" };
-
-    [Description("When workers may be rebooted.")]
-    public MaintenanceWindowSpec Workers { get; init; } = new() { Start = "05:00" };
-
-    [Description("Days on which no window opens and cluster-autoscaler removes no worker, as in 2026-12-24 or 2026-12-20..2027-01-05.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public IReadOnlyList<string> Freezes { get; init; } = [];
-
-    [Description("How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public int MaxUnavailable { get; init; } = 1;
-}
-
-public sealed record MaintenanceWindowSpec
-{
-    [Description("The weekdays on which the window opens, as in Sat or Mon-Thu. Empty: every day.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public IReadOnlyList<string> Days { get; init; } = [];
-
-    [Description("The time of day at which the window opens, as in 04:00.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public string Start { get; init; } = "";
-
-    [Description("How many minutes it stays open, 15 to 1440. A reboot starts only if it can finish within the window.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public int Minutes { get; init; } = 60;
-}
-
 public sealed record NetworkSpec
 {
     [Description("What connects the pods: flannel or cilium. It cannot be changed for existing clusters.")]
@@ -261,75 +154,6 @@ public sealed record NetworkSpec
 
     /// <summary>flannel is part of the nodes. Cilium is an add-on, and needs nothing on them.</summary>
     public bool IsFlannel() => Plugin == "flannel";
-}
-
-public record NodePoolSpec
-{
-    [Description("How many nodes.")]
-    [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
-    public int Count { get; init; }
-
-    [Description("Exoscale instance type as family.size; a bare size is of the standard family.")]
-    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
-    public string InstanceType { get; init; } = "";
-
-    [Description("Root disk in GiB, 10 to 51200.")]
-    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
-    public int DiskGib { get; init; }
-
-    [Description("Labels of the Kubernetes nodes.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
-
-    [Description("Taints of the Kubernetes nodes, as in gpu=true:NoSchedule.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public IReadOnlyList<string> Taints { get; init; } = [];
-
-    [Description("Whether Exoscale places the nodes on different hosts. It cannot be changed for existing nodes.")]
-    [OnChange(ChangeEffect.FixedForExistingNodes, ChangedBy.Operator)]
-    public bool AntiAffinity { get; init; } = true;
-
-    [Description("Existing private networks of Exoscale, in the cluster's zone, to which the nodes are attached.")]
-    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
-    public IReadOnlyList<string> PrivateNetworks { get; init; } = [];
-
-    public string FullInstanceType() => InstanceType.Contains('.') ? InstanceType : $"standard.{InstanceType}";
-}
-
-public record WorkersSpec : NodePoolSpec
-{
-    [Description("Worker numbers to leave unused. `worker-remove --node` adds those of the workers that it removes.")]
-    [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
-    public IReadOnlyList<int> Skip { get; init; } = [];
-
-    [Description("Whether the workers have public addresses. Without them, they need network.private and a way to the internet there.")]
-    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
-    public bool PublicAddress { get; init; } = true;
-
-    [Description("The limits within which cluster-autoscaler adds and removes workers. They need addOns.autoscaler.")]
-    public AutoscaleSpec Autoscale { get; init; } = new();
-}
-
-public sealed record AutoscaleSpec
-{
-    [Description("The lowest number of workers.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public int Min { get; init; }
-
-    [Description("The highest number of workers. 0 switches autoscaling off for the pool.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public int Max { get; init; }
-
-    public bool IsOn() => Max > 0;
-}
-
-public sealed record WorkerPoolSpec : WorkersSpec
-{
-    public WorkerPoolSpec() => (Count, InstanceType, DiskGib) = (1, "standard.large", 100);
-
-    [Description("The pool's name: lower-case letters and digits, at most 20.")]
-    [OnChange(ChangeEffect.FixedForExistingNodes, ChangedBy.Operator)]
-    public string Name { get; init; } = "";
 }
 
 public sealed record OperatingSystemSpec

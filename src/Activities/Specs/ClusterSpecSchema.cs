@@ -32,7 +32,7 @@ public static class ClusterSpecSchema
     internal static IEnumerable<PropertyInfo> Members(Type type) =>
         type.GetProperties().OrderBy(member => type.IsSubclassOf(member.DeclaringType!) ? 0 : 1);
 
-    internal static bool IsSpec(Type type) => type.Namespace == typeof(ClusterSpec).Namespace;
+    internal static bool IsSpec(Type type) => type.Namespace == typeof(ClusterSpec).Namespace && type != typeof(SpecTree);
 
     private static JsonObject Describe(object defaults)
     {
@@ -45,13 +45,13 @@ public static class ClusterSpecSchema
     private static JsonObject Describe(PropertyInfo member, object value)
     {
         var schema = new JsonObject { ["description"] = DescriptionOf(member) };
-        var shape = IsSpec(member.PropertyType) ? Describe(value) : Simple(value);
+        var shape = IsSpec(member.PropertyType) ? Describe(value) : Simple(member, value);
         foreach (var (name, part) in shape.ToList())
             schema[name] = part?.DeepClone();
         return schema;
     }
 
-    private static JsonObject Simple(object value) => value switch
+    private static JsonObject Simple(PropertyInfo member, object value) => value switch
     {
         int number => new() { ["type"] = "integer", ["default"] = number },
         bool flag => new() { ["type"] = "boolean", ["default"] = flag },
@@ -64,6 +64,13 @@ public static class ClusterSpecSchema
             new() { ["type"] = "array", ["items"] = new JsonObject { ["type"] = "integer" }, ["default"] = new JsonArray() },
         IReadOnlyList<WorkerPoolSpec> =>
             new() { ["type"] = "array", ["items"] = Describe(new WorkerPoolSpec()), ["default"] = new JsonArray() },
+        IReadOnlyList<SpecItem> => new()
+        {
+            ["type"] = "array",
+            ["items"] = Describe(Activator.CreateInstance(SpecItem.TypeIn(member.PropertyType)!)!),
+            ["default"] = new JsonArray(),
+        },
+        SpecTree => new() { ["type"] = "object", ["default"] = new JsonObject() },
         IDictionary => new() { ["type"] = "object", ["additionalProperties"] = Text(), ["default"] = new JsonObject() },
         _ => throw new InvalidOperationException($"A spec cannot hold a {value.GetType().Name}."),
     };

@@ -7,9 +7,9 @@ internal static partial class ControlCharacters
 {
     public static IEnumerable<ConfigurationFault> FaultsOf(ClusterSpec spec)
     {
-        foreach (var field in SpecField.AllOf(spec))
+        foreach (var field in SpecField.AllOf(spec).SelectMany(field => field.Parts))
         {
-            var hasLines = field.Member.Name == nameof(OidcSpec.CertificateAuthority);
+            var hasLines = field.Member.IsDefined(typeof(MultilineAttribute), inherit: false);
             var forbidden = hasLines ? InLines() : InOneLine();
             if (forbidden.Match(field.Text) is { Success: true } found)
                 yield return new(field.Path, Describe(found.Value[0]));

@@ -9,7 +9,17 @@ internal static class SecurityGroups
     {
         var master = ClusterPlan.GroupName(plan.Name, NodeRole.Master);
         var worker = ClusterPlan.GroupName(plan.Name, NodeRole.Worker);
-        return plan.Spec.ConnectsNodes() ? Connected(plan, master, worker) : PortByPort(plan, master, worker);
+        var groups = plan.Spec.ConnectsNodes() ? Connected(plan, master, worker) : PortByPort(plan, master, worker);
+        return [.. groups.Select(group => WithOwnRules(group, plan.Spec))];
+    }
+
+    /// <summary>The cloud refuses a rule that the group has already.</summary>
+    private static PlannedGroup WithOwnRules(PlannedGroup group, ClusterSpec spec)
+    {
+        var own = FirewallRules.Plan(spec, group.Role).ExceptBy(group.Rules.Select(Effect), Effect);
+        return group with { Rules = [.. group.Rules, .. own] };
+
+        static PlannedRule Effect(PlannedRule rule) => rule with { Description = "" };
     }
 
     /// <summary>NodePorts and pods on the host's network may use any port, so only the ports that must stay closed are listed.</summary>

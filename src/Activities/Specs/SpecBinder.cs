@@ -71,10 +71,14 @@ internal sealed class SpecBinder(SpecLimits limits)
         (bool, SpecNodeKind.Scalar) => SpecSpellings.Boolean(node.Text) ?? Wrong(path, "true or false", Shown(node)),
         (string or int or bool, _) => Wrong(path, "a single value", Kind(node)),
         (IReadOnlyList<string>, SpecNodeKind.List) => Items(node, path, (item, at) => String(field, item, at)).Cast<string>().ToList(),
+        (IReadOnlyList<string>, SpecNodeKind.Scalar) when field.DeclaringType!.IsSubclassOf(typeof(SpecItem)) =>
+            new List<string> { SpecSpellings.String(field, node.Text) },
         (IReadOnlyList<string>, _) => Wrong(path, "a list of texts", Kind(node)),
         (IReadOnlyList<int>, SpecNodeKind.List) => Items(node, path, (item, at) => Number(field, item, at)).Cast<int>().ToList(),
         (IReadOnlyList<int>, _) => Wrong(path, "a list of whole numbers", Kind(node)),
         (IReadOnlyList<WorkerPoolSpec>, _) => Pools(node, path),
+        (IReadOnlyList<SpecItem>, _) => Records(SpecItem.TypeIn(field.PropertyType)!, node, path),
+        (SpecTree, SpecNodeKind.Mapping) => SpecTree.Read(node, path, Refuse),
         (IReadOnlyDictionary<string, string>, SpecNodeKind.Mapping) => Map(field, node, path),
         (_, SpecNodeKind.Mapping) => Bind(current, node, path),
         _ => Wrong(path, "a mapping", Kind(node)),
@@ -96,11 +100,22 @@ internal sealed class SpecBinder(SpecLimits limits)
 
     private object? Pools(SpecNode node, string path)
     {
-        if (node.Kind != SpecNodeKind.List || node.Items.Any(item => item.Kind != SpecNodeKind.Mapping && !item.IsNull))
-            return Wrong(path, "a list of mappings", node.Kind == SpecNodeKind.List ? "another kind of item" : Kind(node));
         if (node.Items.Count > limits.Pools)
             return Wrong(path, $"at most {limits.Pools} pools", $"{node.Items.Count}");
-        return Items(node, path, (item, at) => Bind(new WorkerPoolSpec(), item, at)).Cast<WorkerPoolSpec>().ToList();
+        return Records(typeof(WorkerPoolSpec), node, path);
+    }
+
+    private object? Records(Type type, SpecNode node, string path)
+    {
+        if (node.Kind != SpecNodeKind.List || node.Items.Any(item => item.Kind != SpecNodeKind.Mapping && !item.IsNull))
+            return Wrong(path, "a list of mappings", node.Kind == SpecNodeKind.List ? "another kind of item" : Kind(node));
+        return SpecItem.ListOf(type, Items(node, path, (item, at) => Bind(Activator.CreateInstance(type)!, item, at)));
+    }
+
+    private void Refuse(string path, SpecNode node, string message)
+    {
+        Lines[path] = node.Line;
+        Faults.Add(new(path, message));
     }
 
     /// <summary>A key without any value is an empty label, which is common for node roles.</summary>

@@ -41,12 +41,16 @@ public static class SpecChanges
     private static bool Differ(SpecField one, SpecField other) =>
         JsonSerializer.Serialize(one.Value) != JsonSerializer.Serialize(other.Value);
 
+    private static string Digest(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
+
     private static IEnumerable<(string Path, string Value)> Members(object value, string path) => value switch
     {
         IReadOnlyList<WorkerPoolSpec> pools => pools.SelectMany(pool => Members(pool, $"{path}[{pool.Name}]")),
+        IReadOnlyList<SpecItem> items =>
+            items.DistinctBy(item => item.Identity()).SelectMany(item => Members(item, $"{path}[{item.Identity()}]")),
+        SpecTree tree when tree != SpecTree.Empty => [(path.TrimStart('.'), $"(values with SHA-256 {Digest($"{tree}")})")],
         IReadOnlyDictionary<string, string> map => map.SelectMany(pair => Members(pair.Value, $"{path}[{pair.Key}]")),
-        string text when text.Contains('\n', StringComparison.Ordinal) =>
-            [(path.TrimStart('.'), $"(text with SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12]})")],
+        string text when text.Contains('\n', StringComparison.Ordinal) => [(path.TrimStart('.'), $"(text with SHA-256 {Digest(text)})")],
         _ when ClusterSpecSchema.IsSpec(value.GetType()) => ClusterSpecSchema.Members(value.GetType())
             .SelectMany(member => Members(member.GetValue(value)!, $"{path}.{SpecBinder.CamelCase(member)}")),
         _ => [(path.TrimStart('.'), JsonSerializer.Serialize(value))],

@@ -19,8 +19,12 @@ internal sealed record SpecField(string Path, string Key, object Owner, Property
         IEnumerable<string> items => $"[{string.Join(", ", items)}]",
         IEnumerable<int> numbers => $"[{string.Join(", ", numbers)}]",
         IReadOnlyDictionary<string, string> map => "{" + string.Join(", ", map.Select(pair => $"{pair.Key}: {pair.Value}")) + "}",
-        var number => $"{number}",
+        IReadOnlyList<SpecItem> => JsonSerializer.Serialize(Value),
+        var other => $"{other}",
     };
+
+    /// <summary>The fields of a list's items, or else this one.</summary>
+    public IEnumerable<SpecField> Parts => Value is IReadOnlyList<SpecItem> items ? items.SelectMany(PartsOf) : [this];
 
     /// <summary>The same for all pools, as in workerPools[].count.</summary>
     public string KeyOfDefault => Path.IndexOf(']', StringComparison.Ordinal) is > 0 and var end ? $"{Pools}[{Path[end..]}" : Path;
@@ -69,8 +73,16 @@ internal sealed record SpecField(string Path, string Key, object Owner, Property
         bool => stored.GetBoolean(),
         IEnumerable<string> => stored.EnumerateArray().Select(item => item.GetString() ?? "").ToList(),
         IEnumerable<int> => stored.EnumerateArray().Select(item => item.GetInt32()).ToList(),
+        SpecTree or IReadOnlyList<SpecItem> => stored.Deserialize(Member.PropertyType) ?? Value,
         _ => stored.EnumerateObject().ToDictionary(pair => pair.Name, pair => pair.Value.GetString() ?? "", StringComparer.Ordinal),
     };
+
+    private IEnumerable<SpecField> PartsOf(SpecItem item, int index)
+    {
+        var fields = new List<SpecField>();
+        Collect(item, $"{Path}[{index}].", $"{Key}[{item.Identity()}].", fields);
+        return fields.SelectMany(field => field.Parts);
+    }
 
     private static void Collect(object owner, string path, string key, List<SpecField> fields)
     {

@@ -55,7 +55,9 @@ internal static partial class SpecSpellings
         {
             "Version" when field.DeclaringType == typeof(OperatingSystemSpec) => Version(trimmed, ""),
             _ when field.Name.EndsWith("Version", StringComparison.Ordinal) => Version(trimmed, "v"),
-            _ when field.DeclaringType == typeof(AccessSpec) => Address().IsMatch(trimmed) ? $"{trimmed}/32" : trimmed,
+            _ when field.Name.EndsWith("Cidrs", StringComparison.Ordinal) => Address().IsMatch(trimmed) ? $"{trimmed}/32" : trimmed,
+            _ when field.DeclaringType == typeof(FirewallRuleSpec) || field.DeclaringType == typeof(PodSecuritySpec) =>
+                trimmed.ToLowerInvariant(),
             _ when field.DeclaringType == typeof(ImagesSpec) => trimmed,
             nameof(MaintenanceWindowSpec.Start) => Time(trimmed),
             nameof(ClusterSpec.Zone) => Zone().IsMatch(trimmed) ? trimmed.ToLowerInvariant() : trimmed,

@@ -1,3 +1,5 @@
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
 using YamlDotNet.Serialization;
 
 namespace Masterplan.Activities.Specs;
@@ -23,7 +25,18 @@ internal static class SpecWriter
     private static object Plain(object value) => value switch
     {
         IReadOnlyList<WorkerPoolSpec> pools => pools.Select(Fields).ToList(),
+        IReadOnlyList<SpecItem> items => items.Select(Fields).ToList(),
+        SpecTree tree => Yaml(tree.ToJson()),
         _ when ClusterSpecSchema.IsSpec(value.GetType()) => Fields(value),
         _ => value,
+    };
+
+    /// <summary>Every string gets quotes, so that none is read as another type.</summary>
+    private static YamlNode Yaml(JsonNode? node) => node switch
+    {
+        JsonObject fields => new YamlMappingNode(fields.Select(field => KeyValuePair.Create(Yaml(field.Key), Yaml(field.Value)))),
+        JsonArray items => new YamlSequenceNode(items.Select(Yaml)),
+        JsonValue value when value.TryGetValue(out string? text) => new YamlScalarNode(text) { Style = ScalarStyle.DoubleQuoted },
+        _ => new YamlScalarNode(node?.ToJsonString() ?? "null") { Style = ScalarStyle.Plain },
     };
 }

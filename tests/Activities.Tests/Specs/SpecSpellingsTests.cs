@@ -120,7 +120,7 @@ public sealed class SpecSpellingsTests
     [InlineData("\\u202E")]
     public void Every_string_refuses_control_characters(string escape)
     {
-        foreach (var field in SpecField.AllOf(new()).Where(field => field.Value is not (int or bool or IReadOnlyList<int>)))
+        foreach (var field in SpecField.AllOf(new()).Where(field => field.Value is string or IReadOnlyList<string> or IReadOnlyDictionary<string, string>))
         {
             var text = $"\"{(field.Value as string)}{escape}\"";
             var value = field.Value switch { string => text, IReadOnlyList<string> => $"[{text}]", _ => $"{{{text}: a}}" };

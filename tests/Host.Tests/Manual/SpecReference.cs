@@ -40,7 +40,8 @@ internal static class SpecReference
         var inner = field.Schema["items"] is { } item
             ? FieldsOf(item, type.GenericTypeArguments[0], $"{field.Path}[].")
             : FieldsOf(field.Schema, type, $"{field.Path}.");
-        return inner.SelectMany(Leaves);
+        // A list of items has the rules for a change of any item.
+        return field.Property.IsDefined(typeof(OnChangeAttribute)) ? inner.SelectMany(Leaves).Prepend(field) : inner.SelectMany(Leaves);
     }
 
     private static string[] Row(Field field)
@@ -60,7 +61,7 @@ internal static class SpecReference
     private static string TypeOf(JsonNode schema) => (string)schema["type"]! switch
     {
         "array" => $"list of {schema["items"]!["type"]}s",
-        "object" => "map of strings",
+        "object" => schema["additionalProperties"] is null ? "any mapping" : "map of strings",
         "boolean" => "Boolean",
         var simple => simple,
     };

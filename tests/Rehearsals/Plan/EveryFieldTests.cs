@@ -34,7 +34,8 @@ public sealed class EveryFieldTests
           "addOns.ingress": "none", "addOns.autoscaler": "other.example.org:8443", "mirror": "https://mirror.example.org",
           "registries": {"docker.io": "https://mirror.example.org"}, "timeZone": "Europe/Zurich", "start": "02:00", "bucket": "backups",
           "checksums": {"https://example.org/file": "SHA512"},
-          "backup.endpoint": "https://s3.example.org", "settingsVersion": 1, "days": ["Sat"], "freezes": ["2026-12-24"]
+          "backup.endpoint": "https://s3.example.org", "settingsVersion": 1, "days": ["Sat"], "freezes": ["2026-12-24"],
+          "firewallRules": [{"ports": ["9100"], "cidrs": ["203.0.113.0/24"]}], "level": "restricted", "exemptNamespaces": ["monitoring"]
         }
         """.Replace("SHA512", new('a', 128), StringComparison.Ordinal))!.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!);
 
@@ -81,9 +82,9 @@ public sealed class EveryFieldTests
     }
 
     private static IEnumerable<(string Path, JsonNode Field)> Fields(JsonNode schema, string prefix) =>
-        schema["properties"]!.AsObject().SelectMany(member => (member.Value!["items"] ?? member.Value)["properties"] is null
+        schema["properties"]!.AsObject().SelectMany(member => member.Key != "workerPools" && member.Value!["properties"] is null
             ? [($"{prefix}{member.Key}", member.Value)]
-            : Fields(member.Value["items"] ?? member.Value, $"{prefix}{member.Key}."));
+            : Fields(member.Value!["items"] ?? member.Value, $"{prefix}{member.Key}."));
 
     private static JsonNode OtherValue(string path, JsonNode field)
     {

@@ -14,7 +14,7 @@ internal static class ControlPlaneFiles
         TextFile.Readable(Authentication, AuthenticationConfiguration + SignIn(context.Spec.Access.Oidc)),
         TextFile.Secret(Encryption, EncryptionConfiguration(context.EncryptionKeys!)),
         TextFile.Readable(AuditPolicy, AuditPolicyDocument),
-        TextFile.Readable(Admission, AdmissionConfiguration),
+        TextFile.Readable(Admission, AdmissionConfiguration(context.Spec.Kubernetes.PodSecurity)),
     ];
 
     public static IReadOnlyList<EncryptionKey> KeysIn(byte[] encryption) =>
@@ -136,8 +136,8 @@ internal static class ControlPlaneFiles
 
         """;
 
-    private const string AdmissionConfiguration =
-        """
+    private static string AdmissionConfiguration(PodSecuritySpec security) =>
+        $"""
         apiVersion: apiserver.config.k8s.io/v1
         kind: AdmissionConfiguration
         plugins:
@@ -146,7 +146,7 @@ internal static class ControlPlaneFiles
             apiVersion: pod-security.admission.config.k8s.io/v1
             kind: PodSecurityConfiguration
             defaults:
-              enforce: baseline
+              enforce: {YamlText.Scalar(security.Level)}
               enforce-version: latest
               audit: restricted
               audit-version: latest
@@ -156,8 +156,7 @@ internal static class ControlPlaneFiles
               usernames: []
               runtimeClasses: []
               namespaces:
-              - kube-system
-              - nginx-ingress
+        {string.Join('\n', security.AllExempt().Select(name => $"      - {YamlText.Scalar(name)}"))}
 
         """;
 }

@@ -97,6 +97,9 @@ internal sealed partial class SpecForm
         {
             var name = JsonNamingPolicy.CamelCase.ConvertName(property.Name);
             var value = property.GetValue(section)!;
+            // Only the YAML can show these.
+            if (value is SpecTree or IReadOnlyList<SpecItem>)
+                continue;
             if (property.PropertyType.Namespace == typeof(ClusterSpec).Namespace)
             {
                 foreach (var inner in Controls(value, WrittenSpec.Field(written, name), $"{prefix}{name}."))

@@ -37,9 +37,13 @@ public sealed class RenderedValuesTests
         workerPools: [{name: gpu, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a]}]
         network: {private: inner}
         maintenance: {masters: {days: [Sat]}, workers: {days: [Sun]}, freezes: [2026-12-24]}
-        kubernetes: {serviceAccountIssuers: ['https://tokens.example.org']}
+        kubernetes:
+          serviceAccountIssuers: ['https://tokens.example.org']
+          podSecurity: {exemptNamespaces: [monitoring]}
         addOns: {autoscaler: 'masterplan.example.org:8443'}
-        access: {oidc: {issuer: 'https://id.example.org', clientId: kubectl} }
+        access:
+          oidc: {issuer: 'https://id.example.org', clientId: kubectl}
+          firewallRules: [{ports: [9100], cidrs: [203.0.113.0/24]}]
         artifacts:
           mirror: https://mirror.example.org
           registries: {docker.io: 'https://mirror.example.org/hub'}

@@ -1,0 +1,51 @@
+using System.ComponentModel;
+
+namespace Masterplan.Activities.Specs;
+
+public sealed record AccessSpec
+{
+    [Description("Networks from which SSH to the nodes is allowed. The default serves rehearsals only; on Exoscale, write your own "
+        + "address here.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<string> OperatorCidrs { get; init; } = ["127.0.0.0/8"];
+
+    [Description("Networks from which the API server can be reached. On Exoscale a port behind a managed elastic IP must be open to all: a "
+        + "narrower list can cut the elastic IP off.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<string> ApiCidrs { get; init; } = ["0.0.0.0/0"];
+
+    [Description("Networks from which ports 80 and 443 of the workers can be reached.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<string> IngressCidrs { get; init; } = ["0.0.0.0/0"];
+
+    [Description("More ports of the nodes to open, such as NodePorts.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<FirewallRuleSpec> FirewallRules { get; init; } = [];
+
+    [Description("Sign-in with kubectl at an identity provider (OpenID Connect).")]
+    public OidcSpec Oidc { get; init; } = new();
+}
+
+public sealed record OidcSpec
+{
+    [Description("The provider's address, as in https://id.example.org. Empty: people have certificates only.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public string Issuer { get; init; } = "";
+
+    [Description("The id of kubectl there.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public string ClientId { get; init; } = "";
+
+    [Description("The certificates (PEM) of the provider's private authority. Empty: the system's authorities are trusted.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    [Multiline]
+    public string CertificateAuthority { get; init; } = "";
+
+    [Description("The claim with a person's name. Kubernetes knows them as oidc:NAME.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public string UsernameClaim { get; init; } = "email";
+
+    [Description("The claim with a person's groups. Kubernetes knows them as oidc:GROUP.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public string GroupsClaim { get; init; } = "groups";
+}

@@ -1,0 +1,34 @@
+using System.ComponentModel;
+
+namespace Masterplan.Activities.Specs;
+
+public sealed record KubernetesSpec
+{
+    [Description("Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.")]
+    [OnChange(ChangeEffect.NeedsUpgrade, ChangedBy.Operator)]
+    public string Version { get; init; } = SupportedVersions.Kubernetes;
+
+    [Description("The services' addresses; the first is the API server's, the tenth the cluster DNS's.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
+    public string ServiceCidr { get; init; } = "10.100.0.0/16";
+
+    [Description("The cluster's DNS domain.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
+    public string ClusterDomain { get; init; } = "cluster.local";
+
+    [Description("The API servers' port, on masters and on the elastic IP.")]
+    [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
+    public int ApiPort { get; init; } = 6443;
+
+    [Description("A DNS name that points at the elastic IP, put into certificates and kubeconfigs; empty uses the address.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public string EndpointName { get; init; } = "";
+
+    [Description("More issuers of service account tokens, as in https://id.example.org/prod. New tokens name the first. Tokens of the "
+        + "others and of https://kubernetes.default.svc.<clusterDomain> stay valid.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<string> ServiceAccountIssuers { get; init; } = [];
+
+    [Description("The Pod Security Standard of namespaces that have no label of their own.")]
+    public PodSecuritySpec PodSecurity { get; init; } = new();
+}

@@ -1,0 +1,72 @@
+using System.ComponentModel;
+
+namespace Masterplan.Activities.Specs;
+
+public record NodePoolSpec
+{
+    [Description("How many nodes.")]
+    [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
+    public int Count { get; init; }
+
+    [Description("Exoscale instance type as family.size; a bare size is of the standard family.")]
+    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
+    public string InstanceType { get; init; } = "";
+
+    [Description("Root disk in GiB, 10 to 51200.")]
+    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
+    public int DiskGib { get; init; }
+
+    [Description("Labels of the Kubernetes nodes.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
+
+    [Description("Taints of the Kubernetes nodes, as in gpu=true:NoSchedule.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public IReadOnlyList<string> Taints { get; init; } = [];
+
+    [Description("Whether Exoscale places the nodes on different hosts. It cannot be changed for existing nodes.")]
+    [OnChange(ChangeEffect.FixedForExistingNodes, ChangedBy.Operator)]
+    public bool AntiAffinity { get; init; } = true;
+
+    [Description("Existing private networks of Exoscale, in the cluster's zone, to which the nodes are attached.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public IReadOnlyList<string> PrivateNetworks { get; init; } = [];
+
+    public string FullInstanceType() => InstanceType.Contains('.') ? InstanceType : $"standard.{InstanceType}";
+}
+
+public record WorkersSpec : NodePoolSpec
+{
+    [Description("Worker numbers to leave unused. `worker-remove --node` adds those of the workers that it removes.")]
+    [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
+    public IReadOnlyList<int> Skip { get; init; } = [];
+
+    [Description("Whether the workers have public addresses. Without them, they need network.private and a way to the internet there.")]
+    [OnChange(ChangeEffect.ReplacesNodes, ChangedBy.Operator)]
+    public bool PublicAddress { get; init; } = true;
+
+    [Description("The limits within which cluster-autoscaler adds and removes workers. They need addOns.autoscaler.")]
+    public AutoscaleSpec Autoscale { get; init; } = new();
+}
+
+public sealed record AutoscaleSpec
+{
+    [Description("The lowest number of workers.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int Min { get; init; }
+
+    [Description("The highest number of workers. 0 switches autoscaling off for the pool.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int Max { get; init; }
+
+    public bool IsOn() => Max > 0;
+}
+
+public sealed record WorkerPoolSpec : WorkersSpec
+{
+    public WorkerPoolSpec() => (Count, InstanceType, DiskGib) = (1, "standard.large", 100);
+
+    [Description("The pool's name: lower-case letters and digits, at most 20.")]
+    [OnChange(ChangeEffect.FixedForExistingNodes, ChangedBy.Operator)]
+    public string Name { get; init; } = "";
+}
