@@ -76,7 +76,7 @@ public sealed class MasterReplaceTests
 
         (await stage.KubectlAsync("get", "configmap", "greeting", "-o", "jsonpath={.data.text}")).ShouldSucceed().Output.ShouldBe("hello");
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(3, 1))).ShouldExitWith(2).Errors.ShouldContain("not removed");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(3, 1))).ShouldExitWith(2).Errors.ShouldContain("master-remove demo --masters 3");
     }
 
     [Fact]

@@ -37,6 +37,9 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
     public Task RemoveMemberAsync(string id, CancellationToken cancellationToken = default) =>
         MustRunAsync(["member", "remove", id], cancellationToken);
 
+    /// <summary>The leader must be among the endpoints.</summary>
+    internal Task MoveLeaderAsync(string id, CancellationToken cancellationToken) => MustRunAsync(["move-leader", id], cancellationToken);
+
     public Task SaveSnapshotAsync(string path, CancellationToken cancellationToken = default) =>
         MustRunAsync(["snapshot", "save", path], cancellationToken, limit: NodeLimits.Download);
 

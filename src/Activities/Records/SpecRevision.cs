@@ -96,7 +96,8 @@ public static class SpecRevision
                 + $"run `masterplan upgrade {name} --to {wanted.Kubernetes.Version}` to change it."));
         if (wanted.Masters.Count < current.Masters.Count)
             faults.Add(new("masters.count",
-                $"The cluster has {current.Masters.Count} masters. Masters can be added and replaced, but not removed."));
+                $"The cluster has {current.Masters.Count} masters; this command only adds. "
+                    + $"Run `masterplan master-remove {name} --masters {wanted.Masters.Count}` to remove."));
         var workers = new ClusterPlan(wanted).Workers.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         var leftOut = new ClusterPlan(current).Workers.Where(node => !workers.Contains(node.Name))
             .ToLookup(node => node.PoolName, node => node.Name, StringComparer.Ordinal);

@@ -19,6 +19,8 @@ public static class SpecEditor
         return With(yaml, [.. pools.Where(pool => !pool.Skip.SequenceEqual(pool.Known.Skip)).Select(pool => Skip(pool.Name, pool.Skip))]);
     }
 
+    internal static string WithMasters(string yaml, int count) => With(yaml, [new("masters", null, "count", $"{count}")]);
+
     /// <summary>A text that names no version stays as it is.</summary>
     internal static string WithKubernetesVersion(string yaml, string version)
     {

@@ -30,7 +30,7 @@ public sealed class SpecRevisionTests
 
     [Theory]
     [InlineData("kubernetes: {version: v1.37.1}\nworkers: {count: 4}", "kubernetes.version: The cluster runs v1.36.5; run `masterplan upgrade demo --to v1.37.1` to change it.")]
-    [InlineData("masters: {count: 1}\nworkers: {count: 4}", "masters.count: The cluster has 3 masters. Masters can be added and replaced, but not removed.")]
+    [InlineData("masters: {count: 1}\nworkers: {count: 4}", "masters.count: The cluster has 3 masters; this command only adds. Run `masterplan master-remove demo --masters 1` to remove.")]
     [InlineData("workers: {count: 3}", "workers.count: The cluster has 4 workers; this command only adds, and 3 are fewer. Run `masterplan worker-remove demo --workers 3` to remove.")]
     [InlineData("zone: ch-dk-2\nworkers: {count: 4}", "zone: It is 'ch-gva-2' and fixed once the cluster is built; 'ch-dk-2' needs a new cluster.")]
     [InlineData("network: {plugin: cilium}\nworkers: {count: 4}", "network.plugin: It is 'flannel' and fixed once the cluster is built; 'cilium' needs a new cluster.")]

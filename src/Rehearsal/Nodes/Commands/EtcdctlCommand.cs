@@ -75,6 +75,10 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
                 space.Compact(long.Parse(revision)) is { } refusal ? Fail(1, $"Error: {refusal}") : Ok($"compacted revision {revision}\n"),
             ["defrag"] => Done(() => space.Defragment(member.Id), "Finished defragmenting etcd member\n"),
             ["snapshot", "save", var file] => Snapshot(member, file),
+            ["move-leader", _] when member != member.Cluster.Leader => Fail(128, "Error: no leader endpoint given"),
+            ["move-leader", var id] => member.Cluster.TryMoveLeader(Convert.ToUInt64(id, 16))
+                ? Ok($"Leadership transferred from {member.Id:x} to {id}\n")
+                : Fail(1, "Error: etcdserver: bad leader transferee"),
             ["member", .. var rest] => new EtcdctlMembers(member, _options).Run([.. rest]),
             _ => Fail(1, $"Error: unknown command \"{string.Join(' ', _words)}\" for \"etcdctl\""),
         };

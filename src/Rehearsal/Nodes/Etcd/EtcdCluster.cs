@@ -102,6 +102,20 @@ public sealed class EtcdCluster
         _world.Network.Changed.Raise();
     }
 
+    public bool TryMoveLeader(ulong id)
+    {
+        lock (_gate)
+        {
+            if (_running.Find(member => member.Id == id) is not { } heir || !CanLead(heir))
+                return false;
+            Leader = heir;
+            Save(r => r.Term++);
+        }
+
+        Changed.Raise();
+        return true;
+    }
+
     private bool CanLead(EtcdMember member) =>
         _running.Contains(member) && IsVoter(member) && _running.Count(r => IsVoter(r) && member.Reaches(r)) >= Quorum;
 

@@ -1,0 +1,40 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Lifecycle.Masters;
+
+[Activity("Masterplan", "Cloud", "Deletes the instances and Node objects of masters that have left etcd and the spec.",
+    DisplayName = "Delete removed masters")]
+public sealed class DeleteRemovedMasters : CloudActivity
+{
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    {
+        var largest = new ClusterPlan(scope.Plan.Spec with { Masters = scope.Plan.Spec.Masters with { Count = 5 } });
+        foreach (var master in largest.Masters.Skip(scope.Plan.Masters.Count))
+        {
+            if (await CloudResources.InstancesAsync(scope, master.Name) is [var instance, ..])
+                return await ObstacleAsync(scope) ?? await DeleteInstance.AdvanceAsync(scope, instance);
+            await scope.DeleteNodeObjectAsync(await scope.AnyApiServerAsync(), master.Name);
+            await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, master.Name, scope.CancellationToken);
+            await scope.Registry.DeleteNodeAsync(scope.Cluster, master.Name, scope.CancellationToken);
+            scope.Secrets.DeleteCertificates(scope.Cluster, master.Name);
+        }
+
+        return CloudStep.Settled;
+    }
+
+    /// <summary>With records from an old export, the spec may lack masters that etcd still needs.</summary>
+    private static async Task<CloudStep?> ObstacleAsync(ClusterScope scope)
+    {
+        var masters = new MasterRemoval([.. scope.Plan.Masters.Select(master => master.Name)], []);
+        await using var node = await scope.OpenAsync(masters.Staying[0]);
+        foreach (var cluster in EtcdCluster.All)
+        {
+            if ((await EtcdShrink.ObserveAsync(scope, node, cluster, masters)).Next is EtcdShrink.Wait wait)
+                return CloudStep.Waiting($"{cluster.Id}-etcd: {wait.Why}");
+        }
+
+        return null;
+    }
+}

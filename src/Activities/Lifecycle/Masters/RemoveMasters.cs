@@ -1,0 +1,63 @@
+using Masterplan.Activities.Etcd;
+
+namespace Masterplan.Activities.Lifecycle.Masters;
+
+/// <summary>One step changes both etcd and the spec, so that a cancelled run hardly ever leaves them with different masters.</summary>
+[Activity("Masterplan", "etcd", "Removes the masters that leave from both etcd clusters, one member at a time, and then from the spec.",
+    DisplayName = "Remove masters")]
+public sealed class RemoveMasters : MasterRemovalActivity
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
+    {
+        if (masters.Leaving.Count == 0)
+            return Progress.Done;
+        var holding = await scope.TakeLockAsync(scope.Run, "the removal of masters");
+        if (holding.Owner != scope.Run)
+            return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
+        var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!;
+        var lowered = SpecEditor.WithMasters(known.ReadSpec().EditableYaml(), masters.Staying.Count);
+
+        await using var node = await scope.OpenAsync(masters.Staying[0]);
+        foreach (var cluster in EtcdCluster.All)
+        {
+            if (await ShrinkAsync(scope, node, cluster, masters) is { } waiting)
+                return waiting;
+        }
+
+        await ForgetAsync(scope, masters);
+        await scope.Registry.AcceptAsync(scope.Cluster, lowered, scope.CancellationToken);
+        return Progress.Done;
+    }
+
+    private static async Task<Progress?> ShrinkAsync(ClusterScope scope, INode node, EtcdCluster cluster, MasterRemoval masters)
+    {
+        while (true)
+        {
+            var (next, etcd) = await EtcdShrink.ObserveAsync(scope, node, cluster, masters);
+            switch (next)
+            {
+                case EtcdShrink.Remove { Member: var member }:
+                    await scope.ChangeAsync([new(ChangeKind.Api, $"Removing member '{member.Name}' from {cluster.Id}-etcd")],
+                        () => etcd.RemoveMemberAsync(member.Id, scope.CancellationToken));
+                    break;
+                case EtcdShrink.MoveLeader { To: var heir }:
+                    await etcd.MoveLeaderAsync(heir.Id, scope.CancellationToken);
+                    return Progress.NotYet($"'{heir.Name}' becomes the leader of {cluster.Id}-etcd", TimeSpan.FromSeconds(1));
+                case EtcdShrink.Wait wait:
+                    return Progress.NotYet($"{cluster.Id}-etcd: {wait.Why}");
+                default:
+                    return null;
+            }
+        }
+    }
+
+    /// <summary>Nodes stop asking these masters. A master that is added later counts as new, and joins etcd.</summary>
+    private static async Task ForgetAsync(ClusterScope scope, MasterRemoval masters)
+    {
+        var staying = (await EtcdShrink.AddressesAsync(scope)).Where(master => masters.Staying.Contains(master.Key));
+        var addresses = JsonSerializer.Serialize(staying);
+        var rows = await scope.NodesAsync();
+        foreach (var row in rows.Where(row => row.ReadFirstMasters()?.Any(master => masters.Leaving.Contains(master.Key)) == true))
+            await scope.RememberAsync(row.Name, known => known.FirstMasters = addresses);
+    }
+}
