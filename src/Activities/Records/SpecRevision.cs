@@ -95,9 +95,8 @@ public static class SpecRevision
             faults.Add(new("kubernetes.version", $"The cluster runs {current.Kubernetes.Version}; "
                 + $"run `masterplan upgrade {name} --to {wanted.Kubernetes.Version}` to change it."));
         if (wanted.Masters.Count < current.Masters.Count)
-            faults.Add(new("masters.count",
-                $"The cluster has {current.Masters.Count} masters; this command only adds. "
-                    + $"Run `masterplan master-remove {name} --masters {wanted.Masters.Count}` to remove."));
+            faults.Add(new("masters.count", $"The cluster has {current.Masters.Count} masters; this command only adds. "
+                + $"Run `masterplan master-remove {name} --masters {wanted.Masters.Count}` to remove."));
         var workers = new ClusterPlan(wanted).Workers.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         var leftOut = new ClusterPlan(current).Workers.Where(node => !workers.Contains(node.Name))
             .ToLookup(node => node.PoolName, node => node.Name, StringComparer.Ordinal);

@@ -5,6 +5,8 @@ namespace Masterplan.Activities.Specs;
 
 public sealed partial record PodSecuritySpec
 {
+    private static readonly string[] OfAddOns = ["kube-system", "nginx-ingress"];
+
     [Description("The level that is enforced: privileged, baseline or restricted. With privileged, a pod can become root on its node.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public string Level { get; init; } = "baseline";
@@ -13,8 +15,8 @@ public sealed partial record PodSecuritySpec
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<string> ExemptNamespaces { get; init; } = [];
 
-    /// <summary>The add-ons need these. An API server does not start if a name is listed twice.</summary>
-    internal IEnumerable<string> AllExempt() => new[] { "kube-system", "nginx-ingress" }.Union(ExemptNamespaces);
+    /// <summary>An API server does not start if a name is listed twice.</summary>
+    internal IEnumerable<string> AllExempt() => OfAddOns.Union(ExemptNamespaces);
 
     internal IEnumerable<ConfigurationFault> Faults()
     {
