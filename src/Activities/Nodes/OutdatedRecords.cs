@@ -29,7 +29,8 @@ internal static class OutdatedRecords
         await scope.RestartAsync(node, [NodeUnits.Kubelet]);
         await scope.RememberAsync(node.Name, row => row.Version = found.ToString());
         scope.Warn($"Node '{node.Name}' has {found}, newer than its records. It keeps that version.");
-        if (scope.Preview is null && (await scope.NodesAsync()).All(row => row.Version == found.ToString()))
+        var rows = (await scope.NodesAsync()).IntersectBy(scope.Plan.AllNodes.Select(planned => planned.Name), row => row.Name);
+        if (scope.Preview is null && rows.All(row => row.Version == found.ToString()))
             await scope.Registry.SetVersionAsync(scope.Cluster, found, scope.CancellationToken);
     }
 }

@@ -99,12 +99,17 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         RememberAsync(plan.Name, node.Name, row => row.ForgetMachine(IsMember(plan, node)), cancellationToken);
 
     /// <summary>The successor of one of several masters has to join etcd, so its row stays.</summary>
-    public Task ForgetNodeAsync(ClusterPlan plan, PlannedNode node, CancellationToken cancellationToken = default) =>
-        IsMember(plan, node) ? ForgetMachineAsync(plan, node, cancellationToken) : DeleteNodeAsync(plan.Name, node.Name, cancellationToken);
+    public async Task ForgetNodeAsync(ClusterPlan plan, PlannedNode node, CancellationToken cancellationToken = default)
+    {
+        if (IsMember(plan, node))
+        {
+            await ForgetMachineAsync(plan, node, cancellationToken);
+            return;
+        }
 
-    internal Task DeleteNodeAsync(string cluster, string node, CancellationToken cancellationToken) => databases.UseAsync(
-        database => database.Nodes.Where(row => row.Cluster == cluster && row.Name == node).ExecuteDeleteAsync(cancellationToken),
-        cancellationToken);
+        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        await database.Nodes.Where(row => row.Cluster == plan.Name && row.Name == node.Name).ExecuteDeleteAsync(cancellationToken);
+    }
 
     /// <summary>No member is left to join, so all masters start etcd together.</summary>
     public Task BeginEtcdAnewAsync(string cluster, CancellationToken cancellationToken = default) => databases.UseAsync(

@@ -17,11 +17,24 @@ public sealed class DeleteRemovedMasters : CloudActivity
                 return await ObstacleAsync(scope) ?? await DeleteInstance.AdvanceAsync(scope, instance);
             await scope.DeleteNodeObjectAsync(await scope.AnyApiServerAsync(), master.Name);
             await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, master.Name, scope.CancellationToken);
-            await scope.Registry.DeleteNodeAsync(scope.Cluster, master.Name, scope.CancellationToken);
+            await ForgetAsync(scope, master.Name);
             scope.Secrets.DeleteCertificates(scope.Cluster, master.Name);
         }
 
         return CloudStep.Settled;
+    }
+
+    /// <summary>The others still list the master as a founding member, so its row must say that a later one joins etcd.</summary>
+    private static async Task ForgetAsync(ClusterScope scope, string master)
+    {
+        var rows = await scope.NodesAsync();
+        if (!rows.Any(row => row.Name == master || row.ReadFirstMasters()?.Any(first => first.Key == master) == true))
+            return;
+        await scope.RememberAsync(master, row =>
+        {
+            row.ForgetMachine(isMember: true);
+            (row.FirstMasters, row.EtcdJoins, row.Version, row.MachineId) = (null, "{}", null, null);
+        });
     }
 
     /// <summary>With records from an old export, the spec may lack masters that etcd still needs.</summary>

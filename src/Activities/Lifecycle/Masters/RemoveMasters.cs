@@ -24,7 +24,6 @@ public sealed class RemoveMasters : MasterRemovalActivity
                 return waiting;
         }
 
-        await ForgetAsync(scope, masters);
         await scope.Registry.AcceptAsync(scope.Cluster, lowered, scope.CancellationToken);
         return Progress.Done;
     }
@@ -49,15 +48,5 @@ public sealed class RemoveMasters : MasterRemovalActivity
                     return null;
             }
         }
-    }
-
-    /// <summary>Nodes stop asking these masters. A master that is added later counts as new, and joins etcd.</summary>
-    private static async Task ForgetAsync(ClusterScope scope, MasterRemoval masters)
-    {
-        var staying = (await EtcdShrink.AddressesAsync(scope)).Where(master => masters.Staying.Contains(master.Key));
-        var addresses = JsonSerializer.Serialize(staying);
-        var rows = await scope.NodesAsync();
-        foreach (var row in rows.Where(row => row.ReadFirstMasters()?.Any(master => masters.Leaving.Contains(master.Key)) == true))
-            await scope.RememberAsync(row.Name, known => known.FirstMasters = addresses);
     }
 }

@@ -41,10 +41,11 @@ public sealed record NodeContext(
         ?? string.Join(',', (FirstMasters ?? Masters).Select(master => $"{master.Key}={cluster.PeerUrl(master.Value)}"));
 
     /// <summary>The first addresses stay while a majority of the masters has them, so that clients need not restart for each replaced
-    /// master.</summary>
+    /// master. Removed masters are left out.</summary>
     public string EtcdEndpoints(int clientPort)
     {
-        var masters = FirstMasters is { } first && first.Intersect(Masters).Count() > Masters.Count / 2 ? first : Masters;
+        var first = FirstMasters ?? Masters;
+        var masters = first.Count <= Masters.Count && first.Intersect(Masters).Count() > Masters.Count / 2 ? first : Masters;
         return string.Join(',', masters.Select(master => $"https://{master.Value}:{clientPort}"));
     }
 }
