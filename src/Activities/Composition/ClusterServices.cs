@@ -21,6 +21,7 @@ public static class ClusterServices
         .AddSingleton<DisruptionLock>()
         .AddSingleton<ChangeLog>()
         .AddSingleton<ArtifactPins>()
+        .AddSingleton(_ => new PinnedDownloads(new SocketsHttpHandler()))
         .AddSingleton<PlanChecks>()
         .AddSingleton<BootstrapPlanner>()
         .AddSingleton<RebootLock>()

@@ -70,6 +70,23 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         await BodyAsync(response, $"Applying '{path}'", cancellationToken);
     }
 
+    /// <summary>Applies a user's object, and returns the result.</summary>
+    internal async Task<JsonObject> ApplyAsAsync(
+        string manager, string path, JsonObject manifest, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var (text, what) = (ManifestText.Write(manifest), $"Applying '{path}'");
+        using var content = new StringContent(text, Encoding.UTF8, new MediaTypeHeaderValue("application/apply-patch+yaml"));
+        using var response = await http.PatchAsync(
+            $"{path}?fieldManager={manager}&force=true{(isDryRun ? "&dryRun=All" : "")}", content, cancellationToken);
+        if (response.StatusCode != HttpStatusCode.InternalServerError)
+            return await BodyAsync(response, what, cancellationToken);
+        // An unknown field gets the same status as a webhook that is starting. Only a strict creation tells them apart.
+        using var again = Content(manifest, "application/json");
+        var collection = path[..path.LastIndexOf('/')];
+        using var strict = await http.PostAsync($"{collection}?dryRun=All&fieldValidation=Strict", again, cancellationToken);
+        return await BodyAsync(strict.StatusCode == HttpStatusCode.BadRequest ? strict : response, what, cancellationToken);
+    }
+
     public async Task PatchAsync(string path, JsonObject patch, CancellationToken cancellationToken = default)
     {
         using var content = Content(patch, "application/merge-patch+json");

@@ -46,7 +46,7 @@ public sealed class WaitForAddOns : ClusterActivity
         return starting;
     }
 
-    private static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment)
+    internal static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment)
     {
         var pods = await api.ItemsAsync(KubernetesApi.PodsPath(deployment), scope.CancellationToken);
         var obstacles = pods.SelectMany(pod => Items(pod, "conditions").Where(condition => $"{condition?["type"]}" == "PodScheduled")

@@ -21,6 +21,8 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     private const string Ssh = "ssh";
     private const string Volumes = "volume-key";
     private const string Registries = "registries/";
+    private const string Own = "own/";
+    private const int LongestOwn = 256 * 1024;
 
     /// <summary>Shared secrets that are not stored. They are created before the first node is configured and never change.</summary>
     public IReadOnlyList<string> Missing(string cluster) =>
@@ -79,6 +81,27 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     }
 
     public void DeleteRegistryLogin(string cluster, string host) => store.DeleteAll(NameOf(cluster, Registries + host));
+
+    /// <summary>The names of the secrets that the user stored for manifests and charts.</summary>
+    public IReadOnlyList<string> OwnNames(string cluster) =>
+        [.. store.List(NameOf(cluster, Own)).Select(name => name[NameOf(cluster, Own).Length..]).Order(StringComparer.Ordinal)];
+
+    internal string? FindOwn(string cluster, string name) => Find<string>(cluster, Own + name);
+
+    /// <summary>The cluster may not exist yet, because its first bootstrap may need the secret.</summary>
+    public void SaveOwn(string cluster, string name, string value)
+    {
+        List<ConfigurationFault> faults = [.. ClusterSpecRules.Check(new() { Name = cluster })];
+        if (!SecretReferences.IsName(name))
+            faults.Add(new("secret", "Its name must have 1 to 63 lower-case letters, digits and dashes."));
+        if (value.Length is 0 or > LongestOwn)
+            faults.Add(new("value", $"It has {value.Length} characters; a secret has 1 to {LongestOwn}."));
+        if (faults.Count > 0)
+            throw new ConfigurationException($"The secret of cluster '{cluster}'", faults);
+        Save(cluster, Own + name, value);
+    }
+
+    public void DeleteOwn(string cluster, string name) => store.DeleteAll(NameOf(cluster, Own + name));
 
     public IReadOnlyDictionary<string, IssuedCertificate> Certificates(string cluster, string holder) =>
         Find<Dictionary<string, IssuedCertificate>>(cluster, CertificatesOf(holder)) ?? [];

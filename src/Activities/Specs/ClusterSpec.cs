@@ -42,6 +42,18 @@ public sealed record ClusterSpec
     [Description("What is installed on top.")]
     public AddOnsSpec AddOns { get; init; } = new();
 
+    [Description("Your own Kubernetes objects. Each bootstrap applies them after the add-ons.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<ManifestSpec> Manifests { get; init; } = [];
+
+    [Description("Your own Helm charts. Each bootstrap installs them after the add-ons.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<ChartSpec> Charts { get; init; } = [];
+
+    [Description("The version of Helm 4 that installs the charts. A master downloads it when it is first needed.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.AdminUnlessDefault)]
+    public string HelmVersion { get; init; } = SupportedVersions.Helm;
+
     [Description("Where nodes download binaries and images from.")]
     public ArtifactsSpec Artifacts { get; init; } = new();
 

@@ -41,6 +41,7 @@ public static class ClusterSpecRules
     private static IEnumerable<ConfigurationFault> Values(ClusterSpec spec) =>
         [.. Names(spec), .. Pools(spec), .. Versions(spec), .. PartVersions(spec), .. Networks(spec), .. Ports(spec), .. Texts(spec),
             .. Marks(spec), .. SignIn(spec), .. TokenIssuers.Faults(spec), .. Windows(spec), .. Backups(spec), .. Images(spec),
+            .. ApplicationRules.Faults(spec),
             .. FirewallRules.Faults(spec), .. spec.Kubernetes.PodSecurity.Faults()];
 
     internal static bool IsNetwork(string text) => TryParse(text, out _);

@@ -56,6 +56,8 @@ internal sealed record SpecField(string Path, string Key, object Owner, Property
     {
         if (Member.Name is nameof(NetworkSpec.FlannelVersion) or nameof(NetworkSpec.FlannelCniPluginVersion))
             return spec.Network.IsFlannel();
+        if (Member.Name == nameof(ClusterSpec.HelmVersion))
+            return spec.Charts.Count > 0;
         if (!IsImage)
             return true;
         var addOns = AddOnCatalog.All.Where(addOn => addOn.Images.Contains(Path)).ToList();

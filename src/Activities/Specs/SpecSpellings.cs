@@ -53,6 +53,7 @@ internal static partial class SpecSpellings
         var trimmed = text.Trim(' ', '\u00A0', '\u200B');
         return field.Name switch
         {
+            "Version" when field.DeclaringType == typeof(ChartSpec) => trimmed,
             "Version" when field.DeclaringType == typeof(OperatingSystemSpec) => Version(trimmed, ""),
             _ when field.Name.EndsWith("Version", StringComparison.Ordinal) => Version(trimmed, "v"),
             _ when field.Name.EndsWith("Cidrs", StringComparison.Ordinal) => Address().IsMatch(trimmed) ? $"{trimmed}/32" : trimmed,

@@ -30,6 +30,7 @@ internal static class ClusterEndpoints
             .Does("Deletes the password for a registry or mirror. Nodes lose it with the next bootstrap.", 404);
         api.MapPost("/clusters/{name}/backups/fetch", FetchAsync).Audited("Fetch a backup")
             .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster with it if it is unknown here.", 400);
+        api.MapSecrets();
         MapKnown(api.MapGroup("/clusters/{name}").AddEndpointFilter(RefuseUnknownAsync));
     }
 
@@ -137,6 +138,8 @@ internal static class ClusterEndpoints
             (BootstrapOperation.Spec, request.ToYaml()),
             (BootstrapOperation.AdoptDefaults, request.AdoptDefaults),
             (BootstrapOperation.StartEmpty, request.StartEmpty));
+        if (!context.User.IsAtLeast(AccessRole.Admin))
+            await new ClusterChecks(context.RequestServices, input, cancellationToken).GuardedEarlyAsync();
         return Results.Ok(await previews.ReadAsync(input, onlyChanged == true, cancellationToken));
     }
 

@@ -35,17 +35,39 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
                 + "Nothing was changed. Restore Masterplan's database from a backup.");
     }
 
+    /// <summary>
+    /// A look at manifests and charts downloads their files, and tries their objects as the cluster's admin. So others' changes of them
+    /// are refused before any other check, also in a plan.
+    /// </summary>
+    public async Task GuardedEarlyAsync()
+    {
+        try
+        {
+            if (!(await ForAdminsAsync()).Any(path => path is "manifests" or "charts"))
+                return;
+        }
+        catch (ConfigurationException)
+        {
+            // The next check reports the spec's faults, together with those of the request.
+            return;
+        }
+
+        await GuardedAsync();
+    }
+
     /// <summary>Refuses changes of the fields that only an admin may change.</summary>
     public async Task GuardedAsync()
     {
-        if (Request.Yaml.Length == 0)
-            return;
-        var known = await Registry.FindAsync(_cluster, cancellationToken);
-        var before = known?.ReadSpec().LastKnown ?? new();
-        var after = SpecRevision.Revise(known, _cluster, Request).Spec;
-        var faults = SpecChanges.ForAdmins(before, after)
-            .Select(path => new ConfigurationFault(path, "Only an admin may change this.")).ToList();
+        var faults = (await ForAdminsAsync()).Select(path => new ConfigurationFault(path, "Only an admin may change this.")).ToList();
         if (faults.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{_cluster}'", faults);
+    }
+
+    private async Task<IReadOnlyList<string>> ForAdminsAsync()
+    {
+        if (Request.Yaml.Length == 0)
+            return [];
+        var known = await Registry.FindAsync(_cluster, cancellationToken);
+        return SpecChanges.ForAdmins(known?.ReadSpec().LastKnown ?? new(), SpecRevision.Revise(known, _cluster, Request).Spec);
     }
 }

@@ -16,6 +16,8 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
             throw new AlreadyRunningException(definitionId, input.Cluster, other.Id, other.Workflow);
 
         var checks = new ClusterChecks(services, input, cancellationToken);
+        if (!isAdmin)
+            await checks.GuardedEarlyAsync();
         await checks.SameCloudAsync();
         if (operation.NeedsSecrets)
             await checks.SecretsAsync();

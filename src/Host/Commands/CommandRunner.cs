@@ -107,6 +107,7 @@ internal static class RootCommandFactory
         PlanCommand.Artifacts(),
         RegistryCommands.Login(),
         RegistryCommands.Logout(),
+        SecretsCommand.Create(),
         CompletionCommand.Create(),
     ];
 }

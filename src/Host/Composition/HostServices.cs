@@ -93,6 +93,7 @@ internal static class HostServices
             return services;
         services.AddCloud(_ => cloud.Endpoint.GetAwaiter().GetResult(),
             provider => new LeaseGuard(provider.GetRequiredService<IHostLease>()));
+        services.AddSingleton(_ => new Activities.Nodes.Artifacts.PinnedDownloads(Mirrors.CreateHandler()));
         return cloud.IsRehearsal ? services.AddRehearsalNodes() : services.AddNodes(Mirrors.CreateHandler());
     }
 }

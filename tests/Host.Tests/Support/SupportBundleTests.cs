@@ -25,7 +25,7 @@ public sealed class SupportBundleTests
 
     private static readonly string[] Planted =
     [
-        "hidden-in-a-comment", "registry-pw", "bucket-secret", "hook-token", "m@il-pw", "unknown-pw", "url-pw", "abcdefghijklmnop0123",
+        "hidden-in-a-comment", "registry-pw", "chart-value-pw", "bucket-secret", "hook-token", "m@il-pw", "unknown-pw", "url-pw", "abcdefghijklmnop0123",
         "eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJ4In0.c2ln",
     ];
 
@@ -81,6 +81,7 @@ public sealed class SupportBundleTests
     {
         var login = new RegistryLogin("ci", "registry-pw");
         server.Services.GetRequiredService<ClusterSecrets>().SaveRegistryLogin("demo", "mirror.example.org", login);
+        server.Services.GetRequiredService<ClusterSecrets>().SaveOwn("demo", "admin", "chart-value-pw");
         var channels = server.Services.GetRequiredService<NotificationChannels>();
         channels.Add(new("chat", "slack", "https://example.org/hook-token"));
         channels.Add(new("mail", "mail", "smtp://ops:m%40il-pw@example.org") { From = "a@example.org", To = ["b@example.org"] });

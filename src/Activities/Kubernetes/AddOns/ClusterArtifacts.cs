@@ -12,8 +12,9 @@ public sealed record ClusterArtifacts(IReadOnlyList<string> Binaries, IReadOnlyL
             .Select(item => item["spec"]?["template"]?["spec"])
             .SelectMany(pod => (pod?["initContainers"] as JsonArray ?? []).Concat(pod?["containers"] as JsonArray ?? []))
             .Select(container => container!["image"]!.GetValue<string>());
+        string[] helm = plan.Spec.Charts.Count > 0 ? [NodeArtifacts.HelmUrl(plan.Spec)] : [];
         return new(
-            NodeArtifacts.Urls(plan.Spec, version),
+            [.. NodeArtifacts.Urls(plan.Spec, version), .. helm],
             [.. Components.Select(name => Nodes.Files.Images.Component(name, version)), Nodes.Files.Images.Etcd(plan.Spec),
                 plan.Spec.Images.Haproxy, plan.Spec.Images.Pause, .. addOns.Distinct()]);
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Applications;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
@@ -38,6 +39,7 @@ internal sealed class BootstrapWalk(ClusterScope scope)
         await TryAsync(Cloud, () => DeleteResources.AdvanceAsync(scope, ResourceKinds.IamRole, onlyUnplanned: true));
         await TryAsync(Cloud, () => ReplaceAsync(_plan.Masters));
         await TryAsync(Cloud, () => ReplaceAsync(_plan.Workers));
+        await TryAsync("Manifests and charts", ApplyOwnAsync);
         await TryAsync(Api, () => PublishServices.AdvanceAsync(scope));
         await TryAsync(Api, () => EnforceWebhooks.EnforceAsync(scope));
         await TryAsync("etcd", CheckHealthAsync);
@@ -49,6 +51,8 @@ internal sealed class BootstrapWalk(ClusterScope scope)
         if (scope.Preview!.Changes.IsEmpty && Unreached.IsEmpty && await WaitForControlPlane.ObstacleAsync(scope) is { } obstacle)
             Obstacles.Enqueue(obstacle);
     }
+
+    private Task ApplyOwnAsync() => Unreached.ContainsKey(Api) ? Task.CompletedTask : ApplicationSync.AdvanceAsync(scope);
 
     private Task ResourcesAsync()
     {

@@ -66,7 +66,7 @@ internal sealed partial class StepReader(ClusterScope scope, bool onlyReverts)
 
     private string ActionOfCall(Change change, bool isNew) => change.What.Split(' ')[0] switch
     {
-        "Creating" or "Registering" or "Reserving" or "Opening" or "Adding" => PlannedStep.Create,
+        "Creating" or "Registering" or "Reserving" or "Opening" or "Adding" or "Installing" => PlannedStep.Create,
         "Deleting" or "Removing" or "Releasing" or "Evicting" => PlannedStep.Delete,
         "Applying" => change.Fields is null ? PlannedStep.Create : OfExisting(),
         "Cordoning" => PlannedStep.Change,

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Applications;
 using Masterplan.Activities.Cloud;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
@@ -37,6 +38,7 @@ internal static class SpecGuards
         // The steps of a stored spec report the rest themselves, and are retried when it is fixed.
         if (current is not null && SpecChanges.Between(current, plan.Spec).Count == 0)
             yield break;
+        yield return () => ApplicationSync.CheckAsync(scope, current);
         yield return () => RegisterSshKey.AdvanceAsync(scope);
         foreach (var name in plan.AntiAffinityGroups)
             yield return () => CreateAntiAffinityGroup.AdvanceAsync(scope, name);

@@ -24,6 +24,9 @@ public static class NodeArtifacts
     public static string FlannelCniPluginUrl(ClusterSpec spec) =>
         $"https://github.com/flannel-io/cni-plugin/releases/download/{spec.Network.FlannelCniPluginVersion}/flannel-amd64";
 
+    /// <summary>Not among <c>Urls</c>: only the master that installs a chart downloads it.</summary>
+    public static string HelmUrl(ClusterSpec spec) => $"https://get.helm.sh/helm-{spec.HelmVersion}-linux-amd64.tar.gz";
+
     public static IReadOnlyList<string> Urls(ClusterSpec spec, KubernetesVersion version) => spec.Network.IsFlannel()
         ? [KubeletUrl(version), EtcdUrl(spec), FlanneldUrl(spec), CniPluginsUrl(spec), FlannelCniPluginUrl(spec)]
         : [KubeletUrl(version), EtcdUrl(spec), CniPluginsUrl(spec)];

@@ -57,13 +57,14 @@ public sealed class UpstreamArtifacts(HttpClient http) : IArtifactSource
             : throw new NodeException($"'{url}.DIGESTS' names no MD5. Write operatingSystem.imageMd5 into the spec.", isTransient: false);
     }
 
-    /// <summary>dl.k8s.io and the CNI plugins have URL.sha512, etcd has SHA256SUMS, flannel has neither.</summary>
+    /// <summary>dl.k8s.io and the CNI plugins have URL.sha512, etcd has SHA256SUMS, Helm has URL.sha256sum, flannel has none.</summary>
     private async Task CompareAsync(string url, string sha512, string sha256, CancellationToken cancellationToken)
     {
         var (name, folder) = (url[(url.LastIndexOf('/') + 1)..], url[..url.LastIndexOf('/')]);
         if (name.Contains("flannel", StringComparison.Ordinal))
             return;
         var (checksums, actual) = name.StartsWith("etcd-", StringComparison.Ordinal) ? ($"{folder}/SHA256SUMS", sha256)
+            : name.StartsWith("helm-", StringComparison.Ordinal) ? ($"{url}.sha256sum", sha256)
             : ($"{url}.sha512", sha512);
         using var response = await http.GetAsync(checksums, cancellationToken);
         if (!response.IsSuccessStatusCode)

@@ -39,8 +39,12 @@ internal static class IncidentRemedy
     private const string Spec = "Correct the listed values. If they are in the spec, cancel this run and apply a corrected one "
         + $"with `masterplan bootstrap {Name} --spec FILE`.";
 
+    private const string Applications = "Repair what the message names; `kubectl describe` shows why a pod does not start or an object "
+        + $"does not end. If the manifest or chart is wrong, cancel this run and run `masterplan bootstrap {Name} --spec FILE`.";
+
     private static readonly Dictionary<string, string> OfFaults = new(StringComparer.Ordinal)
     {
+        [nameof(Activities.Applications.ApplicationFailedException)] = Applications,
         [nameof(ConfigurationException)] = Spec,
         [nameof(ExoscaleException)] = Cloud,
         [nameof(NodeException)] = $"Repair the node as the message says. `masterplan ssh-key {Name}` prints the key of the user core.",
@@ -83,6 +87,7 @@ internal static class IncidentRemedy
     /// <summary>For the other waits, by the folder of their step.</summary>
     private static readonly Dictionary<string, string> OfFolders = new(StringComparer.Ordinal)
     {
+        ["Applications"] = Applications,
         ["Cloud"] = Cloud,
         ["Etcd"] = Members,
         ["Kubernetes"] = Api,

@@ -98,6 +98,12 @@ internal static class OperationPages
             return await askAgain([]);
         try
         {
+            if (operation is BootstrapOperation && !context.User.IsAtLeast(AccessRole.Admin))
+            {
+                var input = OperationForm.Read(operation, subject.Cluster, form);
+                await new ClusterChecks(context.RequestServices, input, context.RequestAborted).GuardedEarlyAsync();
+            }
+
             var plan = await operation.PlanAsync(new(context.RequestServices, RunInput.Of(subject.Cluster), context.RequestAborted), form);
             var runs = context.Service<ClusterRuns>();
             await runs.CheckAsync(plan.Operation.Id, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);

@@ -19,6 +19,8 @@ public sealed class CommandTable
         _programs["curl"] = invocation => Task.FromResult(AskWebhook(invocation));
         _programs["ss"] = _ => Task.FromResult(ListPorts());
         _programs["systemctl"] = new SystemctlCommand(machine).Run;
+        _programs["flock"] = RunLocked;
+        _programs["helm"] = new HelmCommand(machine).Run;
         _programs["crictl"] = new CrictlCommand(machine).Run;
         _programs["etcdctl"] = new EtcdctlCommand(machine).Run;
         _programs["etcdutl"] = new EtcdutlCommand(machine).Run;
@@ -58,6 +60,12 @@ public sealed class CommandTable
             return Fail(1, $"{name}: {e.Message}");
         }
     }
+
+    /// <summary>A simulated command ends with its request, so the lock is always free.</summary>
+    private Task<CommandResult> RunLocked(Invocation invocation) =>
+        invocation.Arguments is ["--nonblock", "--conflict-exit-code", _, _, .. var command]
+            ? RunAsync(command, invocation.Input, invocation.Cancellation)
+            : Task.FromResult(Fail(64, "flock: a simulated node knows only 'flock --nonblock --conflict-exit-code CODE FILE COMMAND'"));
 
     private CommandResult ReadJournal(Invocation invocation)
     {

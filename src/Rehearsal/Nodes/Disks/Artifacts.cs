@@ -13,6 +13,7 @@ public sealed partial class Artifacts(Disk disk)
         ["cni-plugin-flannel"] = ["flannel-amd64"],
         ["flannel"] = ["flanneld", "mk-docker-opts.sh"],
         ["crictl"] = ["crictl"],
+        ["helm"] = ["helm"],
         ["containerd"] = ["bin/containerd", "bin/ctr"],
     };
 

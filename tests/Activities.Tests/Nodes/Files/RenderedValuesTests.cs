@@ -44,6 +44,8 @@ public sealed class RenderedValuesTests
         access:
           oidc: {issuer: 'https://id.example.org', clientId: kubectl}
           firewallRules: [{ports: [9100], cidrs: [203.0.113.0/24]}]
+        manifests: [{name: own, content: '# none'}]
+        charts: [{name: chart, repository: 'https://charts.example.org', version: 1.0.0, after: [own]}]
         artifacts:
           mirror: https://mirror.example.org
           registries: {docker.io: 'https://mirror.example.org/hub'}

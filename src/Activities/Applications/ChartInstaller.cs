@@ -1,0 +1,118 @@
+namespace Masterplan.Activities.Applications;
+
+/// <summary>Runs Helm only for a change of the chart or its values. Drift is repaired from the release, so that no hook runs.</summary>
+internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects, Inventory inventory, Pruner pruner)
+{
+    private readonly Helm _helm = new(scope, inventory);
+
+    /// <summary>Returns the keys of the release's objects. Null in a preview of a change, because only Helm knows them.</summary>
+    public async Task<List<ObjectKey>?> SyncAsync(ChartSpec chart, OwnSecrets secrets)
+    {
+        var (history, digest) = (await HistoryAsync(), secrets.DigestOf(chart));
+        var isCurrent = history is [.., { IsDeployed: true } last]
+            && (inventory.IsOnce || (inventory.Digest == digest && inventory.Revision == last.Revision));
+        if (!isCurrent)
+        {
+            var verb = history.Exists(release => release.WasDeployed) ? "Upgrading" : "Installing";
+            var source = chart.Url.Length > 0 ? chart.Url : $"{chart.ChartName()} {chart.Version}";
+            await scope.ChangeAsync([new(ChangeKind.Api, $"{verb} {inventory.Title} in namespace {chart.Namespace}: {source}")],
+                () => InstallAsync(chart, secrets.Expand(chart.Values.ToJson()), history));
+            objects.Rediscover();
+            if (scope.Preview is not null)
+                return Previewed(history);
+            history = await HistoryAsync();
+            (inventory.Digest, inventory.Revision) = (digest, history[^1].Revision);
+            inventory.Objects = [.. history[^1].Keys.Union(inventory.Objects)];
+            await inventory.SaveAsync(scope, objects.Api);
+        }
+        else if (!inventory.IsOnce)
+        {
+            await RepairAsync(history[^1]);
+        }
+
+        pruner.Spare([.. history[^1].Keys, .. history[^1].Kept]);
+        return [.. history[^1].Keys];
+    }
+
+    public async Task RemoveAsync()
+    {
+        if (await HistoryAsync() is [.., var last] history)
+        {
+            scope.Preview?.Losses.Enqueue($"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.");
+            await scope.ChangeAsync([new(ChangeKind.Api, $"Removing {inventory.Title} from namespace {inventory.Namespace}")], async () =>
+            {
+                await BeginAsync(history);
+                await last.DisownDataAsync(objects.Api, scope.CancellationToken);
+                await _helm.UninstallAsync();
+            });
+        }
+
+        await pruner.PruneAsync(inventory, [.. inventory.Objects.Where(key => scope.Preview is null || key.HoldsData())]);
+    }
+
+    private List<ObjectKey>? Previewed(List<HelmRelease> history)
+    {
+        objects.MayGetKinds = true;
+        if (inventory.DeletesData && history.Count > 0 && inventory.Objects.Where(key => key.HoldsData()).ToList() is [_, ..] data)
+        {
+            var titles = string.Join(", ", data.Select(key => $"{key.Kind} {key.Name}"));
+            scope.Preview!.Losses.Enqueue($"These are deleted with their data, if {inventory.Title} no longer has them: {titles}.");
+        }
+
+        return null;
+    }
+
+    private Task<List<HelmRelease>> HistoryAsync() => HelmRelease.HistoryAsync(objects.Api, inventory, scope.CancellationToken);
+
+    /// <summary>
+    /// Helm refuses to continue after an unfinished revision, so that is deleted. So are those of a release that was never deployed,
+    /// because an upgrade would skip its install hooks. Helm adopts their objects, and the inventory has those that it no longer needs.
+    /// </summary>
+    private async Task InstallAsync(ChartSpec chart, JsonObject values, List<HelmRelease> history)
+    {
+        await BeginAsync(history);
+        var wasDeployed = history.Exists(release => release.WasDeployed);
+        foreach (var release in history.Where(release => release.IsUnfinished || !wasDeployed))
+            await objects.Api.DeleteAsync(release.Path, scope.CancellationToken);
+        await ProtectDataAsync();
+        await _helm.InstallAsync(chart, values);
+    }
+
+    private async Task BeginAsync(List<HelmRelease> history)
+    {
+        if (history is [.., { IsUnfinished: true } unfinished])
+            await _helm.WaitForEndAsync(unfinished, isOwn: inventory.IsChanging);
+        var recent = history.Skip(Math.Max(0, history.FindLastIndex(release => release.WasDeployed)));
+        var kept = history.TakeLast(1).SelectMany(release => release.Kept).ToList();
+        inventory.Objects = [.. inventory.Objects.Except(kept)];
+        await inventory.BeginAsync(scope, objects.Api, recent.SelectMany(release => release.Keys).Except(kept));
+    }
+
+    /// <summary>An upgrade deletes the objects that left the chart, unless they have this annotation.</summary>
+    private async Task ProtectDataAsync()
+    {
+        foreach (var key in inventory.Objects.Where(key => key.HoldsData()))
+        {
+            if (await objects.FindAsync(key) is not { Live: not null } found || found.Annotation(HelmRelease.PolicyAnnotation) == "keep")
+                continue;
+            var annotations = new JsonObject { [HelmRelease.PolicyAnnotation] = "keep" };
+            var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations } };
+            await objects.Api.PatchAsync(found.Path, patch, scope.CancellationToken);
+        }
+    }
+
+    private async Task RepairAsync(HelmRelease release)
+    {
+        // A finished Job may have deleted itself, and must not run again.
+        foreach (var item in release.Objects.Where(item => ObjectKey.Of(item, "") is not { Group: "batch", Kind: "Job" }))
+        {
+            var desired = ClusterObjects.Marked(item, "labels", "app.kubernetes.io/managed-by", "Helm");
+            desired = ClusterObjects.Marked(desired, "annotations", HelmRelease.NameAnnotation, inventory.Name);
+            desired = ClusterObjects.Marked(desired, "annotations", HelmRelease.NamespaceAnnotation, inventory.Namespace);
+            if (await objects.FindAsync(item, inventory.Namespace) is { } found)
+                await objects.ApplyAsync(desired, found, "helm", inventory.Title, isChanged: false);
+            else
+                await objects.ApplyUnservedAsync(item, inventory.Title);
+        }
+    }
+}

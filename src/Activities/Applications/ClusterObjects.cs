@@ -1,0 +1,153 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Applications;
+
+/// <summary>An object's key, its path at the API server, and its state there. Live is null if it does not exist.</summary>
+internal sealed record FoundObject(ObjectKey Key, string Path, JsonObject? Live)
+{
+    public string? Annotation(string name) => Live?["metadata"]?["annotations"]?[name]?.ToString();
+}
+
+/// <summary>Finds and applies objects of any kind, through the API server's discovery.</summary>
+internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
+{
+    private static readonly string[] Bookkeeping = ["managedFields", "resourceVersion", "generation"];
+
+    private readonly Dictionary<string, JsonObject?> _discovered = new(StringComparer.Ordinal);
+
+    public KubernetesApi Api => api;
+
+    /// <summary>For a preview: a run would have installed something by now that can bring new kinds.</summary>
+    public bool MayGetKinds { get; set; } = api == EmptyApiServer.Api;
+
+    /// <summary>Null if the cluster does not serve the kind.</summary>
+    public Task<FoundObject?> FindAsync(JsonObject item, string space) => FindAsync(ObjectKey.Of(item, space), $"{item["apiVersion"]}");
+
+    /// <summary>Null if the cluster serves the kind in no version.</summary>
+    public async Task<FoundObject?> FindAsync(ObjectKey key)
+    {
+        if (key.Group.Length == 0)
+            return await FindAsync(key, "v1");
+        foreach (var version in (await DiscoverAsync($"/apis/{key.Group}"))?["versions"] as JsonArray ?? [])
+        {
+            if (await FindAsync(key, $"{version!["groupVersion"]}") is { } found)
+                return found;
+        }
+
+        return null;
+    }
+
+    /// <summary>A run waits for the kind, because a controller may still create its CRD. A preview lists the change.</summary>
+    public Task ApplyUnservedAsync(JsonObject item, string owner)
+    {
+        var unserved = $"The cluster does not serve the kind {item["kind"]} in {item["apiVersion"]}. Check its spelling. "
+            + "If another manifest or chart brings its CRD, name that in 'after'";
+        if (scope.Preview is null)
+            throw new NotYetException(unserved);
+        if (!MayGetKinds)
+            scope.Warn($"The run would wait at {owner}. {unserved}.");
+        return scope.ChangeAsync([new(ChangeKind.Api, $"Applying {ManifestText.Title(item)} of {owner}")], () => Task.CompletedTask);
+    }
+
+    /// <summary>Applies the object if that changes it. With <paramref name="isChanged"/>, fields may have left it too.</summary>
+    public async Task ApplyAsync(JsonObject item, FoundObject found, string manager, string owner, bool isChanged)
+    {
+        var desired = Normalized(item, found.Key);
+        List<string>? fields = null;
+        if (found.Live is { } live)
+        {
+            if (live["metadata"]!["deletionTimestamp"] is not null && scope.Preview is null)
+                throw new NotYetException($"{found.Key} is still being deleted");
+            if (!isChanged && ObjectDrift.IsAsDesired(desired, live))
+                return;
+            // Only the server knows its defaults, and that 0.5 and 500m are the same.
+            var result = await api.ApplyAsAsync(manager, found.Path, desired, isDryRun: true, scope.CancellationToken);
+            fields = [.. Differences(Comparable(result), Comparable(live), "")];
+            if (fields.Count == 0)
+                return;
+        }
+
+        var verb = isChanged && fields is not null ? "Updating" : "Applying";
+        await scope.ChangeAsync([new(ChangeKind.Api, $"{verb} {ManifestText.Title(item)} of {owner}") { Fields = fields }],
+            () => api.ApplyAsAsync(manager, found.Path, desired, isDryRun: false, scope.CancellationToken));
+        if (found.Key.IsDefinition())
+        {
+            _discovered.Clear();
+            MayGetKinds = true;
+        }
+    }
+
+    /// <summary>Helm may have installed CRDs.</summary>
+    public void Rediscover() => _discovered.Clear();
+
+    /// <summary>Namespaces and CRDs come first, then the other objects that hold data. They are deleted last.</summary>
+    public static IEnumerable<JsonObject> InOrder(IEnumerable<JsonObject> items) => items.OrderBy(item => ObjectKey.Of(item, "") switch
+    {
+        var key when key.IsNamespace() => 0,
+        var key when key.IsDefinition() => 1,
+        var key when key.HoldsData() => 2,
+        _ => 3,
+    });
+
+    public static JsonObject Marked(JsonObject item, string map, string name, string value)
+    {
+        var marked = item.DeepClone().AsObject();
+        (marked["metadata"]![map] ??= new JsonObject())[name] = value;
+        return marked;
+    }
+
+    private static JsonObject Normalized(JsonObject item, ObjectKey key)
+    {
+        var desired = item.DeepClone().AsObject();
+        var metadata = desired["metadata"]!.AsObject();
+        foreach (var name in Bookkeeping.Concat(["namespace", "uid", "creationTimestamp"]))
+            metadata.Remove(name);
+        if (key.Namespace.Length > 0)
+            metadata["namespace"] = key.Namespace;
+        // A controller fills in the rules of an aggregated role, and would fight an empty list.
+        if (key.Kind == "ClusterRole" && desired["aggregationRule"] is not null)
+            desired.Remove("rules");
+        // Server-side apply would never remove a key that came from stringData.
+        if (ManifestText.IsSecret(desired) && desired.Remove("stringData", out var texts))
+        {
+            foreach (var (name, text) in texts as JsonObject ?? [])
+                (desired["data"] ??= new JsonObject())[name] = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{text}"));
+        }
+
+        return desired;
+    }
+
+    private static JsonObject Comparable(JsonObject item)
+    {
+        var copy = item.DeepClone().AsObject();
+        copy.Remove("status");
+        foreach (var name in Bookkeeping)
+            copy["metadata"]!.AsObject().Remove(name);
+        return copy;
+    }
+
+    private static IEnumerable<string> Differences(JsonNode? one, JsonNode? other, string path) => (one, other) switch
+    {
+        (JsonObject left, JsonObject right) => left.Concat(right).Select(field => field.Key).Distinct()
+            .SelectMany(name => Differences(left[name], right[name], $"{path}.{name}")),
+        (JsonArray left, JsonArray right) when left.Count == right.Count =>
+            left.SelectMany((item, at) => Differences(item, right[at], $"{path}[{at}]")),
+        _ => JsonNode.DeepEquals(one, other) ? [] : [path.TrimStart('.')],
+    };
+
+    private async Task<FoundObject?> FindAsync(ObjectKey key, string apiVersion)
+    {
+        var root = key.Group.Length == 0 ? $"/api/{apiVersion}" : $"/apis/{apiVersion}";
+        var resources = (await DiscoverAsync(root))?["resources"] as JsonArray ?? [];
+        if (resources.FirstOrDefault(one => $"{one!["kind"]}" == key.Kind && !$"{one["name"]}".Contains('/')) is not { } resource)
+            return null;
+        var isNamespaced = resource["namespaced"]!.GetValue<bool>();
+        var space = isNamespaced ? $"/namespaces/{Uri.EscapeDataString(key.Namespace)}" : "";
+        var path = $"{root}{space}/{resource["name"]}/{Uri.EscapeDataString(key.Name)}";
+        return new(isNamespaced ? key : key with { Namespace = "" }, path, await api.GetAsync(path, scope.CancellationToken));
+    }
+
+    private async Task<JsonObject?> DiscoverAsync(string path) => _discovered.TryGetValue(path, out var known)
+        ? known
+        : _discovered[path] = await api.GetAsync(path, scope.CancellationToken);
+}

@@ -1,0 +1,121 @@
+using System.Text.Json.Serialization;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Applications;
+
+/// <summary>
+/// What Masterplan installed for one manifest or chart. It is stored in the cluster, so that a restore takes it back together with the
+/// objects. It is a Secret, because its digest covers secret values.
+/// </summary>
+internal sealed class Inventory
+{
+    private const string Secrets = "/api/v1/namespaces/kube-system/secrets";
+    private const string Label = "masterplan/inventory";
+
+    private string? _stored;
+
+    public required string Name { get; init; }
+
+    public bool IsChart { get; init; }
+
+    /// <summary>Of a chart's release. Empty for a manifest.</summary>
+    public string Namespace { get; init; } = "";
+
+    public int Position { get; set; }
+
+    public bool IsOnce { get; set; }
+
+    public bool DeletesData { get; set; }
+
+    /// <summary>Of the entry as it was last applied in full. Empty during a change.</summary>
+    public string Digest { get; set; } = "";
+
+    /// <summary>Of the release that Masterplan installed last.</summary>
+    public int Revision { get; set; }
+
+    /// <summary>The workloads have been available since the last change.</summary>
+    public bool IsReady { get; set; }
+
+    /// <summary>In the order of their creation. An object is listed before it is created.</summary>
+    public List<ObjectKey> Objects { get; set; } = [];
+
+    /// <summary>Masterplan began a change, and has not finished it.</summary>
+    [JsonIgnore]
+    public bool IsChanging => _stored is not null && Digest.Length == 0;
+
+    [JsonIgnore]
+    public string Title => $"{(IsChart ? "chart" : "manifest")} '{Name}'";
+
+    [JsonIgnore]
+    public string Path => $"{Secrets}/{SecretName}";
+
+    private string SecretName => IsChart ? $"masterplan.chart.{Namespace}.{Name}" : $"masterplan.manifest.{Name}";
+
+    public static async Task<List<Inventory>> ListAsync(KubernetesApi api, CancellationToken cancellationToken) =>
+        [.. (await api.ItemsAsync($"{Secrets}?labelSelector={Uri.EscapeDataString($"{Label}=true")}", cancellationToken)).Select(Read)];
+
+    public bool IsOf(ApplicationSpec entry) =>
+        entry.Name == Name && (entry is ChartSpec ? IsChart && entry.Namespace == Namespace : !IsChart);
+
+    /// <summary>Precedes every change, so that a later attempt knows of it.</summary>
+    public Task BeginAsync(ClusterScope scope, KubernetesApi api, IEnumerable<ObjectKey> objects)
+    {
+        (Digest, IsReady, Objects) = ("", false, [.. objects.Union(Objects)]);
+        return SaveAsync(scope, api);
+    }
+
+    public async Task SaveAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var json = JsonSerializer.Serialize(this);
+        if (scope.Preview is not null || json == _stored)
+            return;
+        var secret = new JsonObject
+        {
+            ["apiVersion"] = "v1",
+            ["kind"] = "Secret",
+            ["metadata"] = new JsonObject { ["name"] = SecretName, ["labels"] = new JsonObject { [Label] = "true" } },
+            ["data"] = new JsonObject { ["inventory"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(json)) },
+        };
+        await api.ApplyAsync(Path, secret, scope.CancellationToken);
+        _stored = json;
+    }
+
+    private static Inventory Read(JsonObject secret)
+    {
+        try
+        {
+            var json = Encoding.UTF8.GetString(Convert.FromBase64String($"{secret["data"]?["inventory"]}"));
+            var inventory = JsonSerializer.Deserialize<Inventory>(json) ?? throw new JsonException();
+            inventory._stored = json;
+            return inventory;
+        }
+        catch (JsonException)
+        {
+            throw new ApplicationFailedException($"The Secret kube-system/{secret["metadata"]!["name"]} is no inventory of Masterplan. "
+                + "Delete it; the next bootstrap writes a new one.", isTransient: false);
+        }
+    }
+}
+
+/// <summary>Names an object in every version of its API.</summary>
+internal sealed record ObjectKey(string Group, string Kind, string Namespace, string Name)
+{
+    public static ObjectKey OfNamespace(string name) => new("", "Namespace", "", name);
+
+    /// <summary>The key has a namespace, even if the kind has none.</summary>
+    public static ObjectKey Of(JsonObject item, string otherwise) => new(
+        $"{item["apiVersion"]}".Split('/') is [var group, _] ? group : "",
+        $"{item["kind"]}",
+        $"{item["metadata"]!["namespace"]}" is { Length: > 0 } space ? space : otherwise,
+        $"{item["metadata"]!["name"]}");
+
+    public bool IsDefinition() => (Group, Kind) is ("apiextensions.k8s.io", "CustomResourceDefinition");
+
+    public bool IsNamespace() => (Group, Kind) is ("", "Namespace");
+
+    /// <summary>Its deletion destroys data or other objects.</summary>
+    public bool HoldsData() => IsDefinition() || IsNamespace() || (Group, Kind) is ("", "PersistentVolumeClaim" or "PersistentVolume")
+        or ("snapshot.storage.k8s.io", "VolumeSnapshot" or "VolumeSnapshotContent");
+
+    public override string ToString() => ManifestText.Title(Kind, Namespace, Name);
+}

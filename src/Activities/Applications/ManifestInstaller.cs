@@ -1,0 +1,59 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Applications;
+
+internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objects, Inventory inventory)
+{
+    /// <summary>Marks the objects that a manifest created. Those that existed before are never deleted.</summary>
+    public const string Annotation = "masterplan/manifest";
+
+    /// <summary>Not the manager of add-ons, whose removal takes that manager's objects.</summary>
+    private const string Manager = "masterplan-manifests";
+
+    /// <summary>Returns the keys of the objects.</summary>
+    public async Task<List<ObjectKey>?> SyncAsync(ApplicationSpec entry, IReadOnlyList<JsonObject> items, string digest)
+    {
+        var (isChanged, keys) = (inventory.Digest != digest, new List<ObjectKey>());
+        var ordered = ClusterObjects.InOrder(items).ToList();
+        if (isChanged)
+            await inventory.BeginAsync(scope, objects.Api, ordered.Select(item => ObjectKey.Of(item, entry.Namespace)));
+        if (!ordered.Exists(item => ObjectKey.Of(item, "") == ObjectKey.OfNamespace(entry.Namespace)))
+            await CreateNamespaceAsync(entry.Namespace);
+        foreach (var item in ordered)
+        {
+            keys.Add(ObjectKey.Of(item, entry.Namespace));
+            if (await objects.FindAsync(item, entry.Namespace) is not { } found)
+                await objects.ApplyUnservedAsync(item, inventory.Title);
+            else if (found.Live is null || !inventory.IsOnce)
+                await ApplyAsync(item, found, isChanged);
+        }
+
+        inventory.Digest = digest;
+        return keys;
+    }
+
+    private Task ApplyAsync(JsonObject item, FoundObject found, bool isChanged)
+    {
+        var managers = found.Live?["metadata"]?["managedFields"] as JsonArray ?? [];
+        var isOfAddOn = managers.Any(one => $"{one?["manager"]}" == KubernetesApi.FieldManager && $"{one?["operation"]}" == "Apply");
+        // In a preview, an add-on that is switched off still exists.
+        if (isOfAddOn && !found.Key.IsNamespace() && !IsRemovedFirst(found))
+            throw new ApplicationFailedException($"{found.Key} belongs to an add-on. Switch that off, or leave the object out.", false);
+        var isOwn = found.Live is null || found.Annotation(Annotation) is not null;
+        var desired = isOwn ? ClusterObjects.Marked(item, "annotations", Annotation, inventory.Name) : item;
+        return objects.ApplyAsync(desired, found, Manager, inventory.Title, isChanged);
+    }
+
+    private bool IsRemovedFirst(FoundObject found) =>
+        scope.Preview?.Changes.Any(change => change.What == $"Deleting {Uri.UnescapeDataString(found.Path)}") == true;
+
+    private async Task CreateNamespaceAsync(string name)
+    {
+        var path = $"/api/v1/namespaces/{name}";
+        if (name is "default" or "kube-system" || await objects.Api.GetAsync(path, scope.CancellationToken) is not null)
+            return;
+        var space = new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Namespace", ["metadata"] = new JsonObject { ["name"] = name } };
+        await scope.ChangeAsync([new(ChangeKind.Api, $"Creating Namespace {name}")],
+            () => objects.Api.ApplyAsAsync(Manager, path, space, isDryRun: false, scope.CancellationToken));
+    }
+}

@@ -1,0 +1,43 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Applications;
+
+/// <summary>Waits as `kubectl rollout status` does.</summary>
+internal static class Rollouts
+{
+    public static async Task WaitAsync(ClusterScope scope, ClusterObjects objects, IEnumerable<ObjectKey> keys)
+    {
+        foreach (var key in keys.Where(key => key is { Group: "apps", Kind: "Deployment" or "StatefulSet" or "DaemonSet" }))
+        {
+            if (await objects.FindAsync(key) is { Live: { } live } && Obstacle(key.Kind, live) is { } obstacle)
+                throw new NotYetException($"{key} {obstacle}{await WhyAsync(scope, objects.Api, live)}");
+        }
+    }
+
+    private static string? Obstacle(string kind, JsonObject live)
+    {
+        var (spec, status) = (live["spec"]!, live["status"]);
+        var (wanted, available, updated) = kind == "DaemonSet"
+            ? (Count(status?["desiredNumberScheduled"]), Count(status?["numberAvailable"]), Count(status?["updatedNumberScheduled"]))
+            : (Count(spec["replicas"]), Count(status?["availableReplicas"]), Count(status?["updatedReplicas"]));
+        if (Count(status?["observedGeneration"]) < Count(live["metadata"]!["generation"]))
+            return "has not begun its rollout";
+        if (available < wanted)
+            return $"has {available} of {wanted} pods available";
+        var strategy = spec["updateStrategy"];
+        var rolls = $"{strategy?["type"]}" != "OnDelete" && Count(strategy?["rollingUpdate"]?["partition"]) == 0
+            && $"{spec["paused"]}" != "true";
+        return rolls && (updated < wanted || Count(status?["replicas"]) > updated) ? "still has pods of its earlier version" : null;
+    }
+
+    /// <summary>A pod that Pod Security refuses does not exist, so only its Deployment has the reason.</summary>
+    private static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject live)
+    {
+        var conditions = live["status"]?["conditions"] as JsonArray ?? [];
+        if (conditions.FirstOrDefault(condition => $"{condition?["type"]}" == "ReplicaFailure") is { } failure)
+            return $" ({failure["message"]})";
+        return live["spec"]!["selector"]?["matchLabels"] is JsonObject ? await WaitForAddOns.WhyAsync(scope, api, live) : "";
+    }
+
+    private static long Count(JsonNode? node) => long.TryParse(node?.ToString(), CultureInfo.InvariantCulture, out var count) ? count : 0;
+}

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+
+namespace Masterplan.Activities.Nodes.Artifacts;
+
+/// <summary>Downloads a manifest or a chart's archive, and compares it with the checksum in the spec.</summary>
+public sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
+{
+    private const int MostBytes = 32 << 20;
+
+    private readonly HttpClient _http = Client(connection);
+
+    /// <summary>A waiting step asks again every few seconds. An idle server keeps no file.</summary>
+    private readonly ConcurrentDictionary<string, WeakReference<byte[]>> _recent = new(StringComparer.OrdinalIgnoreCase);
+
+    public void Dispose() => _http.Dispose();
+
+    internal async Task<byte[]> ReadAsync(string url, string sha256, RegistryLogin? login, CancellationToken cancellationToken)
+    {
+        if (_recent.TryGetValue(sha256, out var known) && known.TryGetTarget(out var content))
+            return content;
+        content = await DownloadAsync(url, login, cancellationToken);
+        // The checksum that was found stays out of the message: a plan must not reveal anything about a file of another server.
+        if (!Convert.ToHexString(SHA256.HashData(content)).Equals(sha256, StringComparison.OrdinalIgnoreCase))
+            throw new DownloadException($"'{url}' does not have the SHA-256 that the spec names. Nothing of it was applied.", false);
+        _recent[sha256] = new(content);
+        return content;
+    }
+
+    private static HttpClient Client(HttpMessageHandler connection)
+    {
+        var http = AnswerDeadline.Client("The download server", connection, TimeProvider.System);
+        http.MaxResponseContentBufferSize = MostBytes;
+        return http;
+    }
+
+    private async Task<byte[]> DownloadAsync(string url, RegistryLogin? login, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, url);
+        if (login is not null)
+            request.Headers.Authorization = new("Basic", login.Encoded());
+        try
+        {
+            using var response = await _http.SendAsync(request, cancellationToken);
+            return response.IsSuccessStatusCode
+                ? await response.Content.ReadAsByteArrayAsync(cancellationToken)
+                : throw new DownloadException($"'{url}' was answered with {(int)response.StatusCode}.",
+                    Transience.IsTransient(response.StatusCode));
+        }
+        catch (Exception exception) when (exception is not MasterplanException && Transience.IsTransient(exception))
+        {
+            var isTooLarge = exception is HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded };
+            throw new DownloadException($"'{url}' could not be downloaded: {exception.Message}", isTransient: !isTooLarge);
+        }
+    }
+}
+
+internal sealed class DownloadException(string message, bool isTransient) : MasterplanException(message, isTransient);

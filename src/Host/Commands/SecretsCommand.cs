@@ -1,0 +1,43 @@
+using System.Text;
+using Masterplan.Host.Exports;
+
+namespace Masterplan.Host.Commands;
+
+internal static class SecretsCommand
+{
+    private static readonly Argument<string> Secret = new("secret") { Description = "The name in ${secret:NAME}." };
+
+    public static Command Create() => new("secrets", "The secrets that a cluster's manifests and charts refer to: set, list, remove.")
+    {
+        CommonOptions.Create("set", "Store a secret from standard input.", CommonOptions.Cluster, Secret, CommonOptions.Server)
+            .Asking(SetAsync),
+        CommonOptions.Create("list", "List the names of the stored secrets.", CommonOptions.Cluster, CommonOptions.Server)
+            .Asking(ListAsync),
+        CommonOptions.Create("remove", "Delete a secret that the spec does not use.", CommonOptions.Cluster, Secret, CommonOptions.Server)
+            .Asking((host, parsed, token) => host.DeleteAsync(PathOf(parsed), token)),
+    };
+
+    private static string PathOf(ParseResult parsed) => parsed.ClusterPath($"/secrets/{Uri.EscapeDataString(parsed.GetValue(Secret)!)}");
+
+    private static async Task SetAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        await host.PostAsync(PathOf(parsed), new SecretRequest(ReadValue()), cancellationToken);
+        Console.WriteLine($"The next `masterplan bootstrap {parsed.GetValue(CommonOptions.Cluster)}` applies the secret.");
+    }
+
+    private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var names = await host.GetAsync<IReadOnlyList<string>>(parsed.ClusterPath("/secrets"), cancellationToken);
+        parsed.Print(names, names.Count == 0 ? "No secret is stored." : string.Join('\n', names));
+    }
+
+    /// <summary>One line loses its line end, which echo adds. A text of several lines, such as a key, stays as it is.</summary>
+    private static string ReadValue()
+    {
+        var text = Console.IsInputRedirected ? Console.In.ReadToEnd() : Passphrase.ReadHidden("Value: ");
+        if (text.Contains(Rune.ReplacementChar.ToString(), StringComparison.Ordinal))
+            throw new ConfigurationException("The secret", "", "It is not a text in UTF-8. Encode a binary file first, as with base64.");
+        var line = text.TrimEnd('\r', '\n');
+        return line.Contains('\n', StringComparison.Ordinal) ? text : line;
+    }
+}
