@@ -162,6 +162,15 @@ addOns:
   # cluster-autoscaler for the pools that have limits (autoscale).
   autoscaler: ""
 
+# Your own Kubernetes objects. Each bootstrap applies them after the add-ons.
+manifests: []
+
+# Your own Helm charts. Each bootstrap installs them after the add-ons.
+charts: []
+
+# The version of Helm 4 that installs the charts. A master downloads it when it is first needed.
+helmVersion: v4.2.0
+
 # Where nodes download binaries and images from.
 artifacts:
   # Base address that replaces the upstream hosts, for networks without internet; the path behind it is <host>/<path> of

@@ -8,7 +8,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
     /// <summary>Returns the keys of the release's objects. Null in a preview of a change, because only Helm knows them.</summary>
     public async Task<List<ObjectKey>?> SyncAsync(ChartSpec chart, OwnSecrets secrets)
     {
-        var (history, digest) = (await HistoryAsync(), secrets.DigestOf(chart));
+        var (history, digest) = (await SettledHistoryAsync(), secrets.DigestOf(chart));
         var isCurrent = history is [.., { IsDeployed: true } last]
             && (inventory.IsOnce || (inventory.Digest == digest && inventory.Revision == last.Revision));
         if (!isCurrent)
@@ -36,7 +36,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
 
     public async Task RemoveAsync()
     {
-        if (await HistoryAsync() is [.., var last] history)
+        if (await SettledHistoryAsync() is [.., var last] history)
         {
             scope.Preview?.Losses.Enqueue($"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.");
             await scope.ChangeAsync([new(ChangeKind.Api, $"Removing {inventory.Title} from namespace {inventory.Namespace}")], async () =>
@@ -64,6 +64,17 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
 
     private Task<List<HelmRelease>> HistoryAsync() => HelmRelease.HistoryAsync(objects.Api, inventory, scope.CancellationToken);
 
+    /// <summary>No helm is working on an unfinished revision in it.</summary>
+    private async Task<List<HelmRelease>> SettledHistoryAsync()
+    {
+        var history = await HistoryAsync();
+        if (scope.Preview is not null || history is not [.., { IsUnfinished: true } unfinished])
+            return history;
+        await _helm.WaitForEndAsync(unfinished, isOwn: inventory.IsChanging);
+        // It may have finished since the first look.
+        return await HistoryAsync();
+    }
+
     /// <summary>
     /// Helm refuses to continue after an unfinished revision, so that is deleted. So are those of a release that was never deployed,
     /// because an upgrade would skip its install hooks. Helm adopts their objects, and the inventory has those that it no longer needs.
@@ -80,8 +91,6 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
 
     private async Task BeginAsync(List<HelmRelease> history)
     {
-        if (history is [.., { IsUnfinished: true } unfinished])
-            await _helm.WaitForEndAsync(unfinished, isOwn: inventory.IsChanging);
         var recent = history.Skip(Math.Max(0, history.FindLastIndex(release => release.WasDeployed)));
         var kept = history.TakeLast(1).SelectMany(release => release.Kept).ToList();
         inventory.Objects = [.. inventory.Objects.Except(kept)];

@@ -28,7 +28,8 @@ internal static class SecretsCommand
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
         var names = await host.GetAsync<IReadOnlyList<string>>(parsed.ClusterPath("/secrets"), cancellationToken);
-        parsed.Print(names, names.Count == 0 ? "No secret is stored." : string.Join('\n', names));
+        foreach (var secret in names)
+            parsed.Print(new { secret }, secret);
     }
 
     /// <summary>One line loses its line end, which echo adds. A text of several lines, such as a key, stays as it is.</summary>

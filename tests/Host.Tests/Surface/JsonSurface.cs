@@ -38,6 +38,7 @@ internal static class JsonSurface
         ("runs", typeof(RunLine)),
         ("runs show", typeof(RunDetail)),
         ("schedules", typeof(ScheduleLine)),
+        ("secrets list", Anonymous("secret")),
         ("spec", typeof(PrintedSpec)),
         ("status", typeof(ListedCluster)),
         ("status NAME", typeof(ClusterStatus)),

@@ -50,7 +50,7 @@ public sealed class RenderedValuesTests
           mirror: https://mirror.example.org
           registries: {docker.io: 'https://mirror.example.org/hub'}
           checksums: {'https://example.org/a': {{new string('a', 128)}} }
-        """).Spec, Json)!;
+        """).Spec with { Manifests = [new() { Name = "own", After = ["chart"] }] }, Json)!;
 
     public static TheoryData<string> Fields => [.. Strings(Full).Select(value => value.GetPath())];
 
