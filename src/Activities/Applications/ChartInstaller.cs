@@ -112,8 +112,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
 
     private async Task RepairAsync(HelmRelease release)
     {
-        // A finished Job may have deleted itself, and must not run again.
-        foreach (var item in release.Objects.Where(item => ObjectKey.Of(item, "") is not { Group: "batch", Kind: "Job" }))
+        foreach (var item in release.Objects.Where(item => !ObjectKey.Of(item, "").IsJob()))
         {
             var desired = ClusterObjects.Marked(item, "labels", "app.kubernetes.io/managed-by", "Helm");
             desired = ClusterObjects.Marked(desired, "annotations", HelmRelease.NameAnnotation, inventory.Name);

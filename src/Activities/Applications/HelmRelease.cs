@@ -47,9 +47,10 @@ internal sealed class HelmRelease(JsonObject secret)
     public async Task DisownDataAsync(KubernetesApi api, CancellationToken cancellationToken)
     {
         var others = Objects.Where(item => !ObjectKey.Of(item, "").HoldsData()).ToList();
-        if (others.Count == Objects.Count)
-            return;
         var release = Decode();
+        // An object that cannot be read may hold data too.
+        if (others.Count == Objects.Count && ManifestText.Read($"{release["manifest"]}", allowsDuplicateKeys: true).Faults.Count == 0)
+            return;
         release["manifest"] = string.Concat(others.Select(item => $"---\n# Source: masterplan\n{ManifestText.Write(item)}\n"));
         using var packed = new MemoryStream();
         await using (var zip = new GZipStream(packed, CompressionLevel.Optimal, leaveOpen: true))

@@ -113,6 +113,9 @@ internal sealed record ObjectKey(string Group, string Kind, string Namespace, st
 
     public bool IsNamespace() => (Group, Kind) is ("", "Namespace");
 
+    /// <summary>A finished Job may have deleted itself, and must not run again.</summary>
+    public bool IsJob() => (Group, Kind) is ("batch", "Job");
+
     /// <summary>Its deletion destroys data or other objects.</summary>
     public bool HoldsData() => IsDefinition() || IsNamespace() || (Group, Kind) is ("", "PersistentVolumeClaim" or "PersistentVolume")
         or ("snapshot.storage.k8s.io", "VolumeSnapshot" or "VolumeSnapshotContent");

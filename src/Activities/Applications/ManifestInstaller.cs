@@ -11,7 +11,7 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
     private const string Manager = "masterplan-manifests";
 
     /// <summary>Returns the keys of the objects.</summary>
-    public async Task<List<ObjectKey>?> SyncAsync(ApplicationSpec entry, IReadOnlyList<JsonObject> items, string digest)
+    public async Task<List<ObjectKey>> SyncAsync(ApplicationSpec entry, IReadOnlyList<JsonObject> items, string digest)
     {
         var (isChanged, keys) = (inventory.Digest != digest, new List<ObjectKey>());
         var ordered = ClusterObjects.InOrder(items).ToList();
@@ -24,7 +24,7 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
             keys.Add(ObjectKey.Of(item, entry.Namespace));
             if (await objects.FindAsync(item, entry.Namespace) is not { } found)
                 await objects.ApplyUnservedAsync(item, inventory.Title);
-            else if (found.Live is null || !inventory.IsOnce)
+            else if (found.Live is null ? isChanged || !found.Key.IsJob() : !inventory.IsOnce)
                 await ApplyAsync(item, found, isChanged);
         }
 
@@ -39,8 +39,8 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
         // In a preview, an add-on that is switched off still exists.
         if (isOfAddOn && !found.Key.IsNamespace() && !IsRemovedFirst(found))
             throw new ApplicationFailedException($"{found.Key} belongs to an add-on. Switch that off, or leave the object out.", false);
-        var isOwn = found.Live is null || found.Annotation(Annotation) is not null;
-        var desired = isOwn ? ClusterObjects.Marked(item, "annotations", Annotation, inventory.Name) : item;
+        var creator = found.Live is null ? inventory.Name : found.Annotation(Annotation);
+        var desired = creator is null ? item : ClusterObjects.Marked(item, "annotations", Annotation, creator);
         return objects.ApplyAsync(desired, found, Manager, inventory.Title, isChanged);
     }
 

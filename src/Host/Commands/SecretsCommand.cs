@@ -1,4 +1,3 @@
-using System.Text;
 using Masterplan.Host.Exports;
 
 namespace Masterplan.Host.Commands;
