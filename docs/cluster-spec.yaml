@@ -203,10 +203,22 @@ maintenance:
     start: 05:00
     # How many minutes it stays open, 15 to 1440. A reboot starts only if it can finish within the window.
     minutes: 60
-  # Days on which no window opens and cluster-autoscaler removes no worker, as in 2026-12-24 or 2026-12-20..2027-01-05.
+  # Days on which no window opens, no repair reboots or replaces a worker, and cluster-autoscaler removes none, as in
+  # 2026-12-24 or 2026-12-20..2027-01-05.
   freezes: []
   # How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.
   maxUnavailable: 1
+
+# When workers that stay NotReady are repaired. Clusters of earlier releases have it switched off.
+repair:
+  # Repair workers that stay NotReady: restart the kubelet, then reboot, then replace the machine with its disk.
+  enabled: true
+  # How many minutes a node must be NotReady before it is repaired or reported, 1 to 1440.
+  afterMinutes: 5
+  # How many repairs may begin within 24 hours, 1 to 1000.
+  perDay: 3
+  # Repairs stop while more than this percentage of the workers is NotReady, 1 to 100. One worker is always allowed.
+  maxUnhealthyPercent: 40
 
 # How often both etcd clusters are backed up, and where to.
 backup:

@@ -90,6 +90,17 @@ internal sealed class ServedProgram : IAsyncDisposable
         return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
+    /// <summary>Runs a command on the data folder to its end, while nothing serves it.</summary>
+    public static async Task RunAsync(string program, DirectoryInfo folder, IReadOnlyDictionary<string, string> environment, params string[] arguments)
+    {
+        var idle = new ServedProgram(program, folder, environment);
+        using var command = idle.Run([.. arguments, "--data", idle.Data]);
+        var output = await command.StandardOutput.ReadToEndAsync();
+        await command.WaitForExitAsync();
+        if (command.ExitCode != 0)
+            throw new InvalidOperationException($"`{string.Join(' ', arguments)}` ended with code {command.ExitCode}: {output}");
+    }
+
     private Process Run(params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true };

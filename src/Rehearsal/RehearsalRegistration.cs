@@ -50,7 +50,7 @@ public interface IRehearsalModule
     void MapRoutes(IEndpointRouteBuilder routes);
 }
 
-/// <summary>In 127.88.block.0/24, .1 is the API, .2 to .9 are elastic IPs, and .10 to .254 are nodes.</summary>
+/// <summary>In 127.88.block.0/24, .1 is the API, .2 to .9 are elastic IPs, and .10 to .254 are nodes and further elastic IPs.</summary>
 public sealed class RehearsalAddresses(int block, string network = "127.88")
 {
     public const int Port = 8088;
@@ -84,6 +84,9 @@ public sealed record RehearsalOptions
 
     /// <summary>Decides which calls fail, and how long operations take.</summary>
     public int Seed { get; init; } = 1;
+
+    /// <summary>For many clusters: 100 of each resource, where a new account has 5 or 15.</summary>
+    public bool HasLargeQuotas { get; init; }
 
     /// <summary>If unset, a free block of loopback addresses is claimed.</summary>
     public RehearsalAddresses? Addresses { get; init; }

@@ -36,6 +36,7 @@ public sealed partial class DocumentedPolicyTests
         IInstanceApi.CreateAsync create-instance
         IInstanceApi.StartAsync start-instance
         IInstanceApi.StopAsync stop-instance
+        IInstanceApi.RebootAsync reboot-instance
         IInstanceApi.DeleteAsync delete-instance
         ElasticIpApi.ListAsync list-elastic-ips
         ElasticIpApi.FindAsync get-elastic-ip

@@ -8,6 +8,7 @@ using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ssh;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Repair;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Composition;
@@ -30,6 +31,8 @@ public static class ClusterServices
         .AddSingleton<CopyFailures>()
         .AddSingleton<NotificationChannels>()
         .AddSingleton<Notifier>()
+        .AddSingleton<RepairRecords>()
+        .AddSingleton<SavedJournals>()
         .AddSingleton<RunCleanup>()
         .AddSingleton<UpgradeReview>()
         .AddSingleton<IWaitDiagnosis, StartFailures>()

@@ -30,6 +30,29 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
     public async Task<IReadOnlyList<V1Node>> NodesAsync(CancellationToken cancellationToken = default) =>
         [.. (await ReadAsync<V1NodeList>("/api/v1/nodes", cancellationToken)).Items];
 
+    /// <summary>Asks for the table that kubectl prints, which has about 200 bytes a node instead of 10,000.</summary>
+    internal async Task<HashSet<string>> ReadyNodeNamesAsync(CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/api/v1/nodes?includeObject=None");
+        request.Headers.TryAddWithoutValidation("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io");
+        using var response = await http.SendAsync(request, cancellationToken);
+        var rows = (await BodyAsync(response, "Listing nodes", cancellationToken))["rows"] as JsonArray ?? [];
+        return [.. from row in rows let cells = row!["cells"]! where $"{cells[1]}".Split(',')[0] == "Ready" select $"{cells[0]}"];
+    }
+
+    /// <summary>Does not wait for the kubelet. False if the pod is gone, or a successor has its name.</summary>
+    internal async Task<bool> ForceDeleteAsync(V1Pod pod, CancellationToken cancellationToken)
+    {
+        var options = new JsonObject { ["gracePeriodSeconds"] = 0, ["preconditions"] = new JsonObject { ["uid"] = pod.Uid() } };
+        using var request = new HttpRequestMessage(HttpMethod.Delete, $"/api/v1/namespaces/{pod.Namespace()}/pods/{pod.Name()}");
+        request.Content = Content(options, "application/json");
+        using var response = await http.SendAsync(request, cancellationToken);
+        if (response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
+            return false;
+        await BodyAsync(response, $"Deleting pod '{pod.Namespace()}/{pod.Name()}'", cancellationToken);
+        return true;
+    }
+
     public async Task<V1Node?> NodeAsync(string name, CancellationToken cancellationToken = default) =>
         await GetAsync($"/api/v1/nodes/{name}", cancellationToken) is { } json
             ? KubernetesJson.Deserialize<V1Node>(json.ToJsonString()) : null;

@@ -40,7 +40,7 @@ public static class ErrorLines
             index + 1 < lines.Length ? lines[index + 1].Contains(Exited, StringComparison.Ordinal) : hasEnded;
     }
 
-    private static string Clean(string line)
+    internal static string Clean(string line)
     {
         line = string.Concat(line.Select(letter => char.IsControl(letter) ? ' ' : letter));
         line = Login.Replace(line, "://***@");

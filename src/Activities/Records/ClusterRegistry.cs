@@ -124,10 +124,15 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await database.DisruptionLocks.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         var due = MachineChanges.FolderOf(cluster);
         await database.Documents.Where(row => row.Name.StartsWith(due)).ExecuteDeleteAsync(cancellationToken);
+        var repairs = RepairsOf(cluster);
+        await database.Documents.Where(row => row.Name.StartsWith(repairs)).ExecuteDeleteAsync(cancellationToken);
         await database.Backups.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await CopyFailures.ClearAsync(database, cluster, cancellationToken);
         await database.Clusters.Where(row => row.Name == cluster).ExecuteDeleteAsync(cancellationToken);
     }
+
+    /// <summary>The folder of the documents about a cluster's repairs.</summary>
+    internal static string RepairsOf(string cluster) => $"clusters/{cluster}/repairs/";
 
     internal static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
 }

@@ -11,7 +11,16 @@ public interface IClusterRuns
     /// <summary>The cluster's unfinished runs, oldest first. Empty on an engine that cannot describe them.</summary>
     Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<ActiveRun>>([]);
+
+    /// <summary>This workflow's runs with an open incident, of all clusters. Empty on an engine that cannot describe them.</summary>
+    Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<SuspendedRun>>([]);
+
+    /// <summary>Cancels a run that <see cref="SuspendedAsync"/> has listed.</summary>
+    Task CancelAsync(string run, CancellationToken cancellationToken) => Task.CompletedTask;
 }
+
+public sealed record SuspendedRun(string Id, string Cluster, string Cause);
 
 public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOnlyList<BusyNode> BusyNodes)
 {

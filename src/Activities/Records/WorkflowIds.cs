@@ -11,4 +11,5 @@ public static class WorkflowIds
     public const string ScheduledBackup = "etcd-backup";
     public const string Teardown = "cluster-teardown";
     public const string WorkerAdd = "worker-add";
+    public const string WorkerRepair = "worker-repair";
 }

@@ -60,6 +60,9 @@ public sealed record ClusterSpec
     [Description("When nodes may be rebooted into a new version of their operating system.")]
     public MaintenanceSpec Maintenance { get; init; } = new();
 
+    [Description("When workers that stay NotReady are repaired. Clusters of earlier releases have it switched off.")]
+    public RepairSpec Repair { get; init; } = new();
+
     [Description("How often both etcd clusters are backed up, and where to.")]
     public BackupSpec Backup { get; init; } = new();
 

@@ -42,6 +42,7 @@ public static class ClusterSpecRules
         [.. Names(spec), .. Pools(spec), .. Versions(spec), .. PartVersions(spec), .. Networks(spec), .. Ports(spec), .. Texts(spec),
             .. Marks(spec), .. SignIn(spec), .. TokenIssuers.Faults(spec), .. Windows(spec), .. Backups(spec), .. Images(spec),
             .. ApplicationRules.Faults(spec),
+            .. spec.Repair.Faults(),
             .. FirewallRules.Faults(spec), .. spec.Kubernetes.PodSecurity.Faults()];
 
     internal static bool IsNetwork(string text) => TryParse(text, out _);

@@ -14,7 +14,8 @@ public sealed record MaintenanceSpec
     [Description("When workers may be rebooted.")]
     public MaintenanceWindowSpec Workers { get; init; } = new() { Start = "05:00" };
 
-    [Description("Days on which no window opens and cluster-autoscaler removes no worker, as in 2026-12-24 or 2026-12-20..2027-01-05.")]
+    [Description("Days on which no window opens, no repair reboots or replaces a worker, and cluster-autoscaler removes none, "
+        + "as in 2026-12-24 or 2026-12-20..2027-01-05.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public IReadOnlyList<string> Freezes { get; init; } = [];
 

@@ -37,6 +37,23 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
     public async Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
         (await ReadAsync(cluster, cancellationToken)).Runs;
 
+    public async Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken)
+    {
+        var suspended = new List<SuspendedRun>();
+        foreach (var run in (await ListAsync(null, cancellationToken)).Where(run => run.DefinitionId == workflow && !run.IsPaused))
+        {
+            List<WorkflowInstance> tree = [run, .. await instances.DescendantsAsync(run.Id, cancellationToken)];
+            var incidents = await instances.OpenIncidentsAsync(cancellationToken);
+            if (incidents.FirstOrDefault(incident => tree.Exists(member => member.Id == incident.InstanceId)) is { } first)
+                suspended.Add(new(run.Id, run.CorrelationId!, $"Step '{first.DisplayName}' failed: {first.Message}"));
+        }
+
+        return suspended;
+    }
+
+    public Task CancelAsync(string run, CancellationToken cancellationToken) =>
+        services.GetRequiredService<IWorkflowRuntime>().CancelAsync(run, cancellationToken);
+
     public async Task<ClusterWork> ReadAsync(string cluster, CancellationToken cancellationToken)
     {
         var active = await ListAsync(cluster, cancellationToken);

@@ -6,7 +6,7 @@ namespace Masterplan.Host.Clusters;
 internal static class RunConflicts
 {
     /// <summary>The workflows whose runs count as active runs of a cluster.</summary>
-    public static IReadOnlyList<string> Workflows { get; } = [.. Operation.Ids, WorkflowIds.ScheduledBackup];
+    public static IReadOnlyList<string> Workflows { get; } = [.. Operation.Ids, WorkflowIds.ScheduledBackup, WorkflowIds.WorkerRepair];
 
     /// <summary>Whether the two exclude each other while the active run is working.</summary>
     public static bool Excludes(string starting, string active) => (SharingOf(starting), SharingOf(active)) switch

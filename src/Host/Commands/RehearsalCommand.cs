@@ -60,6 +60,7 @@ internal static class RehearsalCommand
             Speed = parsed.GetValue(CommonOptions.Speed) ?? RehearsalOptions.DefaultSpeed,
             Faults = parsed.Rehearsal().Faults ?? [],
             Seed = parsed.GetValue(CommonOptions.Seed) ?? 1,
+            HasLargeQuotas = Settings.Read("MASTERPLAN_LARGE_QUOTAS") is not null,
         },
             new SimulatedNodesModule(),
             cancellationToken));

@@ -19,11 +19,11 @@ public static class Cordon
     {
         if (node.Metadata.Annotations?.ContainsKey(Annotation) != true)
             return false;
-        await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", Patch(false, null), cancellationToken);
+        await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", OutOfService.Remove(Patch(false, null), node), cancellationToken);
         return true;
     }
 
-    private static JsonObject Patch(bool unschedulable, string? run) => new()
+    internal static JsonObject Patch(bool unschedulable, string? run) => new()
     {
         ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = run } },
         ["spec"] = new JsonObject { ["unschedulable"] = unschedulable ? true : null },

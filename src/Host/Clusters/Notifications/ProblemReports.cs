@@ -95,6 +95,8 @@ internal sealed class ProblemReports(
             from incident in incidents.OrderBy(incident => incident.Timestamp)
             where running.ContainsKey(incident.InstanceId)
             let run = Responsible(running[incident.InstanceId], running)
+            // The check of repairs cancels these runs, and reports their worker.
+            where run.DefinitionId != WorkflowIds.WorkerRepair
             select OfRun(Suspended, run, "is suspended", Describe(incident, run));
         return problems.DistinctBy(problem => problem.Cause);
     }

@@ -95,6 +95,7 @@ internal static class IncidentRemedy
         ["Lifecycle"] = $"`masterplan status {Name}` shows which part of the cluster does not answer. Bring it back.",
         ["Notifications"] = "Check that Masterplan's database answers. `masterplan notifications` shows the channels' errors.",
         ["Records"] = "Check that Masterplan's database answers and has room.",
+        ["Repair"] = $"`masterplan status {Name}` shows the worker. The next check cancels this repair, and repeats it an hour later.",
     };
 
     private static readonly ILookup<string, string> Folders = typeof(PlanCluster).Assembly.GetExportedTypes()

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Repair;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Support;
@@ -39,6 +40,12 @@ internal sealed class SupportBundle(IServiceProvider services, string cluster, C
         {
             await archive.AddAsync("spec.json", WithoutTexts(JsonSerializer.SerializeToNode(spec, Indented)));
             await AddNodesAsync(archive, new(spec), status.Nodes);
+        }
+
+        foreach (var journal in await Get<SavedJournals>().ListAsync(cluster, cancellationToken))
+        {
+            foreach (var log in journal.Logs)
+                await archive.AddAsync($"repairs/{journal.At:yyyyMMdd-HHmmss}-{journal.Node}/{log.Name}", log.Text);
         }
 
         await archive.AddAsync("missing.txt", string.Concat(_missing.Select(line => $"{line}\n")));

@@ -103,16 +103,15 @@ internal sealed partial class InstanceCreation(
 /// <summary>Assigns addresses in sequence, so that a released one is not reused at once.</summary>
 internal sealed class AddressPool(CloudState state, RehearsalAddresses addresses)
 {
-    internal string Node() =>
-        Next("node-address", RehearsalAddresses.FirstNode, RehearsalAddresses.MaxNodes, state.Instances.All.Select(i => i.Address));
+    internal string Node() => Next("node-address", RehearsalAddresses.FirstNode, RehearsalAddresses.MaxNodes);
 
-    internal string ElasticIp() =>
-        Next("elastic-ip-address", RehearsalAddresses.FirstElasticIp, RehearsalAddresses.MaxElasticIps,
-            state.ElasticIps.All.Select(e => e.Address));
+    internal string ElasticIp() => state.ElasticIps.Count < RehearsalAddresses.MaxElasticIps
+        ? Next("elastic-ip-address", RehearsalAddresses.FirstElasticIp, RehearsalAddresses.MaxElasticIps)
+        : Node();
 
-    private string Next(string counter, int first, int count, IEnumerable<string> used)
+    private string Next(string counter, int first, int count)
     {
-        var taken = used.ToHashSet();
+        var taken = state.Instances.All.Select(i => i.Address).Concat(state.ElasticIps.All.Select(e => e.Address)).ToHashSet();
         for (var i = 0; i < count; i++)
         {
             var address = addresses.Address(first + (int)((state.Increment(counter) - 1) % count));

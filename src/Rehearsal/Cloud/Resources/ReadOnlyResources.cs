@@ -68,7 +68,7 @@ internal static class StableId
 }
 
 /// <summary>The fault <c>quota</c> lowers the limit to four instances. Answering with a conflict is an assumption.</summary>
-internal sealed class QuotaLimits(CloudState state, FaultPlan faults)
+internal sealed class QuotaLimits(CloudState state, FaultPlan faults, RehearsalOptions options)
 {
     internal const string Instances = "instance";
     internal const string ElasticIps = "elastic-ip";
@@ -92,9 +92,10 @@ internal sealed class QuotaLimits(CloudState state, FaultPlan faults)
     internal long Limit(string kind) => kind switch
     {
         Instances => faults.IsOn(FaultNames.Quota) ? 4 : RehearsalAddresses.MaxNodes,
+        "gpu" => 0,
+        _ when options.HasLargeQuotas => 100,
         ElasticIps => 5,
         Templates => 100,
-        "gpu" => 0,
         _ => 15,
     };
 

@@ -52,6 +52,9 @@ public sealed class Leaders
     public void WakeAfter(TimeSpan simulated) =>
         _ = _cluster.World.Pace.Wait(simulated).ContinueWith(_ => _loops["kube-controller-manager"].Wake(), TaskScheduler.Default);
 
+    public void WakeVolumesAfter(TimeSpan simulated) =>
+        _ = _cluster.World.Pace.Wait(simulated).ContinueWith(_ => _volumes.Wake(), TaskScheduler.Default);
+
     /// <summary>The fault <c>pdb-blocks</c> refuses evictions for one to four simulated minutes.</summary>
     public bool BlocksEvictions(JsonObject budget)
     {

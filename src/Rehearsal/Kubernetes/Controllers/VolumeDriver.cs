@@ -10,6 +10,8 @@ public sealed class VolumeDriver(ApiCluster cluster)
     internal const string Driver = "csi.exoscale.com";
     private const string App = "exoscale-csi-controller";
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan UnmountPatience = TimeSpan.FromMinutes(6);
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _unwantedSince = new(StringComparer.Ordinal);
     private readonly VolumeSnapshots _snapshots = new(cluster);
 
     /// <summary>Containers start only after all volumes are attached to their node.</summary>
@@ -121,6 +123,8 @@ public sealed class VolumeDriver(ApiCluster cluster)
             .Where(a => a.Text("spec", "source", "persistentVolumeName") == volume.Name()).ToList();
         if (attachments.Find(a => !nodes.Contains(a.NodeName()!)) is { } old)
         {
+            if (MayStillBeMounted(old))
+                return;
             if ((await api.BlockStorage.GetAsync(id)).State == VolumeState.Attached)
                 await DoneAsync(api, api.BlockStorage.DetachAsync(id));
             cluster.Objects.Delete("volumeattachments", old);
@@ -144,6 +148,20 @@ public sealed class VolumeDriver(ApiCluster cluster)
             await DoneAsync(api, api.BlockStorage.DeleteAsync(id));
             cluster.Objects.Delete("persistentvolumes", volume);
         }
+    }
+
+    /// <summary>A dead kubelet confirms no unmount. Kubernetes then waits six minutes, unless the node is out of service.</summary>
+    private bool MayStillBeMounted(JsonObject attachment)
+    {
+        var taints = cluster.Objects.Find("nodes", "", attachment.NodeName()!).Items("spec", "taints").Select(t => t.Text("key")).ToList();
+        if (!taints.Contains("node.kubernetes.io/unreachable") || taints.Contains("node.kubernetes.io/out-of-service"))
+            return false;
+        var since = _unwantedSince.GetOrAdd(attachment.Uid(), _ =>
+        {
+            cluster.Leaders.WakeVolumesAfter(UnmountPatience + RetryDelay);
+            return cluster.World.Now;
+        });
+        return cluster.World.Pace.ToSimulated(cluster.World.Now - since) < UnmountPatience;
     }
 
     private async Task GrowAsync(ExoscaleApi api, JsonObject volume, Guid id, int size)

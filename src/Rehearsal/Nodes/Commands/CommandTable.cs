@@ -69,11 +69,22 @@ public sealed class CommandTable
 
     private CommandResult ReadJournal(Invocation invocation)
     {
+        if (invocation.Arguments is ["-n", var most])
+            return Ok(string.Concat(JournalOfAllUnits(int.Parse(most))));
         if (invocation.Arguments is not ["-u", var unit, "-n", var count, .. var format] || format is not ([] or ["-o", "cat"]))
-            return Fail(1, "journalctl: a simulated node knows only 'journalctl -u UNIT -n LINES [-o cat]'");
+            return Fail(1, "journalctl: a simulated node knows only 'journalctl -u UNIT -n LINES [-o cat]' and 'journalctl -n LINES'");
         var lines = _machine.Units.Get(unit).Log.Last(int.Parse(count))
             .Select(l => format.Length > 0 ? $"{l.Text}\n" : $"{l.At:MMM dd HH:mm:ss} {_machine.Name} {unit}: {l.Text}\n");
         return Ok(string.Concat(lines));
+    }
+
+    private IEnumerable<string> JournalOfAllUnits(int count)
+    {
+        var lines = from unit in _machine.Units.All
+                    from line in unit.Value.Log.Last(count)
+                    orderby line.At
+                    select $"{line.At:MMM dd HH:mm:ss} {_machine.Name} {unit.Key}: {line.Text}\n";
+        return lines.TakeLast(count);
     }
 
     private CommandResult ShowInterface(Invocation invocation)

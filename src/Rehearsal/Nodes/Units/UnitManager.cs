@@ -6,6 +6,8 @@ public sealed class UnitManager(SimulatedMachine machine)
 {
     private readonly ConcurrentDictionary<string, Unit> _units = new(StringComparer.Ordinal);
 
+    public IEnumerable<KeyValuePair<string, Unit>> All => _units;
+
     public Unit Get(string name) => _units.GetOrAdd(Full(name), n => new Unit(machine, n));
 
     public bool IsActive(string name) => _units.TryGetValue(name, out var unit) && unit.ActiveState == "active";

@@ -1,0 +1,23 @@
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair", "Cancels repairs that have suspended, so that they block no other run. They count as failed.",
+    DisplayName = "Cancel suspended repairs")]
+public sealed class CancelSuspendedRepairs : DurableActivity
+{
+    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var runs = context.GetRequiredService<IClusterRuns>();
+        foreach (var run in await runs.SuspendedAsync(WorkflowIds.WorkerRepair, cancellationToken))
+        {
+            await context.GetRequiredService<RepairRecords>().ChangeAsync(run.Cluster, record =>
+            {
+                if (record.Current is { Obstacle: null } && record.Current.Run == run.Id)
+                    record.Current = record.Current with { Obstacle = run.Cause };
+            }, cancellationToken);
+            await runs.CancelAsync(run.Id, cancellationToken);
+            context.AddExecutionLogEntry("Warning", $"The repair '{run.Id}' of cluster '{run.Cluster}' was cancelled. {run.Cause}");
+        }
+
+        return Progress.Done;
+    }
+}

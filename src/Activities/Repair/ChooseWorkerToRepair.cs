@@ -1,0 +1,37 @@
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair",
+    "Chooses the worker that has been NotReady longest, unless the brake, the daily limit or another run prevents its repair.",
+    DisplayName = "Choose worker to repair")]
+public sealed class ChooseWorkerToRepair : ClusterActivity
+{
+    [Output(DisplayName = "Worker", Description = "The worker's name; empty when there is none.")]
+    public Output<string> Worker { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var record = await scope.RepairsAsync();
+        if (record.Current is null && await IsAloneAsync(scope))
+        {
+            var health = await ClusterHealth.ReadAsync(scope, record);
+            record = await scope.ChangeRepairsAsync(record => Begin(scope, record, health));
+        }
+
+        scope.Context.Set(Worker, record.Current?.Run == scope.Run ? record.Current.Node : "");
+        return Progress.Done;
+    }
+
+    /// <summary>Another run may have started since the check. Later ones are refused. Of two repairs, the record admits one.</summary>
+    private static async Task<bool> IsAloneAsync(ClusterScope scope) =>
+        (await scope.OtherRunsAsync()).All(run => run.IsBackup || run.Workflow == WorkflowIds.WorkerRepair);
+
+    private static void Begin(ClusterScope scope, RepairRecord record, ClusterHealth health)
+    {
+        if (record.Current is not null || scope.Policy().Next(record, health) is not { } worker)
+            return;
+        record.Current = new(scope.Run, worker.Name, worker.Why);
+        // The hourly attempts at one hopeless worker must not use up the limit of the others.
+        if (!record.Failed.ContainsKey(worker.Name))
+            record.Counted[scope.Run] = scope.Clock.GetUtcNow();
+    }
+}

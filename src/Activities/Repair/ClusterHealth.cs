@@ -1,0 +1,81 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle;
+
+namespace Masterplan.Activities.Repair;
+
+/// <summary>The time is that of the last change of its condition Ready. A node without a Node object has none.</summary>
+internal sealed record UnhealthyNode(string Name, string Why, DateTimeOffset? ChangedAt = null);
+
+/// <summary>The masters and workers that are not Ready, and the number of workers that are.</summary>
+internal sealed record ClusterHealth(IReadOnlyList<UnhealthyNode> Masters, IReadOnlyList<UnhealthyNode> Workers, int ReadyWorkers)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+
+    /// <summary>One small request, unless the first master does not answer. Null if none does.</summary>
+    public static async Task<bool?> AreAllReadyAsync(ClusterScope scope)
+    {
+        var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
+        foreach (var (_, address) in held.AddressesOf(scope.Plan.Masters))
+        {
+            using var late = new CancellationTokenSource(Patience, scope.Clock);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
+            try
+            {
+                var api = scope.Service<IKubernetesClients>().At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort);
+                var ready = await api.ReadyNodeNamesAsync(either.Token);
+                return scope.Plan.AllNodes.All(node => ready.Contains(node.Name));
+            }
+            catch (Exception exception) when (!scope.CancellationToken.IsCancellationRequested && IsSilence(exception))
+            {
+                // The next master may answer.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Nodes that were never configured do not count, unless a repair has left them so.</summary>
+    public static async Task<ClusterHealth> ReadAsync(ClusterScope scope, RepairRecord record)
+    {
+        var registered = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
+        var built = (await NodeSurvey.BuiltAsync(scope)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        var watched = scope.Plan.AllNodes.Where(node => built.Contains(node.Name) || record.HasTouched(node.Name));
+        return Of(watched, registered);
+    }
+
+    public static ClusterHealth Of(IEnumerable<PlannedNode> watched, IEnumerable<V1Node> registered)
+    {
+        var nodes = registered.ToDictionary(node => node.Name(), StringComparer.Ordinal);
+        var (masters, workers, readyWorkers) = (new List<UnhealthyNode>(), new List<UnhealthyNode>(), 0);
+        foreach (var planned in watched)
+        {
+            var node = nodes.GetValueOrDefault(planned.Name);
+            if (node?.IsReady() == true)
+                readyWorkers += planned.Role == NodeRole.Worker ? 1 : 0;
+            else if (planned.Role == NodeRole.Master)
+                masters.Add(Describe(planned.Name, node));
+            else if (!IsCordonedByOthers(node))
+                workers.Add(Describe(planned.Name, node));
+        }
+
+        return new(masters, workers, readyWorkers);
+    }
+
+    public UnhealthyNode? Worker(string name) => Workers.FirstOrDefault(worker => worker.Name == name);
+
+    private static bool IsSilence(Exception exception) =>
+        exception is HttpRequestException or IOException or OperationCanceledException or KubernetesException;
+
+    /// <summary>A person works on such a node, or cluster-autoscaler is about to remove it.</summary>
+    private static bool IsCordonedByOthers(V1Node? node) => node?.IsCordoned() == true && node.GetAnnotation(Cordon.Annotation) is null;
+
+    private static UnhealthyNode Describe(string name, V1Node? node)
+    {
+        if (node is null)
+            return new(name, "it has no Node object");
+        var changed = node.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime;
+        return new(name, node.WhyNotReady().TrimEnd('.'), changed?.ToUniversalTime());
+    }
+}

@@ -1,0 +1,39 @@
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair",
+    "Decides whether a worker is replaced. It is not if it is Ready, in a freeze, under the brake, or while no other worker is Ready.",
+    DisplayName = "Decide replacement")]
+public sealed class DecideReplacement : NodeActivity
+{
+    [Output(DisplayName = "Replace", Description = "Whether the machine is to be replaced.")]
+    public Output<bool> Replace { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    {
+        scope.Context.Set(Replace, await DecideAsync(scope, name));
+        return Progress.Done;
+    }
+
+    private static async Task<bool> DecideAsync(ClusterScope scope, string name)
+    {
+        var worker = new BrokenWorker(scope, name);
+        var record = await scope.RepairsAsync();
+        var health = await ClusterHealth.ReadAsync(scope, record);
+        if (health.Worker(name) is null)
+            return false;
+
+        // A machine that was spared the reboot is spared the replacement too.
+        var hasMachine = await worker.IsConfiguredAsync() && await worker.FindInstanceAsync() is not null;
+        var earlier = record.Current?.Run == scope.Run ? record.Current.Obstacle : null;
+        if ((earlier ?? scope.Policy().ObstacleToReplace(health, hasMachine)) is { } obstacle)
+        {
+            scope.Warn($"'{name}' is not replaced. {obstacle}");
+            await scope.NoteAsync(repair => repair with { Obstacle = obstacle });
+            return false;
+        }
+
+        await scope.ChangeRepairsAsync(changed => changed.Counted.TryAdd(scope.Run, scope.Clock.GetUtcNow()));
+        await scope.NoteAsync(repair => repair with { Remedy = "Its machine was replaced." });
+        return true;
+    }
+}

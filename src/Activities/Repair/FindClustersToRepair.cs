@@ -1,0 +1,101 @@
+using System.Collections.Concurrent;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair",
+    "Checks the nodes of all clusters, and finds the clusters with a worker to repair. Reports what it may not repair.",
+    DisplayName = "Find clusters to repair")]
+public sealed class FindClustersToRepair : DurableActivity
+{
+    private const int ClustersAtOnce = 16;
+
+    [Output(DisplayName = "Clusters", Description = "The clusters' names.")]
+    public Output<ICollection<string>> Clusters { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var registry = context.GetRequiredService<ClusterRegistry>();
+        var notifier = context.GetRequiredService<Notifier>();
+        var hasChannels = notifier.HasChannels;
+        var findings = new ConcurrentDictionary<string, Finding>(StringComparer.Ordinal);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ClustersAtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(await registry.ListAsync(cancellationToken), options, async (cluster, token) =>
+        {
+            try
+            {
+                var scope = new ClusterScope(context, await registry.PlanAsync(cluster.Name, token), token);
+                findings[cluster.Name] = scope.Plan.Spec.Repair.Enabled || hasChannels ? await CheckAsync(scope) : new();
+            }
+            catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, token))
+            {
+                findings[cluster.Name] = Finding.Skipped($"Cluster '{cluster.Name}' was skipped: {exception.Message}");
+            }
+        });
+
+        foreach (var warning in findings.Values.Select(finding => finding.Warning).OfType<string>().Order(StringComparer.Ordinal))
+            context.AddExecutionLogEntry("Warning", warning);
+        var problems = findings.Values.SelectMany(finding => finding.Problems).ToList();
+        foreach (var problem in problems)
+            context.AddExecutionLogEntry("Warning", $"{problem.Subject}. {problem.Message}");
+        await notifier.ReconcileAsync(problems, WasChecked, cancellationToken);
+        context.Set(Clusters, findings.Where(pair => pair.Value.IsDue).Select(pair => pair.Key).Order(StringComparer.Ordinal).ToList());
+        return Progress.Done;
+
+        bool WasChecked(Notice problem) => problem.Cause!.StartsWith(RepairNotices.Prefix, StringComparison.Ordinal)
+            && problem.Cluster is { } cluster && findings.GetValueOrDefault(cluster)?.IsComplete != false;
+    }
+
+    private static async Task<Finding> CheckAsync(ClusterScope scope)
+    {
+        var known = await scope.RepairsAsync();
+        var areAllReady = await ClusterHealth.AreAllReadyAsync(scope);
+        if (areAllReady == true && known.IsCalm())
+            return new();
+
+        // A run takes nodes away on purpose.
+        if (!await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.WorkerRepair, scope.Cluster, scope.CancellationToken))
+            return Finding.Skipped(null);
+        if (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken) is { } holding)
+            return Finding.Skipped($"Cluster '{scope.Cluster}' was skipped: run '{holding.Owner}' holds its disruption lock.");
+        if (!(await NodeSurvey.BuiltAsync(scope)).Any(node => node.Role == NodeRole.Master))
+            return Finding.Skipped(null);
+
+        var health = areAllReady is null ? null : await ClusterHealth.ReadAsync(scope, known);
+        return await JudgeAsync(scope, known.Current?.Run, health);
+    }
+
+    /// <summary>The ended run is that of a repair which was cancelled before its last step.</summary>
+    private static async Task<Finding> JudgeAsync(ClusterScope scope, string? endedRun, ClusterHealth? health)
+    {
+        var (policy, notices) = (scope.Policy(), new RepairNotices(scope.Plan));
+        var record = await scope.ChangeRepairsAsync(record =>
+        {
+            if (record.Current?.Run == endedRun)
+                record.Fail("The repair was cancelled.", scope.Clock.GetUtcNow());
+            policy.Observe(record, health);
+        });
+        if (health is null)
+            return new() { IsComplete = false, Problems = policy.IsOverdue(record.SilentSince) ? [notices.Silent()] : [] };
+
+        var isDue = policy.Next(record, health) is not null;
+        if (isDue)
+            scope.Secrets.CheckReadable(scope.Cluster);
+        return new() { IsDue = isDue, Problems = [.. notices.Problems(policy, record, health)] };
+    }
+
+    private sealed record Finding
+    {
+        public bool IsDue { get; init; }
+
+        public IReadOnlyList<Notice> Problems { get; init; } = [];
+
+        /// <summary>Whether the cluster's other problems are over.</summary>
+        public bool IsComplete { get; init; } = true;
+
+        public string? Warning { get; private init; }
+
+        public static Finding Skipped(string? warning) => new() { IsComplete = false, Warning = warning };
+    }
+}

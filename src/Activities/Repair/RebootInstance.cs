@@ -1,0 +1,68 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair",
+    "Reboots a worker that is not Ready through the cloud, or starts it if it is stopped. A freeze and the brake prevent a reboot.",
+    DisplayName = "Reboot instance")]
+public sealed class RebootInstance : CloudNodeActivity
+{
+    private const string BegunProperty = "Begun";
+
+    [Output(DisplayName = "Rebooted", Description = "Whether the machine is booting.")]
+    public Output<bool> Rebooted { get; set; } = default!;
+
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    {
+        var worker = new BrokenWorker(scope, node.Name);
+        var instance = await worker.FindInstanceAsync();
+        // A machine that is starting was probably started by an interrupted attempt.
+        var isBooting = scope.Context.GetProperty<bool>(BegunProperty) || instance?.State == InstanceState.Starting;
+        scope.Context.Set(Rebooted, isBooting);
+        if (isBooting || instance is null || await worker.WhyNotReadyAsync() is null || !await worker.IsConfiguredAsync())
+            return CloudStep.Settled;
+
+        var step = instance.State switch
+        {
+            InstanceState.Stopped => await StartAsync(scope, node.Name, instance),
+            InstanceState.Running => await RebootAsync(scope, worker, instance),
+            _ => CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped"),
+        };
+        scope.Context.SetProperty(BegunProperty, step.Changes.Count > 0);
+        return step;
+    }
+
+    private static async Task<CloudStep> StartAsync(ClusterScope scope, string name, Instance instance)
+    {
+        // A failed repair may have left the node out of service.
+        var api = await scope.AnyApiServerAsync();
+        if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
+        {
+            await scope.ChangeAsync([new(ChangeKind.Api, $"Uncordoning node '{name}'")],
+                () => Cordon.RemoveAsync(api, node, scope.CancellationToken), isMade => isMade);
+        }
+
+        await scope.NoteAsync(repair => repair with { Remedy = "Its machine was powered off, and was started." });
+        return await CloudStep.ChangeAsync(scope, $"Starting instance '{name}'",
+            () => scope.Cloud.Instances.StartAsync(instance.Id, scope.CancellationToken));
+    }
+
+    private static async Task<CloudStep> RebootAsync(ClusterScope scope, BrokenWorker worker, Instance instance)
+    {
+        var health = await ClusterHealth.ReadAsync(scope, await scope.RepairsAsync());
+        var silence = await worker.TryAsync(node => node.InspectAsync(["/etc/machine-id"], scope.CancellationToken));
+        if (scope.Policy().ObstacleToReboot(health, answers: silence is null) is { } obstacle)
+        {
+            scope.Warn($"'{instance.Name}' is not rebooted. {obstacle}");
+            await scope.NoteAsync(repair => repair with { Obstacle = obstacle });
+            return CloudStep.Settled;
+        }
+
+        await scope.NoteAsync(repair => repair with { Remedy = "Its machine was rebooted." });
+        return await CloudStep.ChangeAsync(scope, $"Rebooting instance '{instance.Name}'",
+            () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken));
+    }
+}

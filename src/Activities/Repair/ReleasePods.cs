@@ -1,0 +1,44 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair",
+    "Marks a stopped worker as out of service, deletes its pods, and waits until its volumes are free for other nodes.",
+    DisplayName = "Release pods and volumes")]
+public sealed class ReleasePods : NodeActivity
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    {
+        if (await new BrokenWorker(scope, name).FindInstanceAsync() is { State: not InstanceState.Stopped })
+        {
+            throw new NodeException($"The instance of '{name}' is not stopped, so its pods may still write to their volumes. "
+                + "Stop it, then retry the step.", isTransient: false);
+        }
+
+        var api = await scope.AnyApiServerAsync();
+        if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
+            await OutOfService.AddAsync(scope, api, node);
+        await DeletePodsAsync(scope, api, name);
+
+        var attachments = await api.ItemsAsync("/apis/storage.k8s.io/v1/volumeattachments", scope.CancellationToken);
+        return attachments.Any(attachment => $"{attachment["spec"]?["nodeName"]}" == name)
+            ? Progress.NotYet($"The volumes of '{name}' are being detached")
+            : Progress.Done;
+    }
+
+    /// <summary>They no longer run. A PodDisruptionBudget could refuse an eviction, and some pods tolerate every taint.</summary>
+    private static async Task DeletePodsAsync(ClusterScope scope, KubernetesApi api, string name)
+    {
+        var pods = DrainPlan.Leaving(await api.PodsOnAsync(name, scope.CancellationToken));
+        foreach (var loss in DrainPlan.Losses(pods))
+            scope.Warn(loss);
+        foreach (var pod in pods)
+        {
+            await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting pod '{pod.Namespace()}/{pod.Name()}' of stopped node '{name}'")],
+                () => api.ForceDeleteAsync(pod, scope.CancellationToken), isMade => isMade);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Repair;
+
+/// <summary>The notifications about the nodes of one cluster.</summary>
+internal sealed class RepairNotices(ClusterPlan plan)
+{
+    public const string Prefix = "repair/";
+    private const int MostNamed = 10;
+
+    private string Cluster => plan.Name;
+
+    public Notice Repaired(RepairUnderWay repair)
+    {
+        var message = $"""
+            It was not Ready: {repair.Why}. {repair.Remedy ?? "It has recovered by itself."}
+            Details: `masterplan runs show {repair.Run}`. Saved journals: `masterplan support-bundle {Cluster}`.
+            """;
+        var subject = $"Worker '{repair.Node}' is back in service";
+        return new(subject, message) { Id = $"repair-{repair.Run}", Cluster = Cluster, Run = repair.Run };
+    }
+
+    public Notice Failed(string node, FailedRepair failure)
+    {
+        var message = $"""
+            {failure.Why}
+            The repair is tried again every hour, within repair.perDay. Details: `masterplan runs show {failure.Run}`.
+            `masterplan bootstrap {Cluster}` restores the worker's files, and launches it if it has no instance.
+            """;
+        return Problem($"worker/{node}", $"Worker '{node}' could not be repaired", message) with { Run = failure.Run };
+    }
+
+    public Notice Silent()
+    {
+        var message = $"""
+            No worker is repaired meanwhile. Start masters that are stopped. `masterplan status {Cluster}` shows the etcd members.
+            If half of the masters or more are lost, etcd has no quorum. Then run `masterplan restore {Cluster}`.
+            """;
+        return Problem("api", $"No API server of cluster '{Cluster}' answers", message);
+    }
+
+    /// <summary>All problems of a cluster whose API answers.</summary>
+    public IEnumerable<Notice> Problems(RepairPolicy policy, RepairRecord record, ClusterHealth health)
+    {
+        foreach (var master in policy.Overdue(record, health.Masters))
+            yield return LostMaster(master);
+        foreach (var (node, failure) in record.Failed)
+            yield return Failed(node, failure);
+
+        var waiting = policy.Overdue(record, health.Workers).FindAll(worker => !record.Failed.ContainsKey(worker.Name));
+        if (policy.IsOverdue(record.BrakedSince))
+        {
+            yield return Problem("brake", $"Too many workers of cluster '{Cluster}' are not Ready",
+                $"{Names(health.Workers)} No worker is repaired, because they probably have a common cause. "
+                + $"Check their path to the API servers. `masterplan plan {Cluster}` shows changed rules and files.");
+        }
+        else if (waiting.Count > 0 && !plan.Spec.Repair.Enabled)
+        {
+            yield return Problem("off", $"A worker of cluster '{Cluster}' is not Ready",
+                $"{Names(waiting)} With repair.enabled: true in the spec, Masterplan repairs such workers.");
+        }
+        else if (waiting.Count > 0 && policy.IsLimitReached(record))
+        {
+            yield return Problem("limit", $"Cluster '{Cluster}' has reached its limit of repairs",
+                $"{Names(waiting)} The next repair waits, because repair.perDay allows {plan.Spec.Repair.PerDay} within 24 hours.");
+        }
+    }
+
+    private static string Names(IReadOnlyList<UnhealthyNode> nodes)
+    {
+        var names = string.Join(", ", nodes.Take(MostNamed).Select(node => node.Name));
+        return nodes.Count > MostNamed ? $"Not Ready: {names} and {nodes.Count - MostNamed} more." : $"Not Ready: {names}.";
+    }
+
+    private Notice LostMaster(UnhealthyNode master)
+    {
+        var command = plan.Masters.Count > 1 ? $"masterplan master-replace {Cluster} {master.Name}" : $"masterplan restore {Cluster}";
+        var message = $"""
+            Reason: {master.Why}. Masters are never repaired automatically.
+            Start it if it is stopped. If it is lost, run `{command}`.
+            """;
+        return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message);
+    }
+
+    private Notice Problem(string cause, string subject, string message) =>
+        new(subject, message) { Cause = $"{Prefix}{Cluster}/{cause}", Cluster = Cluster };
+}

@@ -1,0 +1,96 @@
+namespace Masterplan.Activities.Repair;
+
+/// <summary>What the checks and repairs of one cluster remember. All times are those of the checks.</summary>
+internal sealed class RepairRecord
+{
+    /// <summary>By node.</summary>
+    public Dictionary<string, DateTimeOffset> UnhealthySince { get; init; } = new(StringComparer.Ordinal);
+
+    public DateTimeOffset? SilentSince { get; set; }
+
+    public DateTimeOffset? BrakedSince { get; set; }
+
+    /// <summary>The beginnings of the repairs that count for the daily limit, by run.</summary>
+    public Dictionary<string, DateTimeOffset> Counted { get; init; } = new(StringComparer.Ordinal);
+
+    public RepairUnderWay? Current { get; set; }
+
+    /// <summary>By node, until it is Ready or has left the cluster.</summary>
+    public Dictionary<string, FailedRepair> Failed { get; init; } = new(StringComparer.Ordinal);
+
+    public bool IsCalm() => UnhealthySince.Count == 0 && Failed.Count == 0 && SilentSince is null && BrakedSince is null && Current is null;
+
+    public bool HasTouched(string node) => Current?.Node == node || Failed.ContainsKey(node);
+
+    /// <summary>Ends the current repair. Its node stays broken.</summary>
+    public void Fail(string otherwise, DateTimeOffset now)
+    {
+        if (Current is { } repair)
+            Failed[repair.Node] = new(repair.Run, repair.Obstacle ?? otherwise, now);
+        Current = null;
+    }
+}
+
+internal sealed record RepairUnderWay(string Run, string Node, string Why)
+{
+    /// <summary>The last thing that was tried, as in "Its kubelet was restarted."</summary>
+    public string? Remedy { get; init; }
+
+    /// <summary>Why the repair cannot continue.</summary>
+    public string? Obstacle { get; init; }
+}
+
+internal sealed record FailedRepair(string Run, string Why, DateTimeOffset At);
+
+/// <summary>Stores one document for each cluster that has had a problem.</summary>
+internal sealed class RepairRecords(IDbContextFactory<ClusterDatabase> databases)
+{
+    public async Task<RepairRecord> ReadAsync(string cluster, CancellationToken cancellationToken) =>
+        Parse(await ReadJsonAsync(NameOf(cluster), cancellationToken));
+
+    /// <summary>Repeats the change if another run has written the document meanwhile. Returns the changed record.</summary>
+    public async Task<RepairRecord> ChangeAsync(string cluster, Action<RepairRecord> change, CancellationToken cancellationToken)
+    {
+        var name = NameOf(cluster);
+        while (true)
+        {
+            var before = await ReadJsonAsync(name, cancellationToken);
+            var record = Parse(before);
+            change(record);
+            var after = JsonSerializer.Serialize(record);
+            if (after == (before ?? JsonSerializer.Serialize(new RepairRecord())))
+                return record;
+
+            await using var database = await databases.CreateDbContextAsync(cancellationToken);
+            var written = await database.Database.ExecuteSqlAsync($"""
+                INSERT INTO Documents (Name, Json) VALUES ({name}, {after})
+                ON CONFLICT (Name) DO UPDATE SET Json = excluded.Json WHERE Documents.Json = {before ?? ""}
+                """, cancellationToken);
+            if (written > 0)
+                return record;
+        }
+    }
+
+    private static string NameOf(string cluster) => $"{ClusterRegistry.RepairsOf(cluster)}record";
+
+    private static RepairRecord Parse(string? json) => json is null ? new() : JsonSerializer.Deserialize<RepairRecord>(json)!;
+
+    private Task<string?> ReadJsonAsync(string name, CancellationToken cancellationToken) => databases.UseAsync(
+        database => database.Documents.Where(row => row.Name == name).Select(row => row.Json).FirstOrDefaultAsync(cancellationToken),
+        cancellationToken);
+}
+
+internal static class ScopeRepairs
+{
+    public static Task<RepairRecord> RepairsAsync(this ClusterScope scope) =>
+        scope.Service<RepairRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
+
+    public static Task<RepairRecord> ChangeRepairsAsync(this ClusterScope scope, Action<RepairRecord> change) =>
+        scope.Service<RepairRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
+
+    /// <summary>Does nothing in a run that is no repair, such as a user's own workflow.</summary>
+    public static Task NoteAsync(this ClusterScope scope, Func<RepairUnderWay, RepairUnderWay> change) => scope.ChangeRepairsAsync(
+        record => record.Current = record.Current?.Run == scope.Run ? change(record.Current) : record.Current);
+
+    public static RepairPolicy Policy(this ClusterScope scope) => new(scope.Plan.Spec, scope.Clock.GetUtcNow());
+}

@@ -1,0 +1,28 @@
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair", "Restarts the kubelet of a worker that is not Ready, and containerd if it has stopped.",
+    DisplayName = "Restart kubelet")]
+public sealed class RestartKubelet : NodeActivity
+{
+    [Output(DisplayName = "Restarted", Description = "False if the worker is Ready already, or its machine does not answer.")]
+    public Output<bool> Restarted { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    {
+        var worker = new BrokenWorker(scope, name);
+        scope.Context.Set(Restarted, false);
+        if (await worker.WhyNotReadyAsync() is null || !await worker.IsConfiguredAsync())
+            return Progress.Done;
+
+        var failure = await worker.TryAsync(async node =>
+        {
+            var stopped = await node.InactiveAsync([NodeUnits.Containerd], scope.CancellationToken);
+            await scope.NoteAsync(repair => repair with { Remedy = "Its kubelet was restarted." });
+            await scope.RestartAsync(node, [.. stopped, NodeUnits.Kubelet]);
+        });
+        if (failure is not null)
+            scope.Warn($"The kubelet of '{name}' was not restarted. {failure}");
+        scope.Context.Set(Restarted, failure is null);
+        return Progress.Done;
+    }
+}

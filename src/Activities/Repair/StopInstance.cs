@@ -1,0 +1,17 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair", "Powers a worker off, so that nothing writes to its volumes.", DisplayName = "Stop instance")]
+public sealed class StopInstance : CloudNodeActivity
+{
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+        await new BrokenWorker(scope, node.Name).FindInstanceAsync() switch
+        {
+            null or { State: InstanceState.Stopped } => CloudStep.Settled,
+            { State: InstanceState.Running } instance => await CloudStep.ChangeAsync(scope, $"Stopping instance '{node.Name}'",
+                () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken)),
+            _ => CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped"),
+        };
+}

@@ -1,0 +1,11 @@
+namespace Masterplan.Activities.Repair;
+
+[Activity("Masterplan", "Repair", "Waits until a worker is Ready again. It changes nothing on the node.",
+    DisplayName = "Wait for recovery")]
+public sealed class WaitForRecovery : NodeActivity
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name) =>
+        await new BrokenWorker(scope, name).WhyNotReadyAsync() is { } why
+            ? Progress.NotYet($"Node '{name}' is not Ready: {why}")
+            : Progress.Done;
+}
