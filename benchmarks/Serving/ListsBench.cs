@@ -84,12 +84,12 @@ internal static class ListsBench
         ];
     }
 
-    /// <summary>The slowest of twenty, after one that warms up.</summary>
+    /// <summary>The median and the slowest of a hundred, after one that warms up.</summary>
     private static async Task<Dictionary<string, object>> MeasureAsync(string what, Func<Task> ask)
     {
         await ask();
         var times = new List<double>();
-        for (var i = 0; i < 20; i++)
+        for (var i = 0; i < 100; i++)
         {
             var started = Stopwatch.GetTimestamp();
             await ask();
