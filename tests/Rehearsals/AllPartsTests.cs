@@ -22,6 +22,7 @@ public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
         var bucket = await server.CreateBucketAsync(Token);
         (_stage.Environment["MASTERPLAN_BUCKET_KEY"], _stage.Environment["MASTERPLAN_BUCKET_SECRET"]) = (S3Server.Key, S3Server.Secret);
 
+        (await _stage.BashAsync($"./masterplan secrets set demo password < {_stage.Write("c0rrect-horse")}")).ShouldSucceed();
         await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.medium", server, bucket), "--speed", "60");
         (await _stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
         (await _stage.KubectlAsync("apply", "-f", _stage.Write(VolumesTests.Database))).ShouldSucceed();
@@ -32,6 +33,8 @@ public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
         (await _stage.RunAsync("backup", "demo")).ShouldSucceed();
         await KillAsync(random, "restore", "demo");
         await WaitForDatabaseAsync();
+        (await _stage.KubectlAsync("get", "clusterissuer", "own")).ShouldSucceed();
+        (await _stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
 
         // All parts are switched off, and on again.
         (await _stage.KubectlAsync("delete", "statefulset", "database")).ShouldSucceed();
@@ -41,15 +44,41 @@ public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
         await KillAsync(random, "bootstrap", "demo", "--spec", _stage.Spec(3, 2, Nothing));
         (await _stage.KubectlAsync("get", "deployments,daemonsets", "-A", "-o", "name")).ShouldSucceed().Output.ShouldNotContain("/");
         await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.large", server, bucket));
-        (await _stage.RunAsync("teardown", "demo", "--delete-volumes")).ShouldSucceed();
+        (await new Interruptions(_stage).AtInstantsAsync(["teardown", "demo", "--delete-volumes"], random, kills: 1)).ShouldSucceed();
         await _stage.ShouldBeEmptyAsync();
     }
 
     public ValueTask DisposeAsync() => _stage.DisposeAsync();
 
     private string Parts(string gpuType, S3Server server, string bucket) => _stage.Spec(3, 2, $$"""
-        workerPools: [{name: gpu, instanceType: {{gpuType}}, diskGib: 50, labels: {disk: fast}, taints: ['gpu=true:NoSchedule']}]
-        access: { oidc: {issuer: 'https://id.example.org', clientId: kubectl} }
+        workerPools:
+          - name: gpu
+            instanceType: {{gpuType}}
+            diskGib: 50
+            labels: {disk: fast}
+            taints: ['gpu=true:NoSchedule']
+            kubelet: {maxPods: 200}
+            sysctls: {vm.max_map_count: 262144}
+            kernelModules: [iscsi_tcp]
+            files: [{path: /etc/motd.d/team.conf, content: Nodes of the shop}]
+        kubernetes:
+          apiServer: { flags: {event-ttl: 2h} }
+          podSecurity: {exemptNamespaces: [monitoring]}
+        access:
+          oidc: {issuer: 'https://id.example.org', clientId: kubectl}
+          firewallRules: [{ports: [30000-32767], cidrs: [203.0.113.0/24]}]
+        maintenance: {workers: {days: [Sat]}, freezes: [2026-12-24]}
+        repair: {afterMinutes: 10}
+        charts:
+          - name: cert-manager
+            namespace: cert-manager
+            repository: oci://quay.io/jetstack/charts
+            version: 1.19.1
+            values: {token: '${secret:password}'}
+        manifests:
+          - name: issuer
+            after: cert-manager
+            content: '{apiVersion: cert-manager.io/v1, kind: ClusterIssuer, metadata: {name: own}, spec: {selfSigned: {} } }'
         artifacts: { registries: {registry.k8s.io: 'https://mirror.example.org/v2/k8s'} }
         backup: {bucket: {{bucket}}, endpoint: '{{server.Address}}'}
         """);
