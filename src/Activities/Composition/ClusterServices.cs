@@ -5,6 +5,7 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ssh;
 using Masterplan.Activities.Notifications;
@@ -35,6 +36,7 @@ public static class ClusterServices
         .AddSingleton<SavedJournals>()
         .AddSingleton<RunCleanup>()
         .AddSingleton<UpgradeReview>()
+        .AddSingleton<SettingsReview>()
         .AddSingleton<IWaitDiagnosis, StartFailures>()
         .AddSingleton<HostKeys>()
         .AddSingleton(_ => new CertificateFactory(TimeProvider.System))

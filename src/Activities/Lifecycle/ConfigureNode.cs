@@ -48,7 +48,7 @@ public sealed class ConfigureNode : NodeActivity
     private static async Task<(NodeConfiguration Desired, NodeChanges Changes)> CompareAsync(ClusterScope scope, INode node)
     {
         var desired = await scope.ConfigurationAsync(node.Name);
-        var found = (await node.InspectAsync(desired.Paths, scope.CancellationToken)).ToDictionary();
+        var found = (await node.InspectAsync([.. desired.Paths, SettingsInventory.Path], scope.CancellationToken)).ToDictionary();
         CheckSharedKeys(node.Name, desired, found);
         if (desired.AllFiles.Any(file => found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256))
         {
@@ -93,7 +93,7 @@ public sealed class ConfigureNode : NodeActivity
     private static async Task<Progress> ChangeInTurnAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
         // Certificates do not wait for the lock: once they have expired, no etcd member is healthy until all masters have new ones.
-        var certificates = changes.Certificates;
+        var certificates = changes.Certificates.ExceptBy(SettingsInventory.FilesOf(desired), file => file.Path).ToList();
         await scope.UploadAsync(node, certificates);
         changes = changes with { Files = [.. changes.Files.Except(certificates)] };
         var owner = TurnOf(scope, node.Name);
@@ -150,6 +150,16 @@ public sealed class ConfigureNode : NodeActivity
 
     private static async Task ApplyAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
+        await WriteAndRestartAsync(scope, node, desired, changes);
+        if (changes.HasInventory)
+            await SettingsInventory.FinishAsync(scope, node, desired);
+    }
+
+    /// <summary>Changes files and units, but no static pod.</summary>
+    internal static async Task WriteAndRestartAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
+    {
+        if (changes.HasInventory)
+            await SettingsInventory.BeginAsync(scope, node, desired);
         var units = changes.Units.Select(unit => unit.File).ToList();
         if (units.Count > 0)
             await node.UploadAsync([.. changes.Units.Select(unit => unit.RestartDue)], scope.CancellationToken);

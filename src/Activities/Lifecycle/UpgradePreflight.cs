@@ -1,7 +1,10 @@
+using Masterplan.Activities.Lifecycle.Settings;
+
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
-    "Checks whether an upgrade may start: version skew, Ready nodes, a healthy control plane, and pods that may leave their nodes.",
+    "Checks whether an upgrade may start: version skew, settings, Ready nodes, a healthy control plane, and pods that may "
+        + "leave their nodes.",
     DisplayName = "Check upgrade")]
 public sealed class UpgradePreflight : ClusterActivity
 {
@@ -13,6 +16,7 @@ public sealed class UpgradePreflight : ClusterActivity
     {
         var target = scope.Context.Get(TargetVersion) ?? "";
         var report = await scope.Context.GetRequiredService<UpgradeReview>().ReadAsync(scope.Plan, target, scope.CancellationToken);
+        await scope.Service<SettingsReview>().AddToAsync(report, scope.Plan, target, scope.CancellationToken);
         if (report.VersionFaults.Count > 0)
             throw new ConfigurationException($"The upgrade of cluster '{scope.Cluster}' to {target}", report.VersionFaults);
         if (report.Obstacles.Count > 0)

@@ -3,18 +3,20 @@ namespace Masterplan.Activities.Nodes;
 public static class ClusterScopeExtensions
 {
     internal static async Task<NodeConfiguration> ConfigurationAsync(
-        this ClusterScope scope, string name, KubernetesVersion? version = null)
+        this ClusterScope scope, string name, KubernetesVersion? version = null, NodeSettings? settings = null)
     {
         var node = scope.Plan.Node(name);
         var authorities = Enum.GetValues<CertificateAuthorityName>()
             .ToDictionary(authority => authority, authority => scope.Secrets.Authority(scope.Cluster, authority).Certificate);
         var isMaster = node.Role == NodeRole.Master;
         var memory = await scope.NodeAsync(name);
+        var address = await scope.AddressAsync(name);
+        var instanceId = (await scope.FindInstanceAsync(name))!.ResourceId!;
         return NodeConfigurationRenderer.Render(new(
             scope.Plan,
             node,
             version ?? await scope.VersionAsync(memory),
-            await scope.AddressAsync(name),
+            address,
             await scope.MasterAddressesAsync(),
             await scope.ElasticIpAsync(),
             authorities,
@@ -22,7 +24,9 @@ public static class ClusterScopeExtensions
             isMaster ? scope.Secrets.ServiceAccountKeys(scope.Cluster) : null,
             isMaster ? [.. scope.Secrets.EncryptionKeys(scope.Cluster).Where(key => !key.IsRetired)] : null)
         {
-            InstanceId = (await scope.FindInstanceAsync(name))!.ResourceId!,
+            InstanceId = instanceId,
+            InstanceType = node.Pool.ReserveBySize ? await scope.InstanceTypeAsync(node, instanceId) : null,
+            Settings = settings ?? scope.Secrets.AcceptedSettings(scope.Cluster).Of(node),
             EtcdJoins = memory.ReadEtcdJoins(),
             FirstMasters = memory.ConfiguredAt is null ? null : memory.ReadFirstMasters(),
             RegistryLogins = scope.Secrets.RegistryLogins(scope.Cluster),
@@ -32,9 +36,11 @@ public static class ClusterScopeExtensions
     }
 
     /// <summary>For the mirror of binaries. User data must not contain it, so nodes download their binaries after the first boot.</summary>
-    internal static RegistryLogin? MirrorLogin(this ClusterScope scope) =>
-        scope.Plan.Spec.Artifacts.Mirror is { Length: > 0 } mirror
-            ? scope.Secrets.RegistryLogins(scope.Cluster).GetValueOrDefault(new Uri(mirror).Authority)
+    internal static RegistryLogin? MirrorLogin(this ClusterScope scope) => scope.Secrets.MirrorLogin(scope.Plan);
+
+    internal static RegistryLogin? MirrorLogin(this ClusterSecrets secrets, ClusterPlan plan) =>
+        plan.Spec.Artifacts.Mirror is { Length: > 0 } mirror
+            ? secrets.RegistryLogins(plan.Name).GetValueOrDefault(new Uri(mirror).Authority)
             : null;
 
     /// <summary>For other nodes.</summary>

@@ -132,12 +132,18 @@ public sealed record NodeChanges(IReadOnlyList<NodeFile> Files, IReadOnlyList<No
 {
     public IReadOnlyList<NodeFile> Certificates => [.. Files.Where(file => file.Path.Contains("/pki/", StringComparison.Ordinal))];
 
+    /// <summary>Whether the node has or gets files or sysctls of the user.</summary>
+    internal bool HasInventory { get; init; }
+
     public static NodeChanges Compare(NodeConfiguration desired, IReadOnlyDictionary<string, FileFact> actual)
     {
         return new(
             [.. desired.Files.Where(Differs)],
             [.. desired.Units.Where(unit => Differs(unit.File) || actual.ContainsKey(unit.RestartDue.Path))],
-            [.. desired.StaticPods.Where(pod => Differs(pod.Manifest))]);
+            [.. desired.StaticPods.Where(pod => Differs(pod.Manifest))])
+        {
+            HasInventory = actual.ContainsKey(SettingsInventory.Path) || SettingsInventory.FilesOf(desired).Any(),
+        };
 
         bool Differs(NodeFile file) => !actual.TryGetValue(file.Path, out var fact) || fact != file.Fact;
     }

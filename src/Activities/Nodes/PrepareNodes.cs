@@ -41,7 +41,9 @@ public sealed class PrepareNodes : ClusterActivity
     }
 
     private static Task<NodeArtifact> KubeletAsync(ClusterScope scope, KubernetesVersion version) =>
-        ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), $"{NodePaths.Downloads}/kubelet-{version}");
+        ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), KubeletPath(version));
+
+    internal static string KubeletPath(KubernetesVersion version) => $"{NodePaths.Downloads}/kubelet-{version}";
 
     internal static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
     {

@@ -20,6 +20,7 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     private const string Encryption = "encryption-keys";
     private const string Ssh = "ssh";
     private const string Volumes = "volume-key";
+    private const string Settings = "settings";
     private const string Registries = "registries/";
     private const string Own = "own/";
     private const int LongestOwn = 256 * 1024;
@@ -55,6 +56,19 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     public SshKey SshKey(string cluster) => GetOrCreate(cluster, Ssh, () => Records.SshKey.Create($"masterplan@{cluster}"));
 
     internal SshKey? FindSshKey(string cluster) => Find<SshKey>(cluster, Ssh);
+
+    /// <summary>They are kept here because files may contain secrets, and so that a backup's records have them.</summary>
+    internal AcceptedSettings AcceptedSettings(string cluster) =>
+        Find<string>(cluster, Settings) is { } json ? JsonSerializer.Deserialize<AcceptedSettings>(json)! : new();
+
+    /// <summary>As one string. A support bundle masks each string of a secret, and flags have values such as 'true'.</summary>
+    internal void SaveAcceptedSettings(string cluster, AcceptedSettings settings)
+    {
+        if (settings.Versions.Count == 0)
+            store.DeleteAll(NameOf(cluster, Settings));
+        else
+            Save(cluster, Settings, JsonSerializer.Serialize(settings));
+    }
 
     public VolumeKey? FindVolumeKey(string cluster) => Find<VolumeKey>(cluster, Volumes);
 

@@ -43,8 +43,13 @@ internal static class MachineChanges
             return;
         var instances = await database.Ledger.AsNoTracking()
             .Where(row => row.Cluster == desired.Name && row.Kind == ResourceKinds.Instance && row.ResourceId != null).ToListAsync(token);
+        var types = new ClusterPlan(current).AllNodes.ToDictionary(node => node.Name, node => node.Pool.FullInstanceType());
         foreach (var instance in instances)
         {
+            // The first change finds the machine as it was built.
+            var built = TypeNameOf(desired.Name, instance.Name, instance.ResourceId!);
+            if (changes[instance.Name].Contains(MachineChange.Replacement) && await database.Documents.FindAsync([built], token) is null)
+                database.Documents.Add(new() { Name = built, Json = JsonSerializer.Serialize(types[instance.Name]) });
             foreach (var name in changes[instance.Name].Select(change => NameOf(desired.Name, instance.Name, change)))
             {
                 if (await database.Documents.FindAsync([name], token) is { } known)
@@ -69,6 +74,20 @@ internal static class MachineChanges
             || rows.Exists(row => row.Name == NameOf(scope.Cluster, node, change) && row.Json == JsonSerializer.Serialize(id)))];
     }
 
+    /// <summary>A machine that waits for its replacement still has its earlier type.</summary>
+    public static async Task<string> InstanceTypeAsync(this ClusterScope scope, PlannedNode node, string instanceId)
+    {
+        if (!(await scope.DueAsync(node.Name)).Contains(MachineChange.Replacement))
+            return node.Pool.FullInstanceType();
+        var name = TypeNameOf(scope.Cluster, node.Name, instanceId);
+        var built = await scope.Service<IDbContextFactory<ClusterDatabase>>().UseAsync(
+            database => database.Documents.AsNoTracking().FirstOrDefaultAsync(row => row.Name == name, scope.CancellationToken),
+            scope.CancellationToken);
+        return built is null
+            ? (await scope.Registry.PlanAsync(scope.Cluster, scope.CancellationToken)).Node(node.Name).Pool.FullInstanceType()
+            : JsonSerializer.Deserialize<string>(built.Json)!;
+    }
+
     public static Task DoneAsync(this ClusterScope scope, string node, MachineChange change)
     {
         var name = NameOf(scope.Cluster, node, change);
@@ -78,6 +97,8 @@ internal static class MachineChanges
     }
 
     public static string FolderOf(string cluster) => $"clusters/{cluster}/due/";
+
+    private static string TypeNameOf(string cluster, string node, string instanceId) => $"{FolderOf(cluster)}{node}/type-of-{instanceId}";
 
     private static string NameOf(string cluster, string node, MachineChange change) => $"{FolderOf(cluster)}{node}/{change}";
 }

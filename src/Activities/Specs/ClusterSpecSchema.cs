@@ -71,6 +71,12 @@ public static class ClusterSpecSchema
             ["default"] = new JsonArray(),
         },
         SpecTree => new() { ["type"] = "object", ["default"] = new JsonObject() },
+        IDictionary when member.IsDefined(typeof(SettingAttribute)) => new()
+        {
+            ["type"] = "object",
+            ["additionalProperties"] = new JsonObject { ["type"] = new JsonArray("string", "number", "boolean", "array") },
+            ["default"] = new JsonObject(),
+        },
         IDictionary => new() { ["type"] = "object", ["additionalProperties"] = Text(), ["default"] = new JsonObject() },
         _ => throw new InvalidOperationException($"A spec cannot hold a {value.GetType().Name}."),
     };

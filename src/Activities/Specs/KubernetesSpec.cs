@@ -31,4 +31,16 @@ public sealed record KubernetesSpec
 
     [Description("The Pod Security Standard of namespaces that have no label of their own.")]
     public PodSecuritySpec PodSecurity { get; init; } = new();
+
+    [Description("Your own settings of kube-apiserver.")]
+    public ComponentSpec ApiServer { get; init; } = new();
+
+    [Description("Your own settings of kube-controller-manager.")]
+    public ComponentSpec ControllerManager { get; init; } = new();
+
+    [Description("Your own settings of kube-scheduler.")]
+    public ComponentSpec Scheduler { get; init; } = new();
+
+    [Description("Your own settings of kube-proxy, on all nodes. Its flags become fields of its configuration file.")]
+    public ComponentSpec KubeProxy { get; init; } = new();
 }

@@ -32,6 +32,27 @@ public record NodePoolSpec
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public IReadOnlyList<string> PrivateNetworks { get; init; } = [];
 
+    [Description("Whether the memory that is reserved for the kubelet grows with the instance's size. Otherwise it is 256 MiB.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public bool ReserveBySize { get; init; } = true;
+
+    [Description("Fields of the KubeletConfiguration, as in maxPods: 200. They are merged over Masterplan's.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public SpecTree Kubelet { get; init; } = SpecTree.Empty;
+
+    [Description("Kernel parameters, as in vm.max_map_count: 262144.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    [Setting]
+    public IReadOnlyDictionary<string, string> Sysctls { get; init; } = new Dictionary<string, string>();
+
+    [Description("Kernel modules to load, as in iscsi_tcp.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<string> KernelModules { get; init; } = [];
+
+    [Description("Files to write to the nodes.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public IReadOnlyList<FileSpec> Files { get; init; } = [];
+
     public string FullInstanceType() => InstanceType.Contains('.') ? InstanceType : $"standard.{InstanceType}";
 }
 

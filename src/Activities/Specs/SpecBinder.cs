@@ -79,6 +79,7 @@ internal sealed class SpecBinder(SpecLimits limits)
         (IReadOnlyList<WorkerPoolSpec>, _) => Pools(node, path),
         (IReadOnlyList<SpecItem>, _) => Records(SpecItem.TypeIn(field.PropertyType)!, node, path),
         (SpecTree, SpecNodeKind.Mapping) => SpecTree.Read(node, path, Refuse),
+        (_, not SpecNodeKind.Scalar) when field.IsDefined(typeof(SettingAttribute)) => new SettingsReader(field, path, Refuse).Read(node),
         (IReadOnlyDictionary<string, string>, SpecNodeKind.Mapping) => Map(field, node, path),
         (_, SpecNodeKind.Mapping) => Bind(current, node, path),
         _ => Wrong(path, "a mapping", Kind(node)),

@@ -48,6 +48,7 @@ public static class SpecChanges
         IReadOnlyList<WorkerPoolSpec> pools => pools.SelectMany(pool => Members(pool, $"{path}[{pool.Name}]")),
         IReadOnlyList<SpecItem> items =>
             items.DistinctBy(item => item.Identity()).SelectMany(item => Members(item, $"{path}[{item.Identity()}]")),
+        FileSpec file => [(path.TrimStart('.'), $"(mode {file.Mode}, text with SHA-256 {Digest(file.Content)})")],
         SpecTree tree when tree != SpecTree.Empty => [(path.TrimStart('.'), $"(values with SHA-256 {Digest($"{tree}")})")],
         IReadOnlyDictionary<string, string> map => map.SelectMany(pair => Members(pair.Value, $"{path}[{pair.Key}]")),
         string text when text.Contains('\n', StringComparison.Ordinal) => [(path.TrimStart('.'), $"(text with SHA-256 {Digest(text)})")],

@@ -60,6 +60,8 @@ internal static partial class SpecSpellings
             _ when field.DeclaringType == typeof(FirewallRuleSpec) || field.DeclaringType == typeof(PodSecuritySpec) =>
                 trimmed.ToLowerInvariant(),
             _ when field.DeclaringType == typeof(ImagesSpec) => trimmed,
+            nameof(FileSpec.Mode) when field.DeclaringType == typeof(FileSpec) => OctalMode().Replace(trimmed, "0$1"),
+            nameof(NodePoolSpec.KernelModules) => trimmed,
             nameof(MaintenanceWindowSpec.Start) => Time(trimmed),
             nameof(ClusterSpec.Zone) => Zone().IsMatch(trimmed) ? trimmed.ToLowerInvariant() : trimmed,
             nameof(NodePoolSpec.Taints) => Effect().Replace(trimmed, effect => NodeTaintEffect(effect.Value)),
@@ -97,6 +99,10 @@ internal static partial class SpecSpellings
 
     [GeneratedRegex(@"[-_\p{Zs}\u200B\uFEFF]")]
     private static partial Regex Separator();
+
+    /// <summary>Only usual modes may lack their zero. 420 and 493 are the decimal forms of 0644 and 0755.</summary>
+    [GeneratedRegex(@"\A(?:0o)?([4-7][04-7][04-7])\z")]
+    private static partial Regex OctalMode();
 
     /// <summary>Three decimals could be thousands, as in 1.000.</summary>
     [GeneratedRegex(@"\A(?<number>[0-9][0-9_]{0,12}(\.[0-9]{1,2})?)\p{Zs}?(?<unit>[A-Za-z]*)\z")]

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters;
@@ -12,6 +13,7 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         // Resolved on use, because a host that only reads has no connections to nodes.
         var report = await services.GetRequiredService<UpgradeReview>().ReadAsync(plan, version, cancellationToken);
+        await services.GetRequiredService<SettingsReview>().AddToAsync(report, plan, version, cancellationToken);
         List<string> findings = [.. report.VersionFaults.Select(fault => fault.ToString()), .. report.Obstacles, .. report.Warnings];
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             findings.Add($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}.");

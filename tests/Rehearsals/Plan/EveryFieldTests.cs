@@ -37,6 +37,8 @@ public sealed class EveryFieldTests
           "backup.endpoint": "https://s3.example.org", "settingsVersion": 1, "days": ["Sat"], "freezes": ["2026-12-24"],
           "manifests": [{"name": "own", "content": "{apiVersion: v1, kind: ConfigMap, metadata: {name: own}}"}], "helmVersion": "v4.2.1",
           "charts": [{"name": "web", "repository": "https://charts.example.org", "version": "1.0.0"}],
+          "flags": {"v": "2"}, "featureGates": {"ContextualLogging": "true"}, "kubelet": {"maxPods": 50},
+          "files": [{"path": "/etc/own", "content": "a"}], "sysctls": {"vm.swappiness": "1"}, "kernelModules": ["iscsi_tcp"],
           "firewallRules": [{"ports": ["9100"], "cidrs": ["203.0.113.0/24"]}], "level": "restricted", "exemptNamespaces": ["monitoring"]
         }
         """.Replace("SHA512", new('a', 128), StringComparison.Ordinal))!.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!);

@@ -6,6 +6,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle.Settings;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
 
@@ -34,6 +35,7 @@ internal sealed class BootstrapWalk(ClusterScope scope)
         await ConfigureAsync();
         await TryAsync("infra-etcd", () => WriteFlannelNetwork.WriteAsync(scope));
         await TryAsync(Api, () => LabelNodes.PreviewAsync(scope));
+        await TryAsync("The settings", () => ApplySettings.PreviewAsync(scope));
         await Task.WhenAll(AddOn.All.Select(addOn => TryAsync(Api, () => AddOnInstaller.AdvanceAsync(scope, addOn))));
         await TryAsync(Cloud, () => DeleteResources.AdvanceAsync(scope, ResourceKinds.ApiKey, onlyUnplanned: true));
         await TryAsync(Cloud, () => DeleteResources.AdvanceAsync(scope, ResourceKinds.IamRole, onlyUnplanned: true));

@@ -2,7 +2,11 @@ namespace Masterplan.Activities.Nodes.Files;
 
 internal static class KubeletFiles
 {
-    private static readonly string Common =
+    /// <summary>The kubelet takes only strings in these mappings, also for a number of cores.</summary>
+    private static readonly string[] MapsOfStrings =
+        ["kubeReserved", "systemReserved", "evictionHard", "evictionSoft", "evictionMinimumReclaim", "cpuManagerPolicyOptions"];
+
+    private static string Common(int reservedMib) =>
         $"""
         apiVersion: kubelet.config.k8s.io/v1beta1
         kind: KubeletConfiguration
@@ -24,7 +28,7 @@ internal static class KubeletFiles
         failCgroupV1: true
         kubeReserved:
           cpu: 100m
-          memory: 256Mi
+          memory: {reservedMib}Mi
         podPidsLimit: 4096
         protectKernelDefaults: true
         readOnlyPort: 0
@@ -48,22 +52,46 @@ internal static class KubeletFiles
 
         """;
 
-    public static IEnumerable<NodeFile> Render(NodeContext context)
+    public static string Configuration(ClusterSpec spec, PlannedNode node, NodeSettings settings, string? instanceType = null)
     {
         var cluster =
             $"""
             clusterDNS:
-            - {ServiceNetwork.DnsAddress(context.Spec.Kubernetes.ServiceCidr)}
-            clusterDomain: {YamlText.Scalar(context.Spec.Kubernetes.ClusterDomain)}
+            - {ServiceNetwork.DnsAddress(spec.Kubernetes.ServiceCidr)}
+            clusterDomain: {YamlText.Scalar(spec.Kubernetes.ClusterDomain)}
 
             """;
+        var reserved = node.Pool.ReserveBySize
+            ? ReservedMemory.KubeletMib(instanceType ?? node.Pool.FullInstanceType())
+            : ReservedMemory.BaseMib;
+        return SettingsFiles.Merge(Common(reserved) + cluster + Taints(node), OwnFields(settings));
+    }
+
+    public static IEnumerable<NodeFile> Render(NodeContext context)
+    {
         // In seconds. crictl's 2 are too few for a busy node.
         yield return TextFile.Readable("/etc/crictl.yaml", "runtime-endpoint: unix:///run/containerd/containerd.sock\nimage-endpoint: "
             + "unix:///run/containerd/containerd.sock\ntimeout: 30\n");
-        yield return TextFile.Secret(NodePaths.KubeletConfig, Common + cluster + Taints(context.Node));
+        yield return TextFile.Secret(NodePaths.KubeletConfig,
+            Configuration(context.Spec, context.Node, context.Settings, context.InstanceType));
         // Docker's format. The kubelet reads the file again after five minutes, so it is not restarted.
         var auths = context.RegistryLogins.ToDictionary(login => login.Key, login => new { auth = login.Value.Encoded() });
         yield return TextFile.Secret(NodePaths.RegistryLogins, JsonSerializer.Serialize(new { auths }));
+    }
+
+    private static JsonObject OwnFields(NodeSettings settings)
+    {
+        var fields = settings.Kubelet.ToJson();
+        foreach (var map in MapsOfStrings.Select(name => fields[name]).OfType<JsonObject>())
+        {
+            foreach (var (name, value) in map.Where(entry => entry.Value is JsonValue).ToList())
+                map[name] = $"{value}";
+        }
+
+        // Otherwise, one threshold would switch all others off.
+        if (fields["evictionHard"] is not null)
+            fields.TryAdd("mergeDefaultEvictionSettings", true);
+        return fields;
     }
 
     /// <summary>The kubelet registers with its taints, so that no pod is scheduled before they exist.</summary>

@@ -32,6 +32,12 @@ public sealed record NodeContext(
     /// <summary>haproxy shows it to the ingress controller. Null on masters, and if the controller asks for none.</summary>
     public string? IngressToken { get; init; }
 
+    /// <summary>The user's own settings. Without a value, those of the spec.</summary>
+    internal NodeSettings Settings { get => field ?? NodeSettings.Of(Spec, Node.Pool); init; }
+
+    /// <summary>Null if the machine has the type of its pool.</summary>
+    internal string? InstanceType { get; init; }
+
     public bool IsMaster => Node.Role == NodeRole.Master;
 
     /// <summary>A master uses its own API server, a worker its haproxy.</summary>
@@ -53,6 +59,8 @@ public sealed record NodeContext(
 /// <summary>Units and static pods are in the order in which they are changed.</summary>
 public sealed record NodeConfiguration(IReadOnlyList<NodeFile> Files, IReadOnlyList<NodeUnit> Units, IReadOnlyList<StaticPod> StaticPods)
 {
+    internal NodeSettings Settings { get; init; } = NodeSettings.None;
+
     public IEnumerable<NodeFile> AllFiles => Files.Concat(Units.Select(unit => unit.File)).Concat(StaticPods.Select(pod => pod.Manifest));
 
     public IReadOnlyCollection<string> Paths => [.. AllFiles.Concat(Units.Select(unit => unit.RestartDue)).Select(file => file.Path)];
@@ -71,6 +79,7 @@ public static class NodeConfigurationRenderer
             .. KubeProxyFiles.Render(context),
             .. context.IsMaster ? ControlPlaneFiles.Render(context) : HaproxyFiles.Render(context),
         ];
-        return new(files, NodeUnits.Render(context, files), StaticPods.Render(context, files));
+        files.AddRange(SettingsFiles.Render(context.Settings));
+        return new(files, NodeUnits.Render(context, files), StaticPods.Render(context, files)) { Settings = context.Settings };
     }
 }

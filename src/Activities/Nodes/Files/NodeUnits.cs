@@ -17,6 +17,7 @@ internal static class NodeUnits
         new(Containerd, TextFile.Readable($"{NodePaths.Units}/{Containerd}.d/10-masterplan.conf",
             ContainerdDropIn(InputsHash.Of(files, NodePaths.ContainerdConfig)))),
         .. context.Spec.HidesMetadata() ? [Unit(MetadataFilter, MetadataFilterUnit)] : Array.Empty<NodeUnit>(),
+        .. SettingsFiles.Units(context.Settings, files),
         Unit(Kubelet, KubeletUnit(context,
             InputsHash.Of(files, NodePaths.KubeletConfig, NodePaths.Kubeconfig("kubelet"), $"{NodePaths.KubernetesPki}/kubelet.",
                 $"{NodePaths.KubernetesPki}/ca.crt"))),

@@ -67,7 +67,7 @@ internal static class KubeProxyFiles
 {
     public static IEnumerable<NodeFile> Render(NodeContext context)
     {
-        yield return TextFile.Readable(NodePaths.KubeProxyConfig,
+        var configuration =
             $"""
             apiVersion: kubeproxy.config.k8s.io/v1alpha1
             kind: KubeProxyConfiguration
@@ -82,7 +82,9 @@ internal static class KubeProxyFiles
             nodePortAddresses:
             - primary
 
-            """);
+            """;
+        var own = SettingsFiles.KubeProxyFields(context.Settings.KubeProxy);
+        yield return TextFile.Readable(NodePaths.KubeProxyConfig, SettingsFiles.Merge(configuration, own));
     }
 }
 

@@ -24,6 +24,18 @@ internal sealed record StaticPodTemplate(string Name, string Image)
 
     public sealed record HealthProbe(int Port, string LivePath, string ReadyPath, string Scheme = "HTTPS", string Host = "127.0.0.1");
 
+    /// <summary>Adds the user's flags, feature gates and files.</summary>
+    public StaticPod Render(string inputs, ComponentSpec own)
+    {
+        var template = this with
+        {
+            Command = [Command[0], .. SettingsFiles.Merge(Command.Skip(1), own)],
+            Files = [.. Files, .. own.Files.Select(SettingsFiles.PathOf)],
+        };
+        var files = own.Files.Select(file => TextFile.Readable(file.Path, $"{file.Mode} {file.Content}"));
+        return template.Render(own.Files.Count == 0 ? inputs : inputs + InputsHash.Of(files, "/"));
+    }
+
     public StaticPod Render(string inputs)
     {
         var uid = TextFile.Readable("/manifest", Yaml(inputs)).Fact.Sha256[..32];

@@ -40,7 +40,7 @@ public static class StaticPods
         }.Render(InputsHash.Of(files,
         $"{NodePaths.KubernetesPki}/ca.", $"{NodePaths.KubernetesPki}/apiserver", $"{NodePaths.KubernetesPki}/front-proxy",
         $"{NodePaths.KubernetesPki}/sa.", $"{NodePaths.EtcdPki}/ca.", ControlPlaneFiles.Authentication, ControlPlaneFiles.Encryption,
-        ControlPlaneFiles.AuditPolicy, ControlPlaneFiles.Admission, PkiFiles.ClientAuthorities));
+        ControlPlaneFiles.AuditPolicy, ControlPlaneFiles.Admission, PkiFiles.ClientAuthorities), context.Settings.ApiServer);
 
     private static StaticPod ControllerManagerPod(NodeContext context,
         IReadOnlyList<NodeFile> files) => new StaticPodTemplate(ControllerManager, Images.Component(ControllerManager, context.Version))
@@ -52,7 +52,8 @@ public static class StaticPods
             Ports = [10257],
             Cpu = "200m",
         }.Render(InputsHash.Of(files, NodePaths.Kubeconfig("controller-manager"), $"{NodePaths.KubernetesPki}/ca.",
-        $"{NodePaths.KubernetesPki}/sa.", $"{NodePaths.KubernetesPki}/front-proxy-ca", PkiFiles.Signer));
+        $"{NodePaths.KubernetesPki}/sa.", $"{NodePaths.KubernetesPki}/front-proxy-ca", PkiFiles.Signer),
+        context.Settings.ControllerManager);
 
     private static StaticPod SchedulerPod(NodeContext context,
         IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Scheduler, Images.Component(Scheduler, context.Version))
@@ -61,7 +62,7 @@ public static class StaticPods
             Files = [NodePaths.Kubeconfig("scheduler")],
             Probe = new(10259, "/healthz", "/healthz"),
             Ports = [10259],
-        }.Render(InputsHash.Of(files, NodePaths.Kubeconfig("scheduler")));
+        }.Render(InputsHash.Of(files, NodePaths.Kubeconfig("scheduler")), context.Settings.Scheduler);
 
     private static StaticPod KubeProxyPod(NodeContext context,
         IReadOnlyList<NodeFile> files) => new StaticPodTemplate(KubeProxy, Images.Component(KubeProxy, context.Version))
@@ -72,7 +73,14 @@ public static class StaticPods
             Probe = new(10256, "/livez", "/healthz", Scheme: "HTTP"),
             Ports = [10256, 10249],
             Privileged = true,
-        }.Render(InputsHash.Of(files, NodePaths.KubeProxyConfig, NodePaths.Kubeconfig("kube-proxy")));
+        }.Render(InputsHash.Of(files, NodePaths.KubeProxyConfig, NodePaths.Kubeconfig("kube-proxy")), OutsideConfig(context));
+
+    /// <summary>The other settings of kube-proxy are in its configuration file.</summary>
+    private static ComponentSpec OutsideConfig(NodeContext context) => new()
+    {
+        Flags = context.Settings.KubeProxy.Flags.Where(flag => KubeProxyFlags.OfLog.Contains(flag.Key)).ToDictionary(),
+        Files = context.Settings.KubeProxy.Files,
+    };
 
     private static StaticPod HaproxyPod(
         NodeContext context, IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Haproxy, context.Spec.Images.Haproxy)

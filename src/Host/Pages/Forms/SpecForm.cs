@@ -97,8 +97,8 @@ internal sealed partial class SpecForm
         {
             var name = JsonNamingPolicy.CamelCase.ConvertName(property.Name);
             var value = property.GetValue(section)!;
-            // Only the YAML can show these.
-            if (value is SpecTree or IReadOnlyList<SpecItem>)
+            // Only the YAML can show these. A control would split a setting's value at its commas.
+            if (value is SpecTree or IReadOnlyList<SpecItem> || property.IsDefined(typeof(SettingAttribute)))
                 continue;
             if (property.PropertyType.Namespace == typeof(ClusterSpec).Namespace)
             {

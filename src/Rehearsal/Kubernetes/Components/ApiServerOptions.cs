@@ -8,7 +8,19 @@ public sealed class ApiServerOptions
     [
         "audit-policy-file", "encryption-provider-config", "admission-control-config-file", "authorization-config",
         "kubelet-certificate-authority", "requestheader-client-ca-file", "egress-selector-config-file", "tracing-config-file",
+        "audit-webhook-config-file", "authentication-token-webhook-config-file", "token-auth-file",
     ];
+
+    private static readonly string[] AdmissionPlugins = """
+        AlwaysAdmit AlwaysDeny AlwaysPullImages CertificateApproval CertificateSigning CertificateSubjectRestriction
+        ClusterTrustBundleAttest DefaultIngressClass DefaultStorageClass DefaultTolerationSeconds DenyServiceExternalIPs
+        EventRateLimit ExtendedResourceToleration ImagePolicyWebhook JobValidation LimitPodHardAntiAffinityTopology LimitRanger
+        MutatingAdmissionPolicy MutatingAdmissionWebhook NamespaceAutoProvision NamespaceExists NamespaceLifecycle
+        NodeDeclaredFeatureValidator NodeRestriction OwnerReferencesPermissionEnforcement PersistentVolumeClaimResize
+        PodGroupProtection PodGroupWorkloadExists PodNodeSelector PodResizeValidator PodSecurity PodTolerationRestriction
+        PodTopologyLabels Priority ResourceQuota RuntimeClass ServiceAccount StorageObjectInUseProtection TaintNodesByCondition
+        ValidatingAdmissionPolicy ValidatingAdmissionWebhook
+        """.Split([' ', '\n']);
 
     private readonly ProgramFlags _flags;
 
@@ -33,6 +45,7 @@ public sealed class ApiServerOptions
         foreach (var name in FilesThatMustBe.Where(n => _flags[n] is not null))
             files.Need(_flags[name]!);
         CheckEncryption(files);
+        CheckAdmissionPlugins();
         var keys = _flags.All("service-account-key-file")
             .Select(k => ServiceAccountTokens.ReadKey(files.NeedText(k))
                 ?? throw new RefusalException($"Error: could not parse public keys from {k}")).ToList();
@@ -68,6 +81,12 @@ public sealed class ApiServerOptions
     public X509Certificate2Collection? EtcdRoots { get; }
 
     public X509Certificate2? EtcdClient { get; }
+
+    private void CheckAdmissionPlugins()
+    {
+        if (_flags.Items("enable-admission-plugins").Except(AdmissionPlugins).FirstOrDefault() is { } unknown)
+            throw new RefusalException($"\"command failed\" err=\"enable-admission-plugins plugin \\\"{unknown}\\\" is unknown\"");
+    }
 
     private void Pair(FileView files, string certificate, string key)
     {

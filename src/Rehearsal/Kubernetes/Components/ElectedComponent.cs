@@ -102,6 +102,7 @@ public sealed class KubeProxyOptions
                 throw new RefusalException(
                     $"Error: KubeProxyConfiguration.mode: Invalid value: \"{mode}\": must be iptables,ipvs,nftables or blank (blank means "
                         + "the best-available proxy [currently iptables])");
+            FeatureGates.Check((config?["featureGates"] as JsonObject ?? []).Select(gate => gate.Key));
             kubeconfig = config.Text("clientConnection", "kubeconfig") ?? kubeconfig;
             PodNetwork = config.Text("clusterCIDR");
         }

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Nodes.Pods;
+
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
 /// <summary>The commands that activities run, without a shell. All others are unknown to a simulated node.</summary>
@@ -21,6 +23,9 @@ public sealed class CommandTable
         _programs["systemctl"] = new SystemctlCommand(machine).Run;
         _programs["flock"] = RunLocked;
         _programs["helm"] = new HelmCommand(machine).Run;
+        _programs["sysctl"] = invocation => Task.FromResult(new KernelCommands(machine).Sysctl(invocation));
+        _programs["modprobe"] = invocation => Task.FromResult(KernelCommands.Modprobe(invocation));
+        _programs["ctr"] = invocation => Task.FromResult(RunImage(invocation));
         _programs["crictl"] = new CrictlCommand(machine).Run;
         _programs["etcdctl"] = new EtcdctlCommand(machine).Run;
         _programs["etcdutl"] = new EtcdutlCommand(machine).Run;
@@ -41,6 +46,8 @@ public sealed class CommandTable
                 Binaries.Check(_machine, argv[0]);
             if (argv is [_, "--version"] && _machine.Artifacts.VersionOf(argv[0]) is { } version)
                 return Ok(name == "kubelet" ? $"Kubernetes v{version}\n" : $"{name} version {version}\n");
+            if (name.StartsWith("kubelet", StringComparison.Ordinal) && _machine.Artifacts.VersionOf(argv[0]) is { } ofKubelet)
+                _ = new KubeletOptions(StartOf("kubelet", argv[1..], ofKubelet));
             if (_programs.TryGetValue(name, out var program))
                 return await program(new Invocation(argv[1..], input, cancellationToken));
             return argv[0].StartsWith('/') && _machine.Disk.IsFile(argv[0]) ? Ok() : Fail(127, $"{argv[0]}: command not found");
@@ -66,6 +73,20 @@ public sealed class CommandTable
         invocation.Arguments is ["--nonblock", "--conflict-exit-code", _, _, .. var command]
             ? RunAsync(command, invocation.Input, invocation.Cancellation)
             : Task.FromResult(Fail(64, "flock: a simulated node knows only 'flock --nonblock --conflict-exit-code CODE FILE COMMAND'"));
+
+    /// <summary>Only for a program that reads its flags and ends.</summary>
+    private CommandResult RunImage(Invocation invocation)
+    {
+        if (invocation.Arguments is not ["--namespace", "k8s.io", "run", "--rm", var image, _, var program, .. var arguments])
+            return Fail(1, "ctr: a simulated node knows only 'ctr --namespace k8s.io run --rm IMAGE ID PROGRAM FLAGS'");
+        if (!_machine.Containers.Images.Contains(image))
+            return Fail(1, $"ctr: image \"{image}\": not found");
+        _ = ProgramFlags.Parse(StartOf(program, arguments, image.Split(':')[^1]));
+        return Ok();
+    }
+
+    private ProcessContext StartOf(string program, string[] arguments, string version) =>
+        new(_machine, program, arguments, new DiskView(_machine.Disk, null), new ProcessLog(_machine.World.Pace.Clock), version);
 
     private CommandResult ReadJournal(Invocation invocation)
     {

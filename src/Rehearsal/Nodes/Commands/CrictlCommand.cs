@@ -44,11 +44,12 @@ public sealed class CrictlCommand(SimulatedMachine machine)
     /// <summary>A container exists only once its image is pulled.</summary>
     private IEnumerable<JsonObject> Containers(string label) =>
         from pod in machine.Containers.Pods
-        where label == $"io.kubernetes.pod.namespace={pod.Scope}"
+        where label == $"io.kubernetes.pod.namespace={pod.Scope}" || label == $"io.kubernetes.pod.uid={pod.Uid}"
         from container in pod.Containers
         where container.Reason is not ("ContainerCreating" or "ImagePullBackOff")
         let state = container.State == "running" ? "CONTAINER_RUNNING" : "CONTAINER_EXITED"
-        select Json.Of(("id", container.Id), ("metadata", Json.Of(("name", container.Name))), ("state", state));
+        let metadata = Json.Of(("name", container.Name), ("attempt", container.Restarts))
+        select Json.Of(("id", container.Id), ("metadata", metadata), ("state", state));
 
     /// <summary>The programs of Kubernetes log to standard error.</summary>
     private CommandResult Logs(string id, int count)

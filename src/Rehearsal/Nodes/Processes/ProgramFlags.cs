@@ -33,11 +33,16 @@ public sealed class ProgramFlags
             if (value is null && !known.IsSwitch)
                 value = ++i < start.Arguments.Count ? start.Arguments[i]
                     : throw new RefusalException($"Error: flag needs an argument: --{name}");
+            if (known.IsSwitch && value is not null && !IsBoolean(value))
+                throw new RefusalException($"Error: invalid argument \"{value}\" for \"--{name}\" flag: "
+                    + $"strconv.ParseBool: parsing \"{value}\": invalid syntax");
             values.TryAdd(name, []);
             values[name].Add(value ?? "true");
         }
 
-        return new ProgramFlags(values);
+        var flags = new ProgramFlags(values);
+        FeatureGates.Check(flags.Items("feature-gates").Select(gate => gate.Split('=')[0]));
+        return flags;
     }
 
     private static (string Name, string? Value) Cut(ProgramStart start, string argument)
@@ -49,6 +54,8 @@ public sealed class ProgramFlags
         var bare = argument.TrimStart('-');
         return bare.IndexOf('=', StringComparison.Ordinal) is > 0 and var at ? (bare[..at], bare[(at + 1)..]) : (bare, null);
     }
+
+    private static bool IsBoolean(string value) => value is "1" or "0" or "t" or "f" or "T" or "F" || bool.TryParse(value, out _);
 
     private static string Unknown(string program, string name) =>
         program is "etcd" or "flanneld" ? $"flag provided but not defined: -{name}" : $"Error: unknown flag: --{name}";

@@ -20,6 +20,10 @@ public sealed class RenderedValuesTests
         "([^"\\\p{Cc}]|\\["\\]|\\u[0-9A-F]{4})*"
         """;
 
+    private const string OfPool = "sysctls: {vm.a: b}, kernelModules: [a], files: [{path: /etc/a, content: a}]";
+
+    private const string OfComponent = "{flags: {v: a}, featureGates: {A: true}, files: [{path: /etc/b, content: b}]}";
+
     private static readonly string[] Endings =
     [
         "\"\n---\nkind: ClusterRoleBinding\nmetadata: {name: x}\n#",
@@ -32,13 +36,17 @@ public sealed class RenderedValuesTests
 
     /// <summary>Every list and map has an item, and every optional part is rendered.</summary>
     private static readonly JsonNode Full = JsonSerializer.SerializeToNode(TestPlans.Plan($$"""
-        masters: {count: 1, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a]}
-        workers: {count: 1, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a]}
-        workerPools: [{name: gpu, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a]}]
+        masters: {count: 1, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a], {{OfPool}} }
+        workers: {count: 1, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a], {{OfPool}} }
+        workerPools: [{name: gpu, labels: {a: b}, taints: ['a=b:NoSchedule'], privateNetworks: [a], {{OfPool}} }]
         network: {private: inner}
         maintenance: {masters: {days: [Sat]}, workers: {days: [Sun]}, freezes: [2026-12-24]}
         kubernetes:
           serviceAccountIssuers: ['https://tokens.example.org']
+          apiServer: {{OfComponent}}
+          controllerManager: {{OfComponent}}
+          scheduler: {{OfComponent}}
+          kubeProxy: {{OfComponent}}
           podSecurity: {exemptNamespaces: [monitoring]}
         addOns: {autoscaler: 'masterplan.example.org:8443'}
         access:
@@ -178,6 +186,9 @@ public sealed class RenderedValuesTests
 
     private static string Structure(Rendered file)
     {
+        // The user's own files have no structure that Masterplan knows.
+        if (file.Path is "/etc/a" or "/etc/b")
+            return file.Path;
         var depth = Path.GetFullPath(file.Path, "/").Count(character => character == '/');
         var isYaml = file.Path.EndsWith(".yaml", StringComparison.Ordinal) || file.Text.StartsWith("apiVersion:", StringComparison.Ordinal);
         if (isYaml)

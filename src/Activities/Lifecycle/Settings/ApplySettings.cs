@@ -1,0 +1,123 @@
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Lifecycle.Settings;
+
+[Activity("Masterplan", "Nodes", "Gives the nodes the flags, kubelet fields, sysctls, modules and files of the spec, one node of each "
+    + "pool first. A node that does not become healthy gets its old settings back, and the step fails.", DisplayName = "Apply settings")]
+public sealed class ApplySettings : ClusterActivity
+{
+    private const string TrialsProperty = "Trials";
+    private const int WorkersAtOnce = 16;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var accepted = scope.Secrets.AcceptedSettings(scope.Cluster);
+        var behind = await BehindAsync(scope, accepted);
+        // After a kill, the stored trials may include some whose result is stored already.
+        var trials = JsonSerializer.Deserialize<List<Trial>>(scope.Context.GetProperty<string>(TrialsProperty) ?? "[]")!
+            .FindAll(trial => behind.Exists(node => node.Name == trial.Node));
+        if (trials.Count > 0)
+            return await ContinueAsync(scope, accepted, trials);
+        SafePoint.Reach(scope.Context);
+        if (behind.Count > 0)
+            return await BeginAsync(scope, accepted, Next(scope.Plan, behind));
+        Complete(scope, accepted);
+        return Progress.Done;
+    }
+
+    internal static async Task PreviewAsync(ClusterScope scope)
+    {
+        var accepted = scope.Secrets.AcceptedSettings(scope.Cluster);
+        foreach (var node in accepted.Behind(scope.Plan))
+            await new SettingsTrial(scope, node, accepted.Of(node)).PreviewAsync();
+        Complete(scope, accepted);
+    }
+
+    /// <summary>A master changes alone, and so does the first worker of a pool.</summary>
+    internal static IReadOnlyList<PlannedNode> Next(ClusterPlan plan, IReadOnlyList<PlannedNode> behind)
+    {
+        var pool = behind.Where(node => node.PoolName == behind[0].PoolName).ToList();
+        var isFirst = pool.Count == plan.AllNodes.Count(node => node.PoolName == pool[0].PoolName);
+        return [.. pool.Take(isFirst || pool[0].Role == NodeRole.Master ? 1 : WorkersAtOnce)];
+    }
+
+    /// <summary>A worker that another run is adding gets the settings of its pool.</summary>
+    private static async Task<List<PlannedNode>> BehindAsync(ClusterScope scope, AcceptedSettings accepted)
+    {
+        var behind = accepted.Behind(scope.Plan);
+        var rows = behind.Count == 0 ? [] : await scope.NodesAsync();
+        return [.. behind.IntersectBy(rows.Where(row => row.ConfiguredAt is not null).Select(row => row.Name), node => node.Name)];
+    }
+
+    private static void Complete(ClusterScope scope, AcceptedSettings accepted)
+    {
+        if (accepted.Complete(scope.Plan.Spec))
+            scope.Secrets.SaveAcceptedSettings(scope.Cluster, accepted);
+    }
+
+    /// <summary>Changes no node. The trials are stored first, with the hold that makes a cancel wait for them.</summary>
+    private static async Task<Progress> BeginAsync(ClusterScope scope, AcceptedSettings accepted, IReadOnlyList<PlannedNode> nodes)
+    {
+        if (SafePoint.IsAwaited(scope.Context))
+            return Progress.NotYet("The run is being cancelled");
+        var first = nodes[0];
+        if (first.Role == NodeRole.Master && await ObstacleAsync(scope, first.Name) is { } waiting)
+            return waiting;
+        List<ConfigurationFault> faults = [.. await new SettingsTrial(scope, first, accepted.Of(first)).CheckAsync()];
+        foreach (var node in nodes)
+            faults.AddRange(await new SettingsTrial(scope, node, accepted.Of(node)).TakenPathsAsync());
+        if (faults.Count > 0)
+            throw new ConfigurationException($"Node '{first.Name}' keeps its old settings. The spec", faults);
+        var found = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
+        Store(scope, nodes.Select(node =>
+            new Trial(node.Name, NodeHealth.Pressures(found.FirstOrDefault(known => known.Metadata.Name == node.Name)))));
+        var text = $"New settings are tried on {string.Join(", ", nodes.Select(node => $"'{node.Name}'"))}";
+        return SafePoint.Leave(scope.Context, $"{text}. Each must be healthy, or have its old ones back.", text) ?? Progress.NotYet(text);
+    }
+
+    private static async Task<Progress?> ObstacleAsync(ClusterScope scope, string master) =>
+        await EtcdObserver.FaultsAsync(scope) is { Count: > 0 } faults
+            ? Progress.NotYet($"Node '{master}' waits for its settings until every etcd member is healthy: {string.Join("; ", faults)}")
+            : await LastApiServer.ObstacleAsync(scope, master);
+
+    private static async Task<Progress> ContinueAsync(ClusterScope scope, AcceptedSettings accepted, List<Trial> trials)
+    {
+        var turn = DisruptionLock.Turn(scope.Run, trials[0].Node);
+        if (scope.Plan.Node(trials[0].Node).Role == NodeRole.Master
+            && await scope.TakeLockAsync(turn, $"changing the settings of '{trials[0].Node}'") is var holding && holding.Owner != turn)
+            return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
+        trials = [.. await Task.WhenAll(trials.Select(trial => LookAsync(scope, accepted, trial)))];
+        if (trials.Find(trial => !trial.IsOver) is { } open)
+        {
+            Store(scope, trials);
+            var aim = open.Failure is null ? "tries its new settings" : "gets its old settings back";
+            return Progress.NotYet($"Node '{open.Node}' {aim}: {open.Waiting}", Trial.LookPeriod);
+        }
+
+        await scope.DisruptionLock.ReleaseAsync(scope.Cluster, turn, scope.CancellationToken);
+        foreach (var node in trials.Where(trial => trial.Failure is null).Select(trial => scope.Plan.Node(trial.Node)))
+            accepted.Accept(node, NodeSettings.Of(scope.Plan.Spec, node.Pool));
+        scope.Secrets.SaveAcceptedSettings(scope.Cluster, accepted);
+        Store(scope, []);
+        SafePoint.Reach(scope.Context);
+        if (trials.FindAll(trial => trial.Failure is not null) is { Count: > 0 } failed)
+            throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", [.. failed.Select(FaultOf)]);
+        return Progress.NotYet($"Node '{trials[^1].Node}' is healthy with its new settings", TimeSpan.Zero);
+    }
+
+    private static async Task<Trial> LookAsync(ClusterScope scope, AcceptedSettings accepted, Trial trial)
+    {
+        var node = scope.Plan.Node(trial.Node);
+        return trial.IsOver ? trial : await new SettingsTrial(scope, node, accepted.Of(node)).LookAsync(trial);
+    }
+
+    private static ConfigurationFault FaultOf(Trial trial)
+    {
+        var outcome = trial.IsHealthy ? "has its old settings back" : $"has not recovered with its old ones either ({trial.Waiting})";
+        return new("", $"Node '{trial.Node}' did not become healthy with its new settings, and {outcome}. The cause: {trial.Failure}");
+    }
+
+    private static void Store(ClusterScope scope, IEnumerable<Trial> trials) =>
+        scope.Context.SetProperty(TrialsProperty, JsonSerializer.Serialize(trials));
+}

@@ -1,0 +1,86 @@
+using Masterplan.Activities.Kubernetes;
+using k8s.Models;
+
+namespace Masterplan.Activities.Lifecycle.Settings;
+
+/// <summary>Why a node is not healthy yet. The source is the unit or static pod whose log may explain it.</summary>
+internal sealed record Symptom(string Text, string Source = "", bool HasCrashed = false);
+
+/// <summary>Looks at the parts of a node that settings can break. Each look returns null for a healthy part.</summary>
+internal sealed class NodeHealth(ClusterScope scope, INode node)
+{
+    private const string Lines = "300";
+
+    public async Task<Symptom?> OfUnitsAsync(NodeConfiguration desired)
+    {
+        var units = desired.Units.Select(unit => unit.Name).Intersect([SettingsFiles.Unit, NodeUnits.Kubelet]).ToList();
+        var states = (await node.RunAsync(new(["systemctl", "is-active", .. units]), scope.CancellationToken)).Output.Split('\n');
+        foreach (var (unit, state) in units.Zip(states).Where(unit => unit.Second != "active"))
+        {
+            // Between two starts, the kubelet is 'activating'.
+            var hasCrashed = state == "failed" || (unit == NodeUnits.Kubelet && state == "activating");
+            return new($"{unit} {(hasCrashed ? "has failed" : "is starting")}", unit, hasCrashed);
+        }
+
+        return null;
+    }
+
+    /// <summary>One end may be a lost election. A second one, of the same pod, is a crash loop.</summary>
+    public async Task<Symptom?> OfContainerAsync(StaticPod pod) =>
+        await NewestContainerAsync(pod) is { } container && $"{container["state"]}" == "CONTAINER_EXITED"
+            && container["metadata"]?["attempt"]?.GetValue<int>() > 0
+            ? new($"{pod.Name} keeps crashing", pod.Name, HasCrashed: true)
+            : null;
+
+    /// <summary>The status of a mirror pod proves that the pod passes its probe, and that the kubelet reaches the API.</summary>
+    public async Task<Symptom?> InApiAsync(NodeConfiguration desired, IReadOnlyList<string> earlierPressures)
+    {
+        var api = await scope.AnyApiServerAsync();
+        var found = await api.NodeAsync(node.Name, scope.CancellationToken);
+        if (found?.IsReady() != true)
+            return new($"the node is not Ready ({found?.WhyNotReady() ?? "it has not registered"})", NodeUnits.Kubelet);
+        if (Pressures(found).Except(earlierPressures).FirstOrDefault() is { } pressure)
+            return new($"the kubelet reports {pressure}", NodeUnits.Kubelet, HasCrashed: true);
+        var mirrors = await api.PodsOnAsync(node.Name, scope.CancellationToken);
+        return desired.StaticPods.FirstOrDefault(pod => !mirrors.Any(mirror => IsReadyMirror(mirror, pod))) is { } unready
+            ? new($"{unready.Name} is not ready", unready.Name)
+            : null;
+    }
+
+    /// <summary>Under pressure, a kubelet evicts pods.</summary>
+    public static IReadOnlyList<string> Pressures(V1Node? found) =>
+    [
+        .. from condition in found?.Status?.Conditions ?? []
+           where condition.Status == "True" && condition.Type.EndsWith("Pressure", StringComparison.Ordinal)
+           select condition.Type,
+    ];
+
+    /// <summary>The last errors in the log of the symptom's source. If a pod has no container, the kubelet knows why.</summary>
+    public async Task<string> ErrorsAsync(Symptom symptom, NodeConfiguration desired)
+    {
+        var pod = desired.StaticPods.FirstOrDefault(pod => pod.Name == symptom.Source);
+        if (pod is not null && await NewestContainerAsync(pod) is { } container)
+        {
+            var log = await node.RunAsync(new("crictl", "logs", "--tail", Lines, $"{container["id"]}"), scope.CancellationToken);
+            return ErrorLines.Describe(pod.Name, node.Name, $"{log.Output}\n{log.Error}", symptom.HasCrashed);
+        }
+
+        var unit = pod is null ? symptom.Source : NodeUnits.Kubelet;
+        if (unit.Length == 0)
+            return "";
+        var journal = await node.RunAsync(new("journalctl", "-u", unit, "-n", Lines, "-o", "cat"), scope.CancellationToken);
+        return ErrorLines.Describe(unit, node.Name, journal.Output, hasEnded: false);
+    }
+
+    private static bool IsReadyMirror(V1Pod mirror, StaticPod pod) =>
+        mirror.GetAnnotation("kubernetes.io/config.hash") == pod.Uid
+        && mirror.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
+
+    /// <summary>crictl lists the newest container first.</summary>
+    private async Task<JsonNode?> NewestContainerAsync(StaticPod pod)
+    {
+        var listing = await node.RunAsync(
+            new("crictl", "ps", "-a", "--label", $"io.kubernetes.pod.uid={pod.Uid}", "-o", "json"), scope.CancellationToken);
+        return listing.Succeeded ? JsonNode.Parse(listing.Output)?["containers"]?.AsArray().FirstOrDefault() : null;
+    }
+}

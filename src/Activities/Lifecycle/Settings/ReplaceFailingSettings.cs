@@ -1,0 +1,60 @@
+namespace Masterplan.Activities.Lifecycle.Settings;
+
+/// <summary>A setting can pass its trial and fail later. Without this step, a bootstrap would wait for the node before it changed it.</summary>
+[Activity("Masterplan", "Nodes", "Lets a component that keeps crashing with its own settings have those of the spec at once, without a "
+    + "trial. The next configuration of its node writes them.", DisplayName = "Replace failing settings")]
+public sealed class ReplaceFailingSettings : ClusterActivity
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var accepted = scope.Secrets.AcceptedSettings(scope.Cluster);
+        foreach (var node in accepted.Behind(scope.Plan).Where(node => !accepted.Of(node).IsSameAs(NodeSettings.None)))
+        {
+            var current = accepted.Of(node);
+            var next = await WithoutFailingAsync(scope, node, current);
+            if (next.IsSameAs(current))
+                continue;
+            accepted.Accept(node, next);
+            scope.Secrets.SaveAcceptedSettings(scope.Cluster, accepted);
+            scope.Warn($"Node '{node.Name}' fails with its old settings, so the failing part gets the new ones without a trial.");
+        }
+
+        return Progress.Done;
+    }
+
+    /// <summary>A part without own settings fails for another reason, and gets its trial.</summary>
+    internal static NodeSettings Replace(NodeSettings current, NodeSettings wanted, string failing) => failing switch
+    {
+        SettingsFiles.Unit => current with { Sysctls = wanted.Sysctls, KernelModules = wanted.KernelModules },
+        NodeUnits.Kubelet when current.Kubelet != SpecTree.Empty => current with { Kubelet = wanted.Kubelet },
+        StaticPods.ApiServer when !current.ApiServer.IsEmpty() => current with { ApiServer = wanted.ApiServer },
+        StaticPods.ControllerManager when !current.ControllerManager.IsEmpty() =>
+            current with { ControllerManager = wanted.ControllerManager },
+        StaticPods.Scheduler when !current.Scheduler.IsEmpty() => current with { Scheduler = wanted.Scheduler },
+        StaticPods.KubeProxy when !current.KubeProxy.IsEmpty() => current with { KubeProxy = wanted.KubeProxy },
+        _ => current,
+    };
+
+    /// <summary>Only the first failing part counts, because the later ones depend on it.</summary>
+    private static async Task<NodeSettings> WithoutFailingAsync(ClusterScope scope, PlannedNode planned, NodeSettings current)
+    {
+        if ((await scope.NodeAsync(planned.Name)).ConfiguredAt is null)
+            return current;
+        try
+        {
+            await using var node = await scope.OpenAsync(planned.Name);
+            var (health, running) = (new NodeHealth(scope, node), await scope.ConfigurationAsync(planned.Name));
+            var symptom = await health.OfUnitsAsync(running);
+            foreach (var pod in running.StaticPods)
+                symptom ??= await health.OfContainerAsync(pod);
+            return symptom is { HasCrashed: true }
+                ? Replace(current, NodeSettings.Of(scope.Plan.Spec, planned.Pool), symptom.Source)
+                : current;
+        }
+        catch (NodeException exception) when (exception.IsTransient)
+        {
+            // Later steps start the machine, or wait for it.
+            return current;
+        }
+    }
+}
