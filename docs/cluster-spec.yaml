@@ -24,6 +24,16 @@ masters:
   antiAffinity: true
   # Existing private networks of Exoscale, in the cluster's zone, to which the nodes are attached.
   privateNetworks: []
+  # Whether the memory that is reserved for the kubelet grows with the instance's size. Otherwise it is 256 MiB.
+  reserveBySize: true
+  # Fields of the KubeletConfiguration, as in maxPods: 200. They are merged over Masterplan's.
+  kubelet: {}
+  # Kernel parameters, as in vm.max_map_count: 262144.
+  sysctls: {}
+  # Kernel modules to load, as in iscsi_tcp.
+  kernelModules: []
+  # Files to write to the nodes.
+  files: []
 
 # The nodes that run workloads. They are the pool 'worker'.
 workers:
@@ -41,6 +51,16 @@ workers:
   antiAffinity: true
   # Existing private networks of Exoscale, in the cluster's zone, to which the nodes are attached.
   privateNetworks: []
+  # Whether the memory that is reserved for the kubelet grows with the instance's size. Otherwise it is 256 MiB.
+  reserveBySize: true
+  # Fields of the KubeletConfiguration, as in maxPods: 200. They are merged over Masterplan's.
+  kubelet: {}
+  # Kernel parameters, as in vm.max_map_count: 262144.
+  sysctls: {}
+  # Kernel modules to load, as in iscsi_tcp.
+  kernelModules: []
+  # Files to write to the nodes.
+  files: []
   # Worker numbers to leave unused. `worker-remove --node` adds those of the workers that it removes.
   skip: []
   # Whether the workers have public addresses. Without them, they need network.private and a way to the internet there.
@@ -78,6 +98,38 @@ kubernetes:
     level: baseline
     # Namespaces in which no level applies, besides kube-system and nginx-ingress.
     exemptNamespaces: []
+  # Your own settings of kube-apiserver.
+  apiServer:
+    # More flags, as in event-ttl: 2h. Flags that Masterplan owns are refused.
+    flags: {}
+    # Feature gates, each true or false.
+    featureGates: {}
+    # Files that the flags name. They are written to the nodes, and mounted into the component's pod at the same path.
+    files: []
+  # Your own settings of kube-controller-manager.
+  controllerManager:
+    # More flags, as in event-ttl: 2h. Flags that Masterplan owns are refused.
+    flags: {}
+    # Feature gates, each true or false.
+    featureGates: {}
+    # Files that the flags name. They are written to the nodes, and mounted into the component's pod at the same path.
+    files: []
+  # Your own settings of kube-scheduler.
+  scheduler:
+    # More flags, as in event-ttl: 2h. Flags that Masterplan owns are refused.
+    flags: {}
+    # Feature gates, each true or false.
+    featureGates: {}
+    # Files that the flags name. They are written to the nodes, and mounted into the component's pod at the same path.
+    files: []
+  # Your own settings of kube-proxy, on all nodes. Its flags become fields of its configuration file.
+  kubeProxy:
+    # More flags, as in event-ttl: 2h. Flags that Masterplan owns are refused.
+    flags: {}
+    # Feature gates, each true or false.
+    featureGates: {}
+    # Files that the flags name. They are written to the nodes, and mounted into the component's pod at the same path.
+    files: []
 
 # Both etcd clusters: infra-etcd and kubernetes-etcd.
 etcd:

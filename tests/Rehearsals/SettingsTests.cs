@@ -60,7 +60,7 @@ public sealed class SettingsTests
         var retried = (await stage.RunAsync("runs", "retry", failed.Run)).ShouldExitWith(3);
         retried.Output.ShouldContain("New settings are tried on");
         await stage.RunAsync("runs", "cancel", failed.Run);
-        (await stage.RunAsync("rotate-encryption-key", "demo")).ShouldSucceed();
+        (await stage.RunAsync("certificates", "demo", "--rotate-encryption-key")).ShouldSucceed();
         (await OutputAsync(stage, "master-1", "cat", ApiServer)).ShouldContain("--event-ttl=2h");
 
         (await BootstrapAsync(stage, "apiServer: {flags: {event-ttl: 3h}}")).ShouldSucceed();
@@ -143,7 +143,7 @@ public sealed class SettingsTests
         (await stage.RunAsync("bootstrap", "demo", "--spec", spec, "--speed", Stage.Speed)).ShouldSucceed();
 
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldSucceed();
-        (await stage.RunAsync("master-replace", "demo", "--node", "demo-master-2")).ShouldSucceed();
+        (await stage.RunAsync("master-replace", "demo", "demo-master-2")).ShouldSucceed();
 
         (await OutputAsync(stage, "master-2", "cat", ApiServer)).ShouldContain("--audit-policy-file=/etc/own/audit.yaml");
         await stage.ShouldHaveNothingToDoAsync();
@@ -162,7 +162,7 @@ public sealed class SettingsTests
             await master.RunAsync(new("mv", ApiServer, "/etc/away"), Token);
             await master.RunAsync(new("mv", "/etc/away", ApiServer), Token);
             string[] listing = ["crictl", "ps", "-a", "--label", "io.kubernetes.pod.namespace=kube-system", "-o", "json"];
-            while (!Regex.IsMatch((await master.RunAsync(new(listing), Token)).Output, "apiserver\",\"attempt\":[1-9]"))
+            while (!Regex.IsMatch((await master.RunAsync(new(listing), Token)).Output, "apiserver\",\"attempt\":[2-9]"))
                 await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Token);
         }
 

@@ -29,9 +29,12 @@ internal sealed record NodeSettings
             KubeProxy = kubernetes.KubeProxy, Kubelet = pool.Kubelet, Sysctls = pool.Sysctls, KernelModules = pool.KernelModules,
             Files = pool.Files,
         };
-        return pool is WorkersSpec
-            ? settings
-            : settings with { ApiServer = kubernetes.ApiServer, ControllerManager = kubernetes.ControllerManager, Scheduler = kubernetes.Scheduler };
+        if (pool is WorkersSpec)
+            return settings;
+        return settings with
+        {
+            ApiServer = kubernetes.ApiServer, ControllerManager = kubernetes.ControllerManager, Scheduler = kubernetes.Scheduler,
+        };
     }
 
     public IEnumerable<FileSpec> AllFiles() =>

@@ -65,5 +65,6 @@ internal static class OwnedSettings
         owned.Any(entry => entry.EndsWith('*') ? name.StartsWith(entry[..^1], StringComparison.Ordinal) : name == entry);
 
     /// <summary>A file cannot take the place of a folder that has Masterplan's files either.</summary>
-    public static bool HasPath(string path) => Paths.Has(path) || Paths.Any(entry => entry.StartsWith($"{path}/", StringComparison.Ordinal));
+    public static bool HasPath(string path) =>
+        Paths.Has(path) || Paths.Any(entry => entry.StartsWith($"{path}/", StringComparison.Ordinal));
 }

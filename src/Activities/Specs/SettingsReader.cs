@@ -37,7 +37,7 @@ internal sealed partial class SettingsReader(PropertyInfo member, string path, A
     private void Add(string written, SpecNode place, SpecNode value)
     {
         // Kubernetes reads an underscore in a flag's name as a dash.
-        var name = IsFlags ? written.Trim().TrimStart('-').Replace('_', '-') : written.Trim();
+        var name = IsFlags ? written.Trim(' ').TrimStart('-').Replace('_', '-') : written.Trim(' ');
         var entry = $"{path}['{name}']";
         if (value.IsNull)
             refuse(entry, place, "It has no value. Write one, or '' for an empty string. In brackets, a value with commas needs quotes.");

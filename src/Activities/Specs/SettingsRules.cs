@@ -155,10 +155,11 @@ internal static partial class SettingsRules
         foreach (var (owner, index, file) in files)
         {
             var path = $"{owner}.files[{index}].path";
+            var above = files.Find(other => file.Path.StartsWith($"{other.File.Path}/", StringComparison.Ordinal));
             if (files.Find(other => other.File.Path == file.Path) is { } first && first.Owner != owner && first.File != file)
                 yield return new(path, $"{first.Owner}.files has '{file.Path}' too, with another content or mode.");
-            else if (files.Find(other => file.Path.StartsWith($"{other.File.Path}/", StringComparison.Ordinal)) is { File.Path: [_, ..] } up)
-                yield return new(path, $"'{up.File.Path}' cannot be a file and a folder.");
+            else if (above is { File.Path: [_, ..] })
+                yield return new(path, $"'{above.File.Path}' cannot be a file and a folder.");
         }
     }
 

@@ -20,6 +20,9 @@ public sealed partial class FlatcarTests
         "ip", "ss", // sys-apps/iproute2
         "iptables", // net-firewall/iptables
         "nft", // net-firewall/nftables
+        "ctr", // app-containers/containerd
+        "modprobe", // sys-apps/kmod
+        "sysctl", // sys-process/procps
         "tar", // app-arch/tar
         "busctl", "journalctl", "networkctl", "systemctl", // sys-apps/systemd
         "cat", "ls", "mkdir", "mv", "rm", "test", // sys-apps/coreutils

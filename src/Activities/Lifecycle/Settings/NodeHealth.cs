@@ -27,8 +27,14 @@ internal sealed class NodeHealth(ClusterScope scope, INode node)
 
     /// <summary>One end may be a lost election. A second one, of the same pod, is a crash loop.</summary>
     public async Task<Symptom?> OfContainerAsync(StaticPod pod) =>
-        await NewestContainerAsync(pod) is { } container && $"{container["state"]}" == "CONTAINER_EXITED"
-            && container["metadata"]?["attempt"]?.GetValue<int>() > 0
+        await NewestContainerAsync(pod) is { } container && $"{container["state"]}" == "CONTAINER_EXITED" && Restarts(container) > 0
+            ? new($"{pod.Name} keeps crashing", pod.Name, HasCrashed: true)
+            : null;
+
+    /// <summary>A crashing API server runs for a while before each end.</summary>
+    public async Task<Symptom?> OfRestartedApiServerAsync(StaticPod pod) =>
+        pod.Name == StaticPods.ApiServer && Restarts(await NewestContainerAsync(pod)) > 1
+            && !await (await scope.ApiServerAsync(node.Name)).IsReadyAsync(scope.CancellationToken)
             ? new($"{pod.Name} keeps crashing", pod.Name, HasCrashed: true)
             : null;
 
@@ -71,6 +77,8 @@ internal sealed class NodeHealth(ClusterScope scope, INode node)
         var journal = await node.RunAsync(new("journalctl", "-u", unit, "-n", Lines, "-o", "cat"), scope.CancellationToken);
         return ErrorLines.Describe(unit, node.Name, journal.Output, hasEnded: false);
     }
+
+    private static int Restarts(JsonNode? container) => container?["metadata"]?["attempt"]?.GetValue<int>() ?? 0;
 
     private static bool IsReadyMirror(V1Pod mirror, StaticPod pod) =>
         mirror.GetAnnotation("kubernetes.io/config.hash") == pod.Uid

@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Lifecycle.Settings;
 
-/// <summary>A setting can pass its trial and fail later. Without this step, a bootstrap would wait for the node before it changed it.</summary>
+/// <summary>A setting can pass its trial and fail later. Without this step, a bootstrap would wait for that node forever.</summary>
 [Activity("Masterplan", "Nodes", "Lets a component that keeps crashing with its own settings have those of the spec at once, without a "
     + "trial. The next configuration of its node writes them.", DisplayName = "Replace failing settings")]
 public sealed class ReplaceFailingSettings : ClusterActivity
@@ -46,7 +46,7 @@ public sealed class ReplaceFailingSettings : ClusterActivity
             var (health, running) = (new NodeHealth(scope, node), await scope.ConfigurationAsync(planned.Name));
             var symptom = await health.OfUnitsAsync(running);
             foreach (var pod in running.StaticPods)
-                symptom ??= await health.OfContainerAsync(pod);
+                symptom ??= await health.OfContainerAsync(pod) ?? await health.OfRestartedApiServerAsync(pod);
             return symptom is { HasCrashed: true }
                 ? Replace(current, NodeSettings.Of(scope.Plan.Spec, planned.Pool), symptom.Source)
                 : current;

@@ -93,7 +93,8 @@ internal static class SettingsFiles
 
     private static string SysctlLine(KeyValuePair<string, string> sysctl) => SettingsRules.IsSysctl(sysctl.Key, sysctl.Value)
         ? $"{sysctl.Key} = {sysctl.Value}\n"
-        : throw new ConfigurationException($"The file '{Sysctls}'", "", $"It cannot hold {YamlText.DoubleQuoted(sysctl.Key)} with its value.");
+        : throw new ConfigurationException($"The file '{Sysctls}'", "",
+            $"It cannot hold {YamlText.DoubleQuoted(sysctl.Key)} with its value.");
 
     private static void Patch(JsonObject target, JsonObject patch)
     {

@@ -41,7 +41,8 @@ public sealed class ProgramFlags
         }
 
         var flags = new ProgramFlags(values);
-        FeatureGates.Check(flags.Items("feature-gates").Select(gate => gate.Split('=')[0]));
+        if (start.Program.StartsWith("kube", StringComparison.Ordinal))
+            FeatureGates.Check(flags.Items("feature-gates").Select(gate => gate.Split('=')[0]));
         return flags;
     }
 

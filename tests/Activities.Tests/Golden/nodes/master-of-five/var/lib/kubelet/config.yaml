@@ -18,7 +18,7 @@ eventRecordQPS: 50
 failCgroupV1: true
 kubeReserved:
   cpu: 100m
-  memory: 256Mi
+  memory: 768Mi
 podPidsLimit: 4096
 protectKernelDefaults: true
 readOnlyPort: 0
