@@ -70,6 +70,19 @@ public sealed class FormTests
         form.Pools.ShouldHaveSingleItem().Controls[0].Value.ShouldBe("gpu");
     }
 
+    [Fact]
+    public void Settings_have_no_control_and_keep_their_source_for_the_script()
+    {
+        var yaml = "workers:\n  sysctls:\n    net.a: 1,2\n  kubelet: {a: '1', b: 1}\n  files: [{mode: 0600, content: \"a\\n\"}]";
+        var form = new SpecForm(yaml, null, NoChoices);
+
+        var paths = form.MainGroups.Concat(form.OtherGroups).SelectMany(group => group.Controls).Select(control => control.Path);
+        paths.Select(path => path.Split('.')[^1]).Intersect(["sysctls", "kubelet", "files", "flags", "featureGates"]).ShouldBeEmpty();
+        var workers = form.Written!["workers"]!;
+        ($"{workers["sysctls"]!["net.a"]}", $"{workers["kubelet"]!["a"]}", $"{workers["kubelet"]!["b"]}").ShouldBe(("1,2", "\"1\"", "1"));
+        ($"{workers["files"]![0]!["mode"]}", $"{workers["files"]![0]!["content"]}").ShouldBe(("0600", "\"a\\n\""));
+    }
+
     [Theory]
     [InlineData("masters: [")]
     [InlineData("a: &a {count: 1}\nmasters: *a")]
