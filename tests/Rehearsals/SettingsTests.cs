@@ -150,6 +150,7 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task An_API_server_that_fails_later_with_its_flags_gets_corrected_ones()
     {
         await using var stage = new Stage();

@@ -33,7 +33,9 @@ internal sealed record NodeSettings
             return settings;
         return settings with
         {
-            ApiServer = kubernetes.ApiServer, ControllerManager = kubernetes.ControllerManager, Scheduler = kubernetes.Scheduler,
+            ApiServer = kubernetes.ApiServer,
+            ControllerManager = kubernetes.ControllerManager,
+            Scheduler = kubernetes.Scheduler,
         };
     }
 

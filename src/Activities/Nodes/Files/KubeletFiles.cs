@@ -2,11 +2,13 @@ namespace Masterplan.Activities.Nodes.Files;
 
 internal static class KubeletFiles
 {
+    private const string Reserved = "RESERVED";
+
     /// <summary>The kubelet takes only strings in these mappings, also for a number of cores.</summary>
     private static readonly string[] MapsOfStrings =
         ["kubeReserved", "systemReserved", "evictionHard", "evictionSoft", "evictionMinimumReclaim", "cpuManagerPolicyOptions"];
 
-    private static string Common(int reservedMib) =>
+    private static readonly string Common =
         $"""
         apiVersion: kubelet.config.k8s.io/v1beta1
         kind: KubeletConfiguration
@@ -28,7 +30,7 @@ internal static class KubeletFiles
         failCgroupV1: true
         kubeReserved:
           cpu: 100m
-          memory: {reservedMib}Mi
+          memory: {Reserved}Mi
         podPidsLimit: 4096
         protectKernelDefaults: true
         readOnlyPort: 0
@@ -64,7 +66,8 @@ internal static class KubeletFiles
         var reserved = node.Pool.ReserveBySize
             ? ReservedMemory.KubeletMib(instanceType ?? node.Pool.FullInstanceType())
             : ReservedMemory.BaseMib;
-        return SettingsFiles.Merge(Common(reserved) + cluster + Taints(node), OwnFields(settings));
+        var common = Common.Replace(Reserved, $"{reserved}", StringComparison.Ordinal);
+        return SettingsFiles.Merge(common + cluster + Taints(node), OwnFields(settings));
     }
 
     public static IEnumerable<NodeFile> Render(NodeContext context)
