@@ -44,7 +44,7 @@ public sealed partial record SpecTree
         if (SpecSpellings.Boolean(text) is { } flag)
             refuse(path, node, $"'{text}' may be a Boolean or a string. Write {(flag ? "true" : "false")}, or put it in quotes.");
         else if (OtherNumber().IsMatch(text))
-            refuse(path, node, $"'{text}' may be a number or a string. Write the number in its shortest decimal form, or put it in quotes.");
+            refuse(path, node, $"'{text}' may be a number or a string. Write its shortest decimal form, or put it in quotes.");
         return text;
     }
 

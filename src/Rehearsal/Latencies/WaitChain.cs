@@ -60,7 +60,7 @@ public static class WaitChain
             + Math.Max(log.Longest(node.Name, LatencySteps.EtcdStart) + election, log.Longest(node.Name, LatencySteps.ApiServerStart)));
     }
 
-    /// <summary>A worker has pulled images since its boot. haproxy starts first, then the node registers, then the pods of add-ons start.</summary>
+    /// <summary>A worker has its images by now. haproxy starts first, then the node registers, then the pods of add-ons start.</summary>
     private static double Joining(ClusterPlan plan, Waits log) =>
         plan.Workers
             .Select(node => log.Longest(node.Name, LatencySteps.Stop) + log.Longest(node.Name, LatencySteps.PodStart) + AddOns(log, node))

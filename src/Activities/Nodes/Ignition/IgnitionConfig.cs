@@ -33,7 +33,7 @@ public static class IgnitionConfig
                 + $"cloud takes at most {MaximumBytes}. Shorten the texts that go into it (mirror address, SSH key comment).");
     }
 
-    /// <summary>Keys and checksums have fixed lengths, so placeholders stand in for them. The first nodes have the most downloads.</summary>
+    /// <summary>Keys and checksums have fixed lengths, so placeholders stand in for them. The first nodes get the most.</summary>
     public static void CheckSize(ClusterPlan plan)
     {
         var version = KubernetesVersion.Parse(plan.Spec.Kubernetes.Version);
