@@ -34,7 +34,8 @@ public sealed record NewerDefault(string Field, string Current, string Default, 
                 && KubernetesVersion.Parse(offered).Minor <= running.Minor + 1,
             "etcd.version" => KubernetesVersion.TryParse(spec.Kubernetes.Version, out var kubernetes)
                 && SupportedVersions.EtcdFor(kubernetes).Contains(KubernetesVersion.Parse(offered).Minor),
-            _ => field.Member.Name is not (nameof(NodePoolSpec.Count) or nameof(NodePoolSpec.AntiAffinity)),
+            _ => field.Member.Name is not (nameof(NodePoolSpec.Count) or nameof(NodePoolSpec.AntiAffinity)
+                or nameof(NodePoolSpec.ReserveBySize)),
         };
     }
 
