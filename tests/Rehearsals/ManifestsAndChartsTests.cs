@@ -179,7 +179,7 @@ public sealed class ManifestsAndChartsTests
     [Trait("Length", "long")]
     public async Task Kills_and_a_restore_of_an_earlier_backup_end_with_what_the_spec_says()
     {
-        await using var stage = new Stage();
+        await using var stage = Stage.OfProcesses();
         await stage.BootstrapAsync();
         await SetAsync(stage, Password);
         await ApplyAsync(stage, $"manifests: [{Manifest("old", "", Map)}]\ncharts: [{Chart("")}]");
