@@ -34,7 +34,8 @@ public sealed class StoredSpecTests
     public async Task The_file_of_a_cluster_stays_valid_after_its_version_was_dropped()
     {
         await using var stage = new Stage();
-        var asInFormat1 = stage.Spec(more: $"{Few}\nsettingsVersion: 1");
+        var asInFormat1 = stage.Write(
+            $"masters: &pool {{ count: 1, reserveBySize: false }}\nworkers: *pool\n{Few}\nsettingsVersion: 1");
         (await stage.RunAsync("bootstrap", "demo", "--spec", asInFormat1, "--speed", Stage.Speed)).ShouldSucceed();
         var file = stage.Spec(more: $"{Few}\nkubernetes: {{ version: v1.30.1 }}");
         Execute(stage, "UPDATE Clusters SET SpecYaml = $value, Resolved = NULL", await File.ReadAllTextAsync(file));
