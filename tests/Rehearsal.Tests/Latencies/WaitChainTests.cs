@@ -39,7 +39,8 @@ public sealed class WaitChainTests
             Wait(node.Name, LatencySteps.AddOnStart, 5);
         }
 
-        WaitChain.OfBuild(Plan, waits).ShouldBe(90 + 22 + 40 + (4 + 12 + 8) + (12 + 2 + 8 + 12 + 5));
+        // Workers pull the images of static pods while the control plane starts.
+        WaitChain.OfBuild(Plan, waits).ShouldBe(90 + 22 + 40 + (4 + 12 + 8) + (2 + 8 + 12 + 5));
     }
 
     [Fact]
