@@ -8,6 +8,10 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
 
     /// <summary>Clusters are asked over the network, and certificates change by the day.</summary>
     private const int PeriodsBetweenClusters = 4;
+
+    /// <summary>Many clusters are asked less often, so that an idle server stays idle.</summary>
+    private const int ClustersPerPeriod = 3;
+
     private readonly Meter _meter = new("Masterplan.Host");
     private volatile Measurement<long>[] _runs = [];
     private volatile IReadOnlyList<ClusterStatus> _clusters = [];
@@ -35,13 +39,15 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
         _meter.CreateObservableGauge("masterplan.etcd.members_answering", () => OfEtcd(etcd => etcd.Members.Count(one => one.Answers)),
             null, "How many members of the etcd cluster answer.");
         using var timer = new PeriodicTimer(Period, clock);
-        var turn = 0;
+        var periodsLeft = 0;
         do
             try
             {
                 _runs = await RunsAsync(stoppingToken);
-                if (turn++ % PeriodsBetweenClusters == 0)
-                    _clusters = await clusters.AllAsync(stoppingToken);
+                if (--periodsLeft > 0)
+                    continue;
+                periodsLeft = Math.Max(PeriodsBetweenClusters, _clusters.Count / ClustersPerPeriod);
+                _clusters = await clusters.AllAsync(stoppingToken);
             }
             catch (Exception) when (!stoppingToken.IsCancellationRequested)
             {
