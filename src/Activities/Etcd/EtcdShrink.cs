@@ -32,24 +32,12 @@ internal abstract record EtcdShrink
     public static async Task<(EtcdShrink Next, EtcdCtl Etcd)> ObserveAsync(
         ClusterScope scope, INode node, EtcdCluster cluster, MasterRemoval masters)
     {
-        var addresses = await AddressesAsync(scope);
+        // A master that leaves may never have been launched.
+        var addresses = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).MasterAddresses(scope.Plan);
         var seen = await new EtcdCtl(node, cluster, addresses).ObserveAsync(scope.CancellationToken);
         var next = Next(seen, masters);
         IReadOnlyList<string> asked = next is MoveLeader move ? [move.From.Name] : masters.Staying;
         return (next, new(node, cluster, [.. addresses.Where(master => asked.Contains(master.Key))]));
-    }
-
-    /// <summary>A master that leaves may never have been launched.</summary>
-    public static async Task<List<KeyValuePair<string, string>>> AddressesAsync(ClusterScope scope)
-    {
-        var addresses = new List<KeyValuePair<string, string>>();
-        foreach (var master in scope.Plan.Masters)
-        {
-            if ((await scope.FindInstanceAsync(master.Name))?.NodeAddress(scope.Plan) is { } address)
-                addresses.Add(new(master.Name, address));
-        }
-
-        return addresses;
     }
 
     public sealed record Wait(string Why) : EtcdShrink;
