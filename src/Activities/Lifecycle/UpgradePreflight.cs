@@ -17,6 +17,7 @@ public sealed class UpgradePreflight : ClusterActivity
         var target = scope.Context.Get(TargetVersion) ?? "";
         var report = await scope.Context.GetRequiredService<UpgradeReview>().ReadAsync(scope.Plan, target, scope.CancellationToken);
         await scope.Service<SettingsReview>().AddToAsync(report, scope.Plan, target, scope.CancellationToken);
+        report.VersionFaults.AddRange(UpgradeRules.Beside(scope.FindUpgrade(), target));
         if (report.VersionFaults.Count > 0)
             throw new ConfigurationException($"The upgrade of cluster '{scope.Cluster}' to {target}", report.VersionFaults);
         if (report.Obstacles.Count > 0)
@@ -47,7 +48,7 @@ public static class UpgradeRules
         if (!SupportedVersions.Has(wanted) && !catchesUp)
             yield return new("version", $"{wanted} is not supported; use {SupportedVersions.Range}.");
         if (wanted < current)
-            yield return new("version", $"{wanted} is older than the cluster's {current}; Kubernetes has no downgrades.");
+            yield return new("version", $"{wanted} is older than the cluster's {current}; `masterplan rollback` goes back.");
         if (wanted.Minor > current.Minor + 1)
             yield return new("version", $"{wanted} skips a minor version: go from {current} to a v1.{current.Minor + 1}.x first.");
         foreach (var (node, version) in kubelets)
@@ -58,6 +59,15 @@ public static class UpgradeRules
                 yield return new($"nodes.{node}",
                     $"Its kubelet {version} is more than {KubeletSkew} minors older than {wanted}; bring it up first.");
         }
+    }
+
+    /// <summary>An upgrade must not take the control plane back, because it checks nothing that a rollback checks.</summary>
+    public static IEnumerable<ConfigurationFault> Beside(UpgradeRecord? record, string target)
+    {
+        if (record is not { IsUnfinished: true } || !KubernetesVersion.TryParse(target, out var wanted))
+            yield break;
+        if (wanted.Minor < record.Higher.Minor || (wanted == record.Lower && record.Phase != UpgradePhase.Upgrading))
+            yield return new("version", $"The control plane has {record.To}. Upgrade to that, or finish with `masterplan rollback` first.");
     }
 }
 
@@ -71,6 +81,7 @@ public sealed class FinishUpgrade : ClusterActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var version = KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "");
+        await UpgradeJournal.NoteEndAsync(scope, version);
         await scope.Registry.SetVersionAsync(scope.Cluster, version, scope.CancellationToken);
         return Progress.Done;
     }

@@ -20,7 +20,12 @@ public sealed class PrepareNodes : ClusterActivity
         return await scope.OnEachAsync(nodes, async node =>
         {
             foreach (var pod in (await scope.ConfigurationAsync(node.Name, version)).StaticPods)
-                await node.PullAsync(pod.Image, scope.CancellationToken);
+            {
+                // During a soak, the control plane does not follow the node's version.
+                var image = StaticPods.ControlPlane.Contains(pod.Name) ? Images.Component(pod.Name, version) : pod.Image;
+                await node.PullAsync(image, scope.CancellationToken);
+            }
+
             if (await scope.VersionAsync(node.Name) != version)
                 await FetchAsync(scope, node, kubelet);
             return null;

@@ -16,7 +16,16 @@ public interface IClusterRuns
     Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<SuspendedRun>>([]);
 
-    /// <summary>Cancels a run that <see cref="SuspendedAsync"/> has listed.</summary>
+    /// <summary>The unfinished upgrade that waits for the end of the cluster's soak. It is not among the active runs.</summary>
+    Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
+    /// <summary>Whether a run of the first workflow must wait for a working run of the second.</summary>
+    bool Excludes(string starting, string active) => true;
+
+    /// <summary>False in a command that works on another run, and may end at any moment.</summary>
+    bool IsAttended(string run) => true;
+
+    /// <summary>Cancels a run that this interface has named.</summary>
     Task CancelAsync(string run, CancellationToken cancellationToken) => Task.CompletedTask;
 }
 

@@ -10,6 +10,7 @@ public static class WorkflowIds
     public const string Restore = "cluster-restore";
     public const string ScheduledBackup = "etcd-backup";
     public const string Teardown = "cluster-teardown";
+    public const string Upgrade = "cluster-upgrade";
     public const string WorkerAdd = "worker-add";
     public const string WorkerRepair = "worker-repair";
 }

@@ -7,16 +7,17 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
     /// <summary>A run waits if none of its steps has begun for this long, in the cloud's time.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
-    /// <summary>Oldest first, with the runs that schedules dispatched. Without a cluster, those of all clusters.</summary>
-    public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken)
-    {
-        var filter = new InstanceFilter
-        {
-            CorrelationId = cluster, DefinitionIds = RunConflicts.Workflows, Status = WorkflowStatus.Running, Ascending = true,
-            Take = int.MaxValue,
-        };
-        return [.. (await instances.ListAsync(filter, cancellationToken)).Items.Where(run => run.CorrelationId is not null)];
-    }
+    /// <summary>Oldest first, with the runs that schedules dispatched, and without soaks. Without a cluster, those of all.</summary>
+    public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken) =>
+        [.. (await UnfinishedAsync(cluster, RunConflicts.Workflows, cancellationToken)).Where(run => !IsSoaking(run))];
+
+    public async Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken) =>
+        (await UnfinishedAsync(cluster, [WorkflowIds.Upgrade], cancellationToken)).FirstOrDefault(IsSoaking)?.Id;
+
+    public bool Excludes(string starting, string active) => RunConflicts.Excludes(starting, active);
+
+    public bool IsAttended(string run) =>
+        services.GetRequiredService<HostSetup>().IsServing || services.GetRequiredService<FollowedRuns>().Contains(run);
 
     /// <summary>Oldest first, and backups last.</summary>
     public async Task<IReadOnlyList<RunLine>> LinesAsync(string? cluster, CancellationToken cancellationToken)
@@ -71,6 +72,30 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         {
             RenewsEveryNode = runs.Exists(run => run.BusyNodes.Count > 0) && await RenewsEveryNodeAsync(cancellationToken),
         };
+    }
+
+    private async Task<IEnumerable<WorkflowInstance>> UnfinishedAsync(
+        string? cluster, IReadOnlyList<string> workflows, CancellationToken cancellationToken)
+    {
+        var filter = new InstanceFilter
+        {
+            CorrelationId = cluster, DefinitionIds = workflows, Status = WorkflowStatus.Running, Ascending = true, Take = int.MaxValue,
+        };
+        return (await instances.ListAsync(filter, cancellationToken)).Items.Where(run => run.CorrelationId is not null);
+    }
+
+    private bool IsSoaking(WorkflowInstance run)
+    {
+        try
+        {
+            return run.DefinitionId == WorkflowIds.Upgrade
+                && services.GetRequiredService<ClusterSecrets>().FindUpgrade(run.CorrelationId!)?.WaitingRun == run.Id;
+        }
+        catch (SecretException)
+        {
+            // The cluster's status reports it.
+            return false;
+        }
     }
 
     private async Task<bool> RenewsEveryNodeAsync(CancellationToken cancellationToken)

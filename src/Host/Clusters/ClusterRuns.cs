@@ -70,13 +70,16 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
     public async Task<string?> SameAsync(string definitionId, RunInput input, CancellationToken cancellationToken)
     {
         var cluster = input.Cluster;
-        if ((await active.ListAsync(cluster, cancellationToken)).FirstOrDefault(run => run.DefinitionId == definitionId) is not { } same)
+        var working = (await active.ListAsync(cluster, cancellationToken)).FirstOrDefault(run => run.DefinitionId == definitionId)?.Id;
+        var same = working ?? (definitionId == WorkflowIds.Upgrade ? await active.FindSoakingAsync(cluster, cancellationToken) : null);
+        if (same is null)
             return null;
-        var asked = RunInput.Of(await instances.GetAsync(same.Id, cancellationToken));
+        var asked = RunInput.Of(await instances.GetAsync(same, cancellationToken));
         var compared = Operation.Find(definitionId)!.Inputs.Where(one => !one.IsIgnoredOnRejoin);
-        return compared.All(one => asked.Text(one) == input.Text(one))
-            ? same.Id
-            : throw new AlreadyRunningException(definitionId, cluster, same.Id, same.DefinitionId);
+        if (compared.All(one => asked.Text(one) == input.Text(one)))
+            return same;
+        // Another upgrade takes over from a soak.
+        return working is null ? null : throw new AlreadyRunningException(definitionId, cluster, same, definitionId);
     }
 
     /// <summary>The run that an earlier request with this key started.</summary>
@@ -98,6 +101,9 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
     {
         var work = await active.ReadAsync(cluster, cancellationToken);
         var tolerated = work.Runs.Where(run => !RunConflicts.Excludes(definitionId, run, work.Built)).Select(run => run.Workflow);
+        // Two upgrades that start at the same time during a soak still take turns at the disruption lock.
+        if (await active.FindSoakingAsync(cluster, cancellationToken) is not null)
+            tolerated = tolerated.Append(WorkflowIds.Upgrade);
         var excluded = RunConflicts.Workflows.Where(other => RunConflicts.Excludes(definitionId, other)).Except(tolerated);
         return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
     }

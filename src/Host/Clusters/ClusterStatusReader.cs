@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Clusters;
 
 internal sealed class ClusterStatusReader(
@@ -40,6 +42,7 @@ internal sealed class ClusterStatusReader(
             },
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
             Runs = await runs.LinesAsync(cluster, cancellationToken),
+            Upgrade = unreadable is null ? await UpgradeAsync(row, cancellationToken) : null,
         };
     }
 
@@ -64,6 +67,16 @@ internal sealed class ClusterStatusReader(
             DisruptionLock = await disruptionLock.FindAsync(row.Name, cancellationToken),
             Runs = await runs.LinesAsync(row.Name, cancellationToken),
         };
+    }
+
+    private async Task<UpgradeView?> UpgradeAsync(ClusterRow row, CancellationToken cancellationToken)
+    {
+        var record = secrets.FindUpgrade(row.Name);
+        if (record is not { IsUnfinished: true })
+            return UpgradeView.Of(row, record, soaking: null, isAtWork: false, clock.GetUtcNow());
+        var isAtWork = (await runs.ListAsync(row.Name, cancellationToken))
+            .Any(run => Operation.Find(run.DefinitionId) is UpgradeOperation or RollbackOperation);
+        return UpgradeView.Of(row, record, await runs.FindSoakingAsync(row.Name, cancellationToken), isAtWork, clock.GetUtcNow());
     }
 
     private (int? Days, Exception? Unreadable) ReadCertificateDays(ClusterPlan plan, CancellationToken cancellationToken)
@@ -165,6 +178,9 @@ internal sealed record ClusterStatus
     public required IReadOnlyList<MaintenanceView> Maintenance { get; init; }
 
     public required BackupView Backup { get; init; }
+
+    /// <summary>Null if no upgrade is recorded.</summary>
+    public UpgradeView? Upgrade { get; init; }
 
     public LockHolding? DisruptionLock { get; init; }
 

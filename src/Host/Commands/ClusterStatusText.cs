@@ -45,12 +45,14 @@ internal static class ClusterStatusText
             Console.WriteLine("etcd: unknown, because no master could be asked over SSH.");
         if (status.CertificateDays is { } days)
             Console.WriteLine(CertificateLife.Advise(status.Cluster, days));
+        if (status.Upgrade is { } upgrade)
+            Console.WriteLine($"Upgrade: {upgrade.Text}");
         WriteBackups(status);
         if (status.PendingReboots is { Answered: > 0 } reboots)
             Console.WriteLine(Reboots(reboots, status));
         if (status.DisruptionLock is { } holding)
             Console.WriteLine(Lock(holding, status));
-        if (status.Runs.Count == 0)
+        if (status.Runs.Count == 0 && status.Upgrade?.Run is null)
             Console.WriteLine("No run is active.");
     }
 

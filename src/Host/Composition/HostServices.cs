@@ -70,6 +70,7 @@ internal static class HostServices
         .AddSingleton<ClusterRuns>()
         .AddSingleton<ActiveRuns>()
         .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ActiveRuns>())
+        .AddSingleton<IOperations, WorkflowOperations>()
         .AddSingleton<ClusterObservations>()
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()

@@ -32,6 +32,7 @@ internal static class ApiServerStandIn
         {
             TokenSigner = options.TokenSigner,
             Issuer = options.Issuer,
+            Emulated = options.Emulated,
             Stopping = stop,
         };
         await using var listener = await ApiListener.OpenAsync(server, "0.0.0.0", options.Port, stop);

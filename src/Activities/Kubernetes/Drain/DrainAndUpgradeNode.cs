@@ -17,10 +17,13 @@ public sealed class DrainAndUpgradeNode : NodeActivity
         var isDue = memory.Version != version.ToString();
         await using var machine = await scope.OpenAsync(name);
         await OutdatedRecords.AdoptKeysAsync(scope, machine);
+        var isBack = await UpgradeJournal.NoteChangeAsync(scope, name, version);
         var desired = await scope.ConfigurationAsync(name, version);
         desired = desired with { StaticPods = [.. desired.StaticPods.Where(pod => pod.Name != StaticPods.Etcd)] };
         if (await LastApiServer.ObstacleAsync(scope, machine, desired.StaticPods) is { } needed)
             return needed;
+        if (isBack)
+            return await GoBackAsync(scope, machine, desired, version, isDue);
         // An only master has no API server meanwhile, so nothing before this may need one.
         var stopping = isDue ? await StaticPodChange.ReplaceAsync(scope, machine, desired.StaticPods) : null;
         if (await scope.FindApiServerAsync() is not { } api)
@@ -39,6 +42,24 @@ public sealed class DrainAndUpgradeNode : NodeActivity
 
         return await StaticPodChange.AdvanceAsync(scope, machine, desired.StaticPods)
             ?? Reached(await api.NodeAsync(name, scope.CancellationToken), name, version);
+    }
+
+    /// <summary>The kubelet comes first, because the newer one may be broken. Then it ends neither pods nor static pods.</summary>
+    private static async Task<Progress> GoBackAsync(
+        ClusterScope scope, INode machine, NodeConfiguration desired, KubernetesVersion version, bool isDue)
+    {
+        if (await scope.FindApiServerAsync() is not { } api)
+            return Progress.NotYet("No API server is ready");
+        if (isDue)
+        {
+            var node = await NodeDrain.RegisteredAsync(scope, api, machine.Name);
+            if (node.IsReady() && await NodeDrain.AdvanceAsync(scope, api, node) is { } draining)
+                return draining;
+            await UpgradeKubeletAsync(scope, machine, desired, version);
+        }
+
+        return await StaticPodChange.AdvanceAsync(scope, machine, desired.StaticPods)
+            ?? Reached(await api.NodeAsync(machine.Name, scope.CancellationToken), machine.Name, version);
     }
 
     private static Progress Reached(V1Node? node, string name, KubernetesVersion version) =>

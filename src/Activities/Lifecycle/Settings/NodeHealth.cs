@@ -47,7 +47,12 @@ internal sealed class NodeHealth(ClusterScope scope, INode node)
             return new($"the node is not Ready ({found?.WhyNotReady() ?? "it has not registered"})", NodeUnits.Kubelet);
         if (Pressures(found).Except(earlierPressures).FirstOrDefault() is { } pressure)
             return new($"the kubelet reports {pressure}", NodeUnits.Kubelet, HasCrashed: true);
-        var mirrors = await api.PodsOnAsync(node.Name, scope.CancellationToken);
+        return await OfMirrorsAsync(desired);
+    }
+
+    public async Task<Symptom?> OfMirrorsAsync(NodeConfiguration desired)
+    {
+        var mirrors = await (await scope.AnyApiServerAsync()).PodsOnAsync(node.Name, scope.CancellationToken);
         return desired.StaticPods.FirstOrDefault(pod => !mirrors.Any(mirror => IsReadyMirror(mirror, pod))) is { } unready
             ? new($"{unready.Name} is not ready", unready.Name)
             : null;

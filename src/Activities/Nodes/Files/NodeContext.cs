@@ -38,10 +38,15 @@ public sealed record NodeContext(
     /// <summary>Null if the machine has the type of its pool.</summary>
     internal string? InstanceType { get; init; }
 
+    /// <summary>Null on workers, and if the control plane has the node's version.</summary>
+    internal UpgradeRecord? Upgrade { get; init; }
+
     public bool IsMaster => Node.Role == NodeRole.Master;
 
     /// <summary>A master uses its own API server, a worker its haproxy.</summary>
     public string LocalApiServer => $"https://127.0.0.1:{Spec.Kubernetes.ApiPort}";
+
+    internal ProgramBuild BuildOf(string program) => Upgrade?.BuildOf(Node.Name, program, Version) ?? ProgramBuild.Of(Version, Version);
 
     public string InitialCluster(EtcdCluster cluster) => EtcdJoins.GetValueOrDefault(cluster.Id)
         ?? string.Join(',', (FirstMasters ?? Masters).Select(master => $"{master.Key}={cluster.PeerUrl(master.Value)}"));

@@ -9,6 +9,8 @@ public static class StaticPods
     public const string KubeProxy = "kube-proxy";
     public const string Haproxy = "haproxy";
 
+    internal static IReadOnlyList<string> ControlPlane { get; } = [ApiServer, ControllerManager, Scheduler];
+
     internal static IReadOnlyList<StaticPod> Render(NodeContext context, IReadOnlyList<NodeFile> files)
     {
         var proxy = KubeProxyPod(context, files);
@@ -17,6 +19,12 @@ public static class StaticPods
                 SchedulerPod(context, files), proxy]
             : [HaproxyPod(context, files), proxy];
     }
+
+    private static string ImageOf(NodeContext context, string program) =>
+        Images.Component(program, KubernetesVersion.Parse(context.BuildOf(program).Version));
+
+    private static string[] Emulation(NodeContext context, string program) =>
+        context.BuildOf(program).EmulatedMinor is { } minor ? [$"--emulated-version=1.{minor}"] : [];
 
     private static StaticPod EtcdPod(
         NodeContext context, IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Etcd, Images.Etcd(context.Spec))
@@ -28,9 +36,9 @@ public static class StaticPods
         }.Render(InputsHash.Of(files, NodePaths.EtcdPki));
 
     private static StaticPod ApiServerPod(NodeContext context,
-        IReadOnlyList<NodeFile> files) => new StaticPodTemplate(ApiServer, Images.Component(ApiServer, context.Version))
+        IReadOnlyList<NodeFile> files) => new StaticPodTemplate(ApiServer, ImageOf(context, ApiServer))
         {
-            Command = ["kube-apiserver", .. ControlPlaneFlags.ApiServer(context)],
+            Command = ["kube-apiserver", .. ControlPlaneFlags.ApiServer(context), .. Emulation(context, ApiServer)],
             Folders = [new(NodePaths.KubernetesPki), new("/var/log/kubernetes/audit", Writable: true)],
             Files = [ControlPlaneFiles.Authentication, ControlPlaneFiles.Encryption, ControlPlaneFiles.AuditPolicy,
             ControlPlaneFiles.Admission],
@@ -43,9 +51,9 @@ public static class StaticPods
         ControlPlaneFiles.AuditPolicy, ControlPlaneFiles.Admission, PkiFiles.ClientAuthorities), context.Settings.ApiServer);
 
     private static StaticPod ControllerManagerPod(NodeContext context,
-        IReadOnlyList<NodeFile> files) => new StaticPodTemplate(ControllerManager, Images.Component(ControllerManager, context.Version))
+        IReadOnlyList<NodeFile> files) => new StaticPodTemplate(ControllerManager, ImageOf(context, ControllerManager))
         {
-            Command = ["kube-controller-manager", .. ControlPlaneFlags.ControllerManager(context)],
+            Command = ["kube-controller-manager", .. ControlPlaneFlags.ControllerManager(context), .. Emulation(context, ControllerManager)],
             Folders = [new(NodePaths.KubernetesPki)],
             Files = [NodePaths.Kubeconfig("controller-manager")],
             Probe = new(10257, "/healthz", "/healthz"),
@@ -56,9 +64,9 @@ public static class StaticPods
         context.Settings.ControllerManager);
 
     private static StaticPod SchedulerPod(NodeContext context,
-        IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Scheduler, Images.Component(Scheduler, context.Version))
+        IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Scheduler, ImageOf(context, Scheduler))
         {
-            Command = ["kube-scheduler", .. ControlPlaneFlags.Scheduler()],
+            Command = ["kube-scheduler", .. ControlPlaneFlags.Scheduler(), .. Emulation(context, Scheduler)],
             Files = [NodePaths.Kubeconfig("scheduler")],
             Probe = new(10259, "/healthz", "/healthz"),
             Ports = [10259],

@@ -34,7 +34,7 @@ internal sealed class RenewalOperation : Operation
 
     public override bool StartsBesideResting(Operation other, ClusterProgress built) => other
         is BootstrapOperation or MaintenanceOperation or KeyRotationOperation or UpgradeOperation
-        or WorkerAddOperation or WorkerRemoveOperation;
+        or RollbackOperation or WorkerAddOperation or WorkerRemoveOperation;
 
     public override string? ClosingText(RunSummary summary) =>
         summary is { IsSuccess: true, Warnings.Count: > 0 } ? summary.SeeWarnings : null;

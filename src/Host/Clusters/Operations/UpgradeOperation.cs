@@ -1,4 +1,5 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Upgrades;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
@@ -21,7 +22,22 @@ internal sealed class UpgradeOperation : Operation
             ChoicesAsync = PublishedVersionsAsync,
         };
 
-    public override string Id => "cluster-upgrade";
+    public static OperationInput Soak { get; } =
+        new("Soak", InputKind.Text, "Upgrade only the control plane, and keep the way back open for this time, as 2d or 1h30m.")
+        {
+            ValueName = "TIME",
+            IsLater = true,
+            Label = "Soak time, as 2d (optional)",
+        };
+
+    public static OperationInput Approval { get; } =
+        new("Approval", InputKind.Flag, "After the soak, complete the upgrade only when a person approves.")
+        {
+            IsLater = true,
+            Label = "After the soak, wait for an approval",
+        };
+
+    public override string Id => WorkflowIds.Upgrade;
 
     public override string Command => "upgrade";
 
@@ -31,7 +47,7 @@ internal sealed class UpgradeOperation : Operation
 
     public override int Rank => 40;
 
-    public override IReadOnlyList<OperationInput> Inputs => [Version];
+    public override IReadOnlyList<OperationInput> Inputs => [Version, Soak, Approval];
 
     public override string BackupReason => "before an upgrade";
 
@@ -41,6 +57,12 @@ internal sealed class UpgradeOperation : Operation
         var version = scope.Input.Text(Version);
         var subject = $"The upgrade of cluster '{scope.Cluster}' to {version}";
         var faults = Faults(KubernetesVersion.Parse(known.Version), version);
+        var record = scope.Get<ClusterSecrets>().FindUpgrade(scope.Cluster);
+        faults.AddRange(UpgradeRules.Beside(record, version));
+        if (scope.Input.Text(Soak) is { Length: > 0 } soak)
+            faults.AddRange(SoakRules.Check(known, record, version, soak));
+        else if (scope.Input.Flag(Approval))
+            faults.Add(new(Approval.Path, "Only a soak waits for an approval. Name its time too, as in `--soak 2d`."));
         if (faults.Count > 0)
             throw new ConfigurationException(subject, faults);
         await scope.CheckPublishedAsync(known.ReadSpec().Spec, version, subject, Version.Path);
@@ -49,7 +71,10 @@ internal sealed class UpgradeOperation : Operation
     public override Task<string> VersionAsync(OperationScope scope) => Task.FromResult(scope.Input.Text(Version));
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope) =>
-        [$"Kubernetes: {(await scope.KnownAsync()).Version} -> {scope.Input.Text(Version)}"];
+    [
+        $"Kubernetes: {(await scope.KnownAsync()).Version} -> {scope.Input.Text(Version)}",
+        .. (await base.ChangesAsync(scope)).Skip(1),
+    ];
 
     public override async Task<string?> MissedAsync(OperationScope scope)
     {
@@ -65,9 +90,12 @@ internal sealed class UpgradeOperation : Operation
         var plan = await base.PlanAsync(scope, form);
         var version = plan.Input.Text(Version);
         var outlook = await scope.Get<UpgradeCheck>().ReadAsync(scope.Cluster, version, scope.CancellationToken);
+        string[] soaking = plan.Input.Text(Soak) is { Length: > 0 } soak
+            ? [$"Only the control plane gets {version} now. For {soak}, a rollback loses nothing. The rest follows after that."] : [];
         return plan with
         {
-            Effects = ["A backup is taken first.", $"Masters are drained and upgraded to {version} one by one, then the workers."],
+            Effects =
+                ["A backup is taken first.", .. soaking, $"Masters are drained and upgraded to {version} one by one, then the workers."],
             Losses = outlook.Losses,
             Obstacles = outlook.Findings,
         };

@@ -96,6 +96,8 @@ internal static class IncidentRemedy
         ["Notifications"] = "Check that Masterplan's database answers. `masterplan notifications` shows the channels' errors.",
         ["Records"] = "Check that Masterplan's database answers and has room.",
         ["Repair"] = $"`masterplan status {Name}` shows the worker. The next check cancels this repair, and repeats it an hour later.",
+        ["Upgrades"] = $"`masterplan status {Name}` shows where the upgrade stands. Repair what the message names, "
+            + $"or take the upgrade back with `masterplan rollback {Name}`.",
     };
 
     private static readonly ILookup<string, string> Folders = typeof(PlanCluster).Assembly.GetExportedTypes()

@@ -29,6 +29,7 @@ public sealed class ApiServerOptions
         _flags = ProgramFlags.Parse(start);
         var files = start.Files;
         Port = int.Parse(_flags["secure-port"] ?? "6443");
+        Emulated = Emulation.Of(start.Version, _flags);
         _flags.Need("etcd-servers");
         ServiceRange = _flags.Need("service-cluster-ip-range");
         Issuer = _flags.Items("service-account-issuer").FirstOrDefault()
@@ -61,6 +62,8 @@ public sealed class ApiServerOptions
     }
 
     public int Port { get; }
+
+    public Version Emulated { get; }
 
     public string ServiceRange { get; }
 

@@ -14,6 +14,7 @@ public static class ApiServerProgram
         {
             TokenSigner = options.TokenSigner,
             Issuer = options.Issuer,
+            Emulated = options.Emulated,
             Stopping = stop,
             IsStorageFull = () => etcd.Cluster!.Space.IsFull,
         };

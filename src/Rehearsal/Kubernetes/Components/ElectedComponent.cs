@@ -47,6 +47,7 @@ public abstract class ElectedOptions
     protected ElectedOptions(ProgramStart start, ProgramFlags flags, int port, string user)
     {
         (Flags, User) = (flags, user);
+        Emulation.Of(start.Version, flags);
         var path = flags["kubeconfig"];
         if (flags["config"] is { } config)
             path = Yaml.Parse(start.Files.NeedText(config)).Text("clientConnection", "kubeconfig") ?? path;

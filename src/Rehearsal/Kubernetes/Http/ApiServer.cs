@@ -16,6 +16,9 @@ public sealed class ApiServer(ApiCluster cluster, string machine, string version
 
     public string Version => version;
 
+    /// <summary>The minor version whose behaviour it has.</summary>
+    public Version Emulated { get; init; } = System.Version.Parse(version);
+
     public X509Certificate2 Certificate => certificate;
 
     public Authenticator Authenticator => authenticator;

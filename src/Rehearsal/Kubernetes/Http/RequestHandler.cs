@@ -130,6 +130,10 @@ public sealed class RequestHandler(ApiServer server)
         return Json.Of(
             ("major", parts[0]),
             ("minor", parts[1]),
+            ("emulationMajor", $"{server.Emulated.Major}"),
+            ("emulationMinor", $"{server.Emulated.Minor}"),
+            ("minCompatibilityMajor", $"{server.Emulated.Major}"),
+            ("minCompatibilityMinor", $"{server.Emulated.Minor - 1}"),
             ("gitVersion", "v" + server.Version),
             ("gitCommit", "simulated"),
             ("gitTreeState", "clean"),

@@ -1,0 +1,19 @@
+namespace Masterplan.Activities.Records;
+
+/// <summary>Starts operations for workflows, as the HTTP API does for people. An Elsa server has none.</summary>
+public interface IOperations
+{
+    /// <summary>Returns the run, and for a repeated key the same one. Throws <see cref="ConfigurationException"/> for bad input.</summary>
+    Task<OperationStart> StartAsync(OperationRequest request, CancellationToken cancellationToken);
+
+    Task<OperationResult> ReadAsync(string run, CancellationToken cancellationToken);
+}
+
+/// <summary>The caller is for the audit log.</summary>
+public sealed record OperationRequest(string Operation, string Cluster, JsonObject Inputs, string Key, string Caller);
+
+/// <summary>Has either the run, or the reason why it cannot start yet.</summary>
+public sealed record OperationStart(string? Run, string Obstacle = "");
+
+/// <summary>The problem is empty while the run works, and after its success.</summary>
+public sealed record OperationResult(bool IsOver, bool IsSuspended, string Problem);

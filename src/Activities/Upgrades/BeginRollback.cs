@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using Masterplan.Activities.Lifecycle;
+
+namespace Masterplan.Activities.Upgrades;
+
+[Activity("Masterplan", "Upgrades", "Cancels a waiting or suspended upgrade, records the older version as the cluster's, and lists the "
+    + "nodes that have another. From then on, new nodes get the older version.", DisplayName = "Begin rollback")]
+public sealed class BeginRollback : ClusterActivity
+{
+    [Required]
+    [Input(DisplayName = "Version", Description = "The version to go back to.")]
+    public Input<string> TargetVersion { get; set; } = default!;
+
+    [Output(DisplayName = "Masters", Description = "The masters whose kubelet or kube-proxy has another version.")]
+    public Output<ICollection<string>> Masters { get; set; } = default!;
+
+    [Output(DisplayName = "Workers", Description = "The workers whose kubelet or kube-proxy has another version.")]
+    public Output<ICollection<string>> Workers { get; set; } = default!;
+
+    [Output(DisplayName = "Most unavailable", Description = "How many workers may be drained at the same time.")]
+    public Output<int> MaxUnavailable { get; set; } = default!;
+
+    [Output(DisplayName = "Nodes first", Description = "Whether a kubelet has a newer minor version than the older API server allows.")]
+    public Output<bool> NodesFirst { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        if (await WaitingUpgrade.CancelAsync(scope) is { } cancelling)
+            return cancelling;
+        var rollback = await PlanRollback.ReadAsync(scope, scope.Context.Get(TargetVersion) ?? "");
+        var nodes = await NodeSurvey.BuiltAsync(scope);
+        var due = rollback.ChangesNodes ? await DueAsync(scope, nodes, rollback.Target) : [];
+        scope.Save(await PinAsync(scope, nodes, rollback));
+        await scope.Registry.SetVersionAsync(scope.Cluster, rollback.Target, scope.CancellationToken);
+
+        var names = nodes.Where(node => due.ContainsKey(node.Name)).ToLookup(node => node.Role, node => node.Name);
+        scope.Context.Set(Masters, names[NodeRole.Master].ToList());
+        scope.Context.Set(Workers, names[NodeRole.Worker].ToList());
+        scope.Context.Set(MaxUnavailable, scope.Plan.Spec.Maintenance.MaxUnavailable);
+        scope.Context.Set(NodesFirst, due.Values.Any(kubelet => kubelet.Minor > rollback.Target.Minor));
+        return Progress.Done;
+    }
+
+    /// <summary>With the versions of their kubelets. A cancelled upgrade may have changed more of a node than its record says.</summary>
+    private static async Task<ConcurrentDictionary<string, KubernetesVersion>> DueAsync(
+        ClusterScope scope, IReadOnlyList<PlannedNode> nodes, KubernetesVersion target)
+    {
+        var due = new ConcurrentDictionary<string, KubernetesVersion>(StringComparer.Ordinal);
+        foreach (var node in nodes)
+        {
+            if (await scope.VersionAsync(node.Name) is var version && version != target)
+                due[node.Name] = version;
+        }
+
+        await scope.OnEachAsync(nodes.Where(node => !due.ContainsKey(node.Name)), async node =>
+        {
+            await OutdatedRecords.AdoptVersionAsync(scope, node);
+            var manifests = (await scope.ConfigurationAsync(node.Name, target)).StaticPods
+                .Where(pod => pod.Name is StaticPods.KubeProxy or StaticPods.Haproxy).Select(pod => pod.Manifest).ToList();
+            var found = await node.InspectAsync([.. manifests.Select(manifest => manifest.Path)], scope.CancellationToken);
+            var version = await scope.VersionAsync(node.Name);
+            if (version != target || manifests.Exists(manifest => found.GetValueOrDefault(manifest.Path) != manifest.Fact))
+                due[node.Name] = version;
+            return null;
+        });
+        return due;
+    }
+
+    /// <summary>Each node and each program of the control plane keeps its version, until a step changes it.</summary>
+    private static async Task<UpgradeRecord> PinAsync(ClusterScope scope, IReadOnlyList<PlannedNode> nodes, Rollback rollback)
+    {
+        var earlier = scope.FindUpgrade();
+        var record = new UpgradeRecord(UpgradePhase.RollingBack, $"{rollback.Target}", $"{rollback.Newest}", scope.Clock.GetUtcNow())
+        {
+            HasLeftSoak = rollback.ChangesNodes && (rollback.NeedsProof || rollback.Newest.Minor == rollback.Target.Minor),
+        };
+        foreach (var node in nodes)
+        {
+            var version = await scope.VersionAsync(node.Name);
+            await scope.RememberAsync(node.Name, row => row.Version = $"{version}");
+            foreach (var program in node.Role == NodeRole.Master ? StaticPods.ControlPlane : [])
+                record = record.With(node.Name, [program], await BuildAsync(scope, earlier, node.Name, program, version));
+        }
+
+        return record;
+    }
+
+    /// <summary>An upgrade that ended at this master has changed its control plane before its kubelet.</summary>
+    private static async Task<ProgramBuild> BuildAsync(
+        ClusterScope scope, UpgradeRecord? earlier, string master, string program, KubernetesVersion version)
+    {
+        var recorded = earlier?.BuildOf(master, program, version) ?? ProgramBuild.Of(version, version);
+        if (earlier is not { Phase: UpgradePhase.Upgrading } || earlier.Builds.ContainsKey(UpgradeRecord.KeyOf(master, program)))
+            return recorded;
+        var manifest = (await scope.ConfigurationAsync(master)).StaticPods.Single(pod => pod.Name == program).Manifest;
+        await using var node = await scope.OpenAsync(master);
+        var found = await node.InspectAsync([manifest.Path], scope.CancellationToken);
+        return found.GetValueOrDefault(manifest.Path) == manifest.Fact ? recorded : ProgramBuild.Of(earlier.Higher, earlier.Higher);
+    }
+}
+
+[Activity("Masterplan", "Upgrades", "Records that the whole cluster has the older version again.", DisplayName = "Record rollback")]
+public sealed class FinishRollback : ClusterActivity
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        if (scope.FindUpgrade() is not { Phase: UpgradePhase.RollingBack } record)
+            return Progress.Done;
+        var nodes = await NodeSurvey.BuiltAsync(scope);
+        var left = new List<string>();
+        foreach (var node in nodes)
+        {
+            var version = await scope.VersionAsync(node.Name);
+            var builds = StaticPods.ControlPlane.Select(program => record.BuildOf(node.Name, program, version));
+            if (version != record.Lower || builds.Any(build => build.Version != record.From))
+                left.Add(node.Name);
+        }
+
+        if (left.Count > 0)
+            throw new ConfigurationException($"The rollback of cluster '{scope.Cluster}'", "", "Steps were skipped, so parts of "
+                + $"{string.Join(", ", left)} do not have {record.From}. Cancel this run, and repeat the rollback.");
+        scope.Save(new(UpgradePhase.RolledBack, record.From, record.To, scope.Clock.GetUtcNow()));
+        return Progress.Done;
+    }
+}

@@ -1,0 +1,26 @@
+namespace Masterplan.Activities.Upgrades;
+
+[Activity("Masterplan", "Upgrades", "Records that the control plane is about to get a version, and to emulate the cluster's minor "
+    + "version with it. Cancels the run of an earlier soak.", DisplayName = "Begin soak")]
+public sealed class BeginSoak : ClusterActivity
+{
+    [Required]
+    [Input(DisplayName = "Version", Description = "The Kubernetes version to soak, as v1.37.1.")]
+    public Input<string> TargetVersion { get; set; } = default!;
+
+    [Required]
+    [Input(DisplayName = "Soak", Description = "How long it will soak, as 2d or 1h30m.")]
+    public Input<string> Duration { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var cluster = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!;
+        var (version, earlier) = (scope.Context.Get(TargetVersion) ?? "", scope.FindUpgrade());
+        if (SoakRules.Check(cluster, earlier, version, scope.Context.Get(Duration) ?? "").ToList() is { Count: > 0 } faults)
+            throw new ConfigurationException($"The soak of cluster '{scope.Cluster}'", faults);
+        await WaitingUpgrade.CancelSoakAsync(scope);
+        var record = new UpgradeRecord(UpgradePhase.Soaking, cluster.Version, version, scope.Clock.GetUtcNow());
+        scope.Save(earlier is { Phase: UpgradePhase.Soaking } ? record with { Builds = earlier.BuildsOf(scope.Plan) } : record);
+        return Progress.Done;
+    }
+}

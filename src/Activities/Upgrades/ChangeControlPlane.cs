@@ -1,0 +1,91 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Lifecycle.Settings;
+
+namespace Masterplan.Activities.Upgrades;
+
+[Activity("Masterplan", "Upgrades", "Gives programs of the control plane the version of the current soak or rollback, one master at a "
+    + "time. Nothing is drained, and kubelets, kube-proxy and etcd stay.", DisplayName = "Change control plane")]
+public sealed class ChangeControlPlane : ClusterActivity
+{
+    [Required]
+    [Input(DisplayName = "Programs", Description = "kube-apiserver, kube-controller-manager or kube-scheduler. "
+        + "Programs separated by commas change at the same time.")]
+    public Input<string> Programs { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var programs = ProgramsOf(scope);
+        var (record, build) = AimOf(scope);
+        var masters = (await NodeSurvey.BuiltAsync(scope)).Where(node => node.Role == NodeRole.Master).Select(node => node.Name).ToList();
+        var begun = masters.FindAll(master =>
+            programs.TrueForAll(program => record.Builds.GetValueOrDefault(UpgradeRecord.KeyOf(master, program)) == build));
+        // A master without its manifests must get them, even while another one keeps the step waiting.
+        var waits = new List<Progress?>();
+        foreach (var master in begun)
+            waits.Add(await AdvanceAsync(scope, master, programs, build));
+        if (waits.Find(wait => wait is not null) is { } waiting)
+            return waiting;
+        if (await NextAsync(scope, [.. masters.Except(begun)]) is not { } next)
+            return Progress.Done;
+
+        if (await scope.TakeLockAsync(scope.Run, $"changing the control plane to {build}") is var holding && holding.Owner != scope.Run)
+            return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
+        if (programs.Contains(StaticPods.ApiServer) && await LastApiServer.ObstacleAsync(scope, next) is { } needed)
+            return needed;
+        scope.Save(record.With(next, programs, build));
+        return Progress.NotYet($"Node '{next}' gets {string.Join(" and ", programs)} {build}", TimeSpan.Zero);
+    }
+
+    private static (UpgradeRecord Record, ProgramBuild Build) AimOf(ClusterScope scope) => scope.FindUpgrade() switch
+    {
+        { Phase: UpgradePhase.Soaking } soak => (soak, ProgramBuild.Of(soak.Higher, serving: soak.Lower)),
+        { Phase: UpgradePhase.RollingBack } back => (back, ProgramBuild.Of(back.Lower, serving: back.Lower)),
+        _ => throw new ConfigurationException($"The control plane of cluster '{scope.Cluster}'", "",
+            "Neither a soak nor a rollback has begun. Put 'Begin soak' or 'Begin rollback' before this step."),
+    };
+
+    /// <summary>A master whose API server is down comes first, because nothing is lost while it changes.</summary>
+    private static async Task<string?> NextAsync(ClusterScope scope, IReadOnlyList<string> masters)
+    {
+        foreach (var master in masters)
+        {
+            if (!await IsServingAsync(scope, master))
+                return master;
+        }
+
+        return masters.Count > 0 ? masters[0] : null;
+    }
+
+    /// <summary>Null once the programs run.</summary>
+    private static async Task<Progress?> AdvanceAsync(ClusterScope scope, string master, List<string> programs, ProgramBuild build)
+    {
+        await using var node = await scope.OpenAsync(master);
+        await OutdatedRecords.AdoptKeysAsync(scope, node);
+        var desired = await scope.ConfigurationAsync(master);
+        desired = desired with { StaticPods = [.. desired.StaticPods.Where(pod => programs.Contains(pod.Name))] };
+        if (await StaticPodChange.AdvanceAsync(scope, node, desired.StaticPods) is { } changing)
+            return changing;
+        var isServing = await IsServingAsync(scope, master);
+        if (programs.Contains(StaticPods.ApiServer))
+            return isServing ? null : Progress.NotYet($"The API server {build} of '{master}' is not ready");
+        // A rollback reaches a broken API server only after its controllers.
+        if (!isServing && scope.FindUpgrade()!.Phase == UpgradePhase.RollingBack)
+            return null;
+        return await new NodeHealth(scope, node).OfMirrorsAsync(desired) is { } symptom
+            ? Progress.NotYet($"On '{master}', {symptom.Text} with {build}")
+            : null;
+    }
+
+    private static async Task<bool> IsServingAsync(ClusterScope scope, string master) =>
+        await (await scope.ApiServerAsync(master)).IsReadyAsync(scope.CancellationToken);
+
+    private List<string> ProgramsOf(ClusterScope scope)
+    {
+        var programs = (scope.Context.Get(Programs) ?? "").Split(',', StringSplitOptions.TrimEntries).ToList();
+        return programs.Except(StaticPods.ControlPlane).FirstOrDefault() is { } unknown
+            ? throw new ConfigurationException("The step", "programs",
+                $"'{unknown}' is not one of {string.Join(", ", StaticPods.ControlPlane)}.")
+            : programs;
+    }
+}

@@ -1,0 +1,36 @@
+namespace Masterplan.Activities.Upgrades;
+
+[Activity("Masterplan", "Upgrades", "Starts the soak's clock. From now on, this run is in the way of no other run of the cluster.",
+    DisplayName = "Let it soak")]
+public sealed class LetSoak : ClusterActivity
+{
+    [Required]
+    [Input(DisplayName = "Soak", Description = "How long it soaks, as 2d or 1h30m.")]
+    public Input<string> Duration { get; set; } = default!;
+
+    [Input(DisplayName = "Needs approval", Description = "Whether the workflow waits for a person after that time.", DefaultValue = false)]
+    public Input<bool> NeedsApproval { get; set; } = new(false);
+
+    [Output(DisplayName = "Time", Description = "How long it soaks.")]
+    public Output<TimeSpan> Time { get; set; } = default!;
+
+    [Output(DisplayName = "Plan", Description = "What completing the upgrade means, for the person who approves it.")]
+    public Output<string> Plan { get; set; } = default!;
+
+    protected override Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var text = scope.Context.Get(Duration) ?? "";
+        if (scope.FindUpgrade() is not { Phase: UpgradePhase.Soaking } record || SoakTime.Parse(text) is not { } time)
+            throw new ConfigurationException($"The soak of cluster '{scope.Cluster}'", "", "Put 'Begin soak' before this step.");
+        scope.Save(record with
+        {
+            SoakEnds = scope.Clock.GetUtcNow() + time, NeedsApproval = scope.Context.Get(NeedsApproval), WaitingRun = scope.Run,
+        });
+        var back = record.Lower.Minor == record.Higher.Minor ? ""
+            : $" After that, a rollback is possible only while {record.From} can read all data.";
+        scope.Context.Set(Time, time);
+        scope.Context.Set(Plan, $"The control plane has {ProgramBuild.Of(record.Higher, record.Lower)}. Completing the upgrade takes a "
+            + $"backup, and drains and upgrades all nodes from {record.From} to {record.To}.{back}");
+        return Task.FromResult(Progress.Done);
+    }
+}

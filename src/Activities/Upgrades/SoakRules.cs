@@ -1,0 +1,24 @@
+namespace Masterplan.Activities.Upgrades;
+
+public static class SoakRules
+{
+    private static readonly string[] OwnFlags = ["emulated-version", "min-compatibility-version"];
+
+    public static IEnumerable<ConfigurationFault> Check(ClusterRow cluster, UpgradeRecord? record, string version, string duration)
+    {
+        if (SoakTime.Parse(duration) is null)
+            yield return new("soak", $"'{duration}' is not a time from 1s to {SoakTime.Longest.Days}d; write it as 2d, 36h or 1h30m.");
+        if (version == cluster.Version)
+            yield return new("soak", $"The cluster has {version} already, so there is nothing to soak.");
+        if (record is { Phase: UpgradePhase.Upgrading or UpgradePhase.RollingBack } && record.From == cluster.Version)
+            yield return new("soak", $"The cluster is between {record.From} and {record.To}. Upgrade without a soak, or roll back first.");
+        var kubernetes = cluster.ReadSpec().Spec.Kubernetes;
+        (string Name, ComponentSpec Own)[] programs =
+            [("apiServer", kubernetes.ApiServer), ("controllerManager", kubernetes.ControllerManager), ("scheduler", kubernetes.Scheduler)];
+        foreach (var (name, own) in programs)
+        {
+            foreach (var flag in OwnFlags.Where(own.Flags.ContainsKey))
+                yield return new($"kubernetes.{name}.flags.{flag}", "With this flag, a soak has no safe way back. Remove it first.");
+        }
+    }
+}

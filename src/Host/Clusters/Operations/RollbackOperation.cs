@@ -1,0 +1,77 @@
+using Masterplan.Activities.Upgrades;
+using Masterplan.Host.Clusters.Operations;
+
+[assembly: Operation(typeof(RollbackOperation))]
+
+namespace Masterplan.Host.Clusters.Operations;
+
+internal sealed class RollbackOperation : Operation
+{
+    public static OperationInput Version { get; } =
+        new("Version", InputKind.Text, "The Kubernetes version to go back to (default: the one before the last upgrade).")
+        {
+            Option = "--to",
+            ValueName = "VERSION",
+            Label = "Version (empty: the one before the last upgrade)",
+            FormName = OperationForm.Value,
+        };
+
+    public override string Id => "cluster-rollback";
+
+    public override string Command => "rollback";
+
+    public override string Summary => "Take an upgrade back, without losing data.";
+
+    public override string Label => "Roll back";
+
+    public override int Rank => 45;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Version];
+
+    public override string BackupReason => "before a rollback";
+
+    public override string CancelNotice => "The cluster may be between two versions. Run the same command again to finish.";
+
+    public override bool StartsBesideResting(Operation other, ClusterProgress built) => other is UpgradeOperation;
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var rollback = await RollbackAsync(scope);
+        // A version that the cluster has had needs no answer from a download server.
+        if (scope.Input.Text(Version).Length > 0)
+        {
+            var subject = $"The rollback of cluster '{scope.Cluster}'";
+            await scope.CheckPublishedAsync((await scope.PlanAsync()).Spec, $"{rollback.Target}", subject, Version.Path);
+        }
+    }
+
+    public override async Task<string> VersionAsync(OperationScope scope) => $"{(await RollbackAsync(scope)).Target}";
+
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var (newest, target) = await RollbackAsync(scope);
+        return [$"Kubernetes: {newest} -> {target}"];
+    }
+
+    public override Task<string?> MissedAsync(OperationScope scope)
+    {
+        var isBack = scope.Get<ClusterSecrets>().FindUpgrade(scope.Cluster) is { Phase: UpgradePhase.RolledBack };
+        return Task.FromResult(isBack ? null : $"cluster '{scope.Cluster}' is not rolled back");
+    }
+
+    public override async Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form)
+    {
+        var plan = await base.PlanAsync(scope, form);
+        var rollback = await RollbackAsync(new(scope.Services, plan.Input, scope.CancellationToken));
+        List<string> effects = [];
+        if (rollback.NeedsProof)
+            effects.Add($"An API server of {rollback.Target} first reads a copy of the data. If anything would be lost, nothing changes.");
+        effects.Add($"After a backup, the control plane goes from {rollback.Newest} back to {rollback.Target}, one master at a time.");
+        effects.Add(rollback.ChangesNodes ? "Nodes with another version are drained, and go back too." : "No node is drained.");
+        return plan with { Effects = effects };
+    }
+
+    private static async Task<Rollback> RollbackAsync(OperationScope scope) => Rollback.Of(
+        await scope.KnownAsync(), await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken),
+        scope.Get<ClusterSecrets>().FindUpgrade(scope.Cluster), scope.Input.Text(Version));
+}

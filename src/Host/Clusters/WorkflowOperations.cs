@@ -1,0 +1,64 @@
+using Masterplan.Host.Clusters.Operations;
+
+namespace Masterplan.Host.Clusters;
+
+/// <summary>Starts the operations that workflows ask for, with the rights of an operator.</summary>
+internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowInstances instances, AuditLog audit) : IOperations
+{
+    public async Task<OperationStart> StartAsync(OperationRequest request, CancellationToken cancellationToken)
+    {
+        if ((await instances.ListAsync(new() { IdempotencyKey = request.Key }, cancellationToken)).Items is [var known])
+            return new(known.Id);
+        var operation = Operation.Find(request.Operation) ?? throw new ConfigurationException("The step", "operation",
+            $"'{request.Operation}' is no operation; use one of {string.Join(", ", Operation.Ids)}.");
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken)
+            ?? throw new ConfigurationException("The step", "operation", $"No version of '{operation.Id}' is published.");
+        var content = (JsonObject)request.Inputs.DeepClone();
+        content[RunInput.ClusterName] = request.Cluster;
+        var input = RunInputReader.Read(operation, published.Document["inputs"] as JsonArray, content);
+        try
+        {
+            return new(await StartAsync(request, input, cancellationToken));
+        }
+        catch (AlreadyRunningException busy)
+        {
+            return new(null, busy.Message);
+        }
+    }
+
+    public async Task<OperationResult> ReadAsync(string run, CancellationToken cancellationToken)
+    {
+        var isOver = (await instances.GetAsync(run, cancellationToken)).FinishedAt is not null;
+        if (!isOver && !(await instances.OpenIncidentsAsync(cancellationToken)).Any(incident => incident.RootInstanceId == run))
+            return new(IsOver: false, IsSuspended: false, "");
+
+        var history = services.GetRequiredService<IRunHistory>();
+        var detail = RunDetail.Of(await RunDetail.ReadTreeAsync(history, run, cancellationToken), changes: []);
+        var incident = detail.Open.FirstOrDefault() ?? (detail.Incidents.Count > 0 ? detail.Incidents[^1] : null);
+        var failure = incident is null ? $"Run '{run}' has ended as {detail.Run.Status}."
+            : $"Step '{incident.DisplayName}' failed: {incident.Message}";
+        return new(isOver, !isOver, detail.Run.Status == "succeeded" ? "" : detail.Missed ?? failure);
+    }
+
+    private async Task<string> StartAsync(OperationRequest request, RunInput input, CancellationToken cancellationToken)
+    {
+        var runs = services.GetRequiredService<ClusterRuns>();
+        await runs.CheckAsync(request.Operation, input, isAdmin: false, cancellationToken);
+        var entry = new AuditEntry
+        {
+            At = audit.Now, Who = request.Caller, What = $"Start '{request.Operation}'", Cluster = request.Cluster, Outcome = "failed",
+        };
+        var intent = await audit.BeginAsync(entry);
+        try
+        {
+            var start = new StartRequest(request.Operation) { Input = input.Values, IdempotencyKey = request.Key };
+            entry = entry with { Run = await runs.StartAsync(start, cancellationToken), Outcome = "done" };
+            return entry.Run;
+        }
+        finally
+        {
+            await audit.AddAsync(entry, intent);
+        }
+    }
+}
