@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
@@ -30,6 +31,8 @@ public static class ClusterServices
         .AddSingleton<EtcdBackups>()
         .AddSingleton<BackupCopies>()
         .AddSingleton<CopyFailures>()
+        .AddSingleton<DrillReports>()
+        .AddSingleton<CopyPlaces>()
         .AddSingleton<NotificationChannels>()
         .AddSingleton<Notifier>()
         .AddSingleton<RepairRecords>()

@@ -126,6 +126,8 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await database.Documents.Where(row => row.Name.StartsWith(due)).ExecuteDeleteAsync(cancellationToken);
         var repairs = RepairsOf(cluster);
         await database.Documents.Where(row => row.Name.StartsWith(repairs)).ExecuteDeleteAsync(cancellationToken);
+        var drills = DrillsOf(cluster);
+        await database.Documents.Where(row => row.Name.StartsWith(drills)).ExecuteDeleteAsync(cancellationToken);
         await database.Backups.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await CopyFailures.ClearAsync(database, cluster, cancellationToken);
         await database.Clusters.Where(row => row.Name == cluster).ExecuteDeleteAsync(cancellationToken);
@@ -133,6 +135,9 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 
     /// <summary>The folder of the documents about a cluster's repairs.</summary>
     internal static string RepairsOf(string cluster) => $"clusters/{cluster}/repairs/";
+
+    /// <summary>The folder of the documents about a cluster's drills and dress rehearsals.</summary>
+    internal static string DrillsOf(string cluster) => $"clusters/{cluster}/drills/";
 
     internal static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
 }

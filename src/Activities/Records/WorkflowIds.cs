@@ -4,6 +4,8 @@ namespace Masterplan.Activities.Records;
 public static class WorkflowIds
 {
     public const string Backup = "cluster-backup";
+    public const string DressRehearsal = "upgrade-rehearsal";
+    public const string Drill = "backup-drill";
     public const string Maintenance = "os-maintenance";
     public const string NodeReboot = "node-reboot";
     public const string Renewal = "certificate-renewal";

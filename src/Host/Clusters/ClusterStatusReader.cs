@@ -1,10 +1,12 @@
+using Masterplan.Activities.Drills;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters;
 
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
-    ActiveRuns runs, ClusterObservations observer, CopyFailures copyFailures, ClusterSecrets secrets, TimeProvider clock)
+    ActiveRuns runs, ClusterObservations observer, CopyFailures copyFailures, ClusterSecrets secrets, DrillReports drills,
+    TimeProvider clock)
 {
     public async Task<ClusterObservation> LookAsync(string cluster, CancellationToken cancellationToken) =>
         await observer.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
@@ -39,6 +41,7 @@ internal sealed class ClusterStatusReader(
             Backup = Describe(plan, row.CreatedAt, await backups.NewestAsync(cluster, cancellationToken)) with
             {
                 CopyFailure = plan.Spec.Backup.Bucket.Length == 0 ? null : await copyFailures.FindAsync(cluster, cancellationToken),
+                Drills = DrillView.Of(await drills.ListAsync(cluster, cancellationToken)),
             },
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
             Runs = await runs.LinesAsync(cluster, cancellationToken),
@@ -218,6 +221,8 @@ internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int Eve
 
     /// <summary>Null unless the last copy to the bucket failed.</summary>
     public CopyFailure? CopyFailure { get; init; }
+
+    public DrillView Drills { get; init; } = DrillView.None;
 
     public bool IsLate => OverdueHours > Tolerance;
 

@@ -10,14 +10,15 @@ internal static class BackupCommand
         "Fetch a backup from a bucket, such as https://sos-ch-gva-2.exo.io/my-backups; take none. A new machine needs only the bucket's "
             + "key and the key ring.");
 
-    private static readonly Option<string> Backup = InputOption.Option<string>(RestoreOperation.Backup);
+    private static readonly Option<string> Backup = InputOption.Option<string>(DrillOperation.Backup);
 
     public static OtherUse Use() => new(Operation.Of<BackupOperation>(), [List, Fetch, Backup], TryRun)
     {
         Validate = result =>
         {
-            if (result.GetResult(Backup) is { Implicit: false } && result.GetResult(Fetch) is null)
-                result.AddError("--backup belongs to --fetch: it names the backup to fetch.");
+            var verifies = result.GetValue<bool>(Operation.Of<DrillOperation>().Switch);
+            if (result.GetResult(Backup) is { Implicit: false } && result.GetResult(Fetch) is null && !verifies)
+                result.AddError("--backup belongs to --fetch or --verify: it names the backup to fetch or to verify.");
         },
     };
 

@@ -77,6 +77,10 @@ internal static class ClusterStatusText
         Console.WriteLine($"Backups: {backup.Describe()}.{advice}");
         if (backup.DescribeCopyFailure() is { } failure)
             Console.WriteLine($"Attention: {failure}");
+        if (backup.Last is not null)
+            Console.WriteLine(backup.Drills.DescribeProof(status.Cluster));
+        if (backup.Drills.DescribeFailure() is { } drill)
+            Console.WriteLine($"Attention: {drill}");
     }
 
     private static string Reboots(PendingReboots reboots, ClusterStatus status)

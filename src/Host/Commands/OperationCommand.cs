@@ -29,7 +29,7 @@ internal sealed class OperationCommand
             symbols.Add(CommonOptions.Yes);
         symbols.Add(CommonOptions.Webhook);
 
-        var command = CommonOptions.Create(name, _other?.Summary ?? _starts[0].Operation.Summary, symbols);
+        var command = CommonOptions.Create(name, _other?.Summary ?? _starts[0].Operation.Summary, [.. symbols.Distinct()]);
         command.Validators.Add(Validate);
         return command.WithRehearsal().Running(RunAsync);
     }
@@ -40,10 +40,18 @@ internal sealed class OperationCommand
         var chosen = switched.FindAll(start => result.GetValue(start.Switch!));
         if (chosen.Count > 1)
             result.AddError($"{string.Join(" and ", chosen.Select(start => start.Switch!.Name))} are runs of their own; name one.");
+        var plain = _starts.Find(start => start.Switch is null);
+        List<Symbol> ofPlain = plain is null ? [] : [.. plain.Symbols, .. _other?.Options ?? []];
         foreach (var start in switched.Except(chosen))
         {
-            foreach (var input in start.Inputs.Where(input => input.IsGiven(result)))
+            foreach (var input in start.Inputs.Where(input => input.IsGiven(result) && !ofPlain.Contains(input.Symbol)))
                 result.AddError($"{input.Symbol.Name} belongs to {start.Switch!.Name}; name both.");
+        }
+
+        if (chosen is [var one])
+        {
+            foreach (var option in ofPlain.Except(one.Symbols).OfType<Option>().Where(own => result.GetResult(own) is { Implicit: false }))
+                result.AddError($"{option.Name} does not go with {one.Switch!.Name}; name one.");
         }
 
         _other?.Validate?.Invoke(result);

@@ -68,6 +68,7 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
             incident.Id, step = incident.DisplayName, incident.Message, remedy = IncidentRemedy.Of(incident, summary.Cluster),
         }),
         warnings = summary.Warnings,
+        report = summary.Report,
         next = summary.Next,
         exitCode = summary.ExitCode,
     });

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Drills;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Composition;
@@ -12,8 +13,13 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     private static bool MayHoldLocks(WorkflowInstance instance) =>
         instance.ParentInstanceId is null || (instance.CorrelationId is not null && RunConflicts.Workflows.Contains(instance.DefinitionId));
 
-    public Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken) =>
-        MayHoldLocks(instance) ? Cleanup.CleanAsync(instance.Id, cancellationToken) : Task.CompletedTask;
+    public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
+    {
+        if (!MayHoldLocks(instance))
+            return;
+        await services.GetRequiredService<CopyPlaces>().CleanAsync(instance.Id, cancellationToken);
+        await Cleanup.CleanAsync(instance.Id, cancellationToken);
+    }
 
     public async Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
@@ -35,6 +41,6 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     {
         var input = RunInput.Of(instance);
         input.Values[RunInput.ClusterName] = instance.CorrelationId ?? "";
-        return new(services, input, cancellationToken);
+        return new(services, input, cancellationToken) { Run = instance.Id };
     }
 }

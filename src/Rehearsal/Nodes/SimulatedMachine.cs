@@ -95,6 +95,7 @@ public sealed class SimulatedMachine : IDisposable
     public void Resume()
     {
         World.Network.Join(this);
+        Commands.Transients.Sweep();
         if (State.Phase == MachineState.Phases.Booting)
             _booting = Boot(BootTime() - World.Pace.ToSimulated(World.Now - State.BootBegan), _power.Token);
         else if (State.Phase == MachineState.Phases.Up)
@@ -207,6 +208,7 @@ public sealed class SimulatedMachine : IDisposable
     {
         Disk.Delete("/run");
         Disk.MakeFolder("/run");
+        Commands.Transients.Sweep();
         Disk.WriteText("/run/systemd/resolve/resolv.conf", "nameserver 127.0.0.53\n");
         State.Change(s =>
         {

@@ -45,6 +45,25 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
         return (backup.Id, isNew);
     }
 
+    /// <summary>Whether the bucket has a complete copy. Throws if its manifest cannot be read.</summary>
+    internal async Task<bool> HasAsync(Bucket bucket, EtcdBackup backup, CancellationToken cancellationToken)
+    {
+        var names = await bucket.ListAsync($"{EtcdBackups.FolderOf(backup.Cluster, backup.Id)}/", cancellationToken);
+        if (names.FirstOrDefault(IsManifest) is not { } name)
+            return false;
+        var subject = $"Backup '{backup.Id}' in bucket '{bucket}'";
+        var manifest = BackupManifest.Read(await ReadAsync(bucket, name, cancellationToken), subject);
+        if (manifest.Parts.Except(names).FirstOrDefault() is { } missing)
+            throw new SecretException($"{subject} is damaged: '{missing}' is missing.");
+        return true;
+    }
+
+    internal async Task<byte[]> ReadPartAsync(Bucket bucket, EtcdBackup backup, EtcdCluster etcd, int part, CancellationToken token)
+    {
+        var name = EtcdBackups.NameOf(backup.Cluster, backup.Id, etcd, part);
+        return EtcdBackups.Unpack(name, await ReadAsync(bucket, name, token));
+    }
+
     /// <summary>Ids begin with their time. One from the future was dated by a wrong clock and may be of any age.</summary>
     internal static IEnumerable<string> NewestFirst(IEnumerable<string> ids, DateTimeOffset now)
     {

@@ -66,15 +66,25 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     public byte[] Read(EtcdBackup backup, EtcdCluster etcd, int part)
     {
         var name = NameOf(backup.Cluster, backup.Id, etcd, part);
-        using var compressed = new MemoryStream(
-            secrets.Read(name)
-                ?? throw new SecretException(
-                    $"Part {part} of the {etcd.Id}-etcd snapshot of backup '{backup.Id}' is missing: there is no "
-                        + $"secret '{name}'. Restore another backup: `masterplan backup {backup.Cluster} --list`."));
-        using var stream = new BrotliStream(compressed, CompressionMode.Decompress);
-        using var content = new MemoryStream();
-        stream.CopyTo(content);
-        return content.ToArray();
+        var compressed = secrets.Read(name)
+            ?? throw new SecretException($"Part {part} of the {etcd.Id}-etcd snapshot of backup '{backup.Id}' is missing: there is no "
+                + $"secret '{name}'. Restore another backup: `masterplan backup {backup.Cluster} --list`.");
+        return Unpack(name, compressed);
+    }
+
+    internal static byte[] Unpack(string name, byte[] compressed)
+    {
+        try
+        {
+            using var stream = new BrotliStream(new MemoryStream(compressed), CompressionMode.Decompress);
+            using var content = new MemoryStream(PartLength);
+            stream.CopyTo(content);
+            return content.Length == content.Capacity ? content.GetBuffer() : content.ToArray();
+        }
+        catch (InvalidOperationException exception)
+        {
+            throw new SecretException($"'{name}' is damaged: it cannot be decompressed. Use another backup.", exception);
+        }
     }
 
     public async Task CompleteAsync(string cluster, string id, IReadOnlyList<EtcdSnapshot> snapshots,
@@ -126,7 +136,7 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
 
     internal static string FolderOf(string cluster, string id) => $"clusters/{cluster}/backups/{id}";
 
-    private static string NameOf(string cluster, string id, EtcdCluster etcd, int part) => $"{FolderOf(cluster, id)}/{etcd.Id}/{part:d6}";
+    internal static string NameOf(string cluster, string id, EtcdCluster etcd, int part) => $"{FolderOf(cluster, id)}/{etcd.Id}/{part:d6}";
 }
 
 public sealed record EtcdBackup(string Cluster, string Id, string Run, DateTimeOffset TakenAt, string Version, bool IsBeforeRestore,

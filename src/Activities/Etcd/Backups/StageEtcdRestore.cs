@@ -27,7 +27,8 @@ public sealed class StageEtcdRestore : ClusterActivity
             {
                 if (await data.IsStagedAsync())
                     continue;
-                await CarryAsync(backups, backup, node, data.Etcd, scope.CancellationToken);
+                await SnapshotRestore.CarryAsync(backup, data.Etcd, part => Task.FromResult(backups.Read(backup, data.Etcd, part)), node,
+                    data.Etcd.SnapshotFile, scope.CancellationToken);
                 await node.MustRunAsync(scope.CancellationToken, "rm", "-rf", data.Fresh);
                 await node.MustRunAsync(await CommandAsync(scope, backup, node, data, revision), scope.CancellationToken);
                 await data.MarkStagedAsync();
@@ -38,35 +39,14 @@ public sealed class StageEtcdRestore : ClusterActivity
         });
     }
 
-    private static async Task CarryAsync(EtcdBackups backups, EtcdBackup backup, INode node, EtcdCluster etcd,
-        CancellationToken cancellationToken)
-    {
-        var (file, snapshot) = (etcd.SnapshotFile, backup.Of(etcd));
-        await node.DeleteAsync([file], cancellationToken);
-        for (var (at, part) = (0L, 0); at < snapshot.Size; at += EtcdBackups.PartLength, part++)
-            await node.WriteAsync(file, at, backups.Read(backup, etcd, part), cancellationToken);
-        if ((await node.InspectAsync([file], cancellationToken)).GetValueOrDefault(file)?.Sha256 is var found && found != snapshot.Sha256)
-            throw new EtcdException(
-                $"The {etcd.Id}-etcd snapshot of "
-                    + $"backup '{backup.Id}' arrived damaged "
-                    + $"on '{node.Name}': expected SHA-256 {snapshot.Sha256}, found {found ?? "no file"}. If this repeats, restore another "
-                    + $"backup: `masterplan backup {backup.Cluster} --list`", isTransient: true);
-    }
-
     private static async Task<NodeCommand> CommandAsync(ClusterScope scope, EtcdBackup backup, INode node, RestoredData data, long revision)
     {
         var (etcd, masters) = (data.Etcd, await scope.MasterAddressesAsync());
-        return new(
-            $"{NodePaths.Binaries}/etcdutl", "snapshot", "restore", etcd.SnapshotFile,
-            $"--data-dir={data.Fresh}",
-            $"--name={node.Name}",
-            $"--initial-cluster={string.Join(',', masters.Select(master => $"{master.Key}={etcd.PeerUrl(master.Value)}"))}",
-            $"--initial-cluster-token={scope.Cluster}-{etcd.Id}-{scope.Run}",
-            $"--initial-advertise-peer-urls={etcd.PeerUrl(await scope.AddressAsync(node.Name))}",
-            $"--bump-revision={Math.Max(1, revision - backup.Of(etcd).Revision)}",
-            "--mark-compacted")
-        {
-            Limit = NodeLimits.Download,
-        };
+        var member = new RestoredMember(
+            node.Name,
+            etcd.PeerUrl(await scope.AddressAsync(node.Name)),
+            string.Join(',', masters.Select(master => $"{master.Key}={etcd.PeerUrl(master.Value)}")),
+            $"{scope.Cluster}-{etcd.Id}-{scope.Run}");
+        return SnapshotRestore.Command(etcd.SnapshotFile, data.Fresh, member, Math.Max(1, revision - backup.Of(etcd).Revision));
     }
 }

@@ -64,7 +64,7 @@ internal static class ControlPlaneFiles
     private static string Entry(EncryptionKey key) =>
         $"      - name: {YamlText.Scalar(key.Name)}\n        secret: {YamlText.Scalar(key.Secret)}";
 
-    private static string EncryptionConfiguration(IReadOnlyList<EncryptionKey> keys) =>
+    public static string EncryptionConfiguration(IReadOnlyList<EncryptionKey> keys) =>
         $$"""
         apiVersion: apiserver.config.k8s.io/v1
         kind: EncryptionConfiguration

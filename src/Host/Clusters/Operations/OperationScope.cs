@@ -11,6 +11,9 @@ internal sealed class OperationScope(IServiceProvider services, RunInput input, 
 
     public CancellationToken CancellationToken { get; } = cancellationToken;
 
+    /// <summary>The run whose postcondition is checked. Empty before a start.</summary>
+    public string Run { get; init; } = "";
+
     public string Cluster => Input.Cluster;
 
     public ClusterRegistry Registry => Get<ClusterRegistry>();

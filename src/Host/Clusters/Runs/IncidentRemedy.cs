@@ -46,6 +46,7 @@ internal static class IncidentRemedy
     {
         [nameof(Activities.Applications.ApplicationFailedException)] = Applications,
         [nameof(ConfigurationException)] = Spec,
+        [nameof(Activities.Drills.DrillException)] = "Change or delete the objects that the message names, or remove its other cause.",
         [nameof(ExoscaleException)] = Cloud,
         [nameof(NodeException)] = $"Repair the node as the message says. `masterplan ssh-key {Name}` prints the key of the user core.",
         [nameof(EtcdException)] = $"Repair etcd as the message says. `masterplan status {Name}` shows its members.",
@@ -89,6 +90,7 @@ internal static class IncidentRemedy
     {
         ["Applications"] = Applications,
         ["Cloud"] = Cloud,
+        ["Drills"] = "A master needs free memory and disk for the copy, and must reach the registry of the API server's image.",
         ["Etcd"] = Members,
         ["Kubernetes"] = Api,
         ["Nodes"] = Machines,

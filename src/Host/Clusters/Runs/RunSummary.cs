@@ -1,3 +1,4 @@
+using Masterplan.Activities.Drills;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Runs;
@@ -16,6 +17,9 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
             Blocked = detail.Blocked,
             Missed = detail.Missed,
             Warnings = detail.Warnings,
+            Report = Operation.Find(run.DefinitionId) is ReportingOperation reporting
+                ? await reporting.ReportAsync(services.GetRequiredService<DrillReports>(), run.CorrelationId ?? "", id, cancellationToken)
+                : null,
             Webhook = await webhooks.SettleAsync(id, cancellationToken),
         };
     }
@@ -49,6 +53,9 @@ internal sealed record RunSummary(
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>Of the cluster's last drill or dress rehearsal; null for other runs.</summary>
+    public DrillReport? Report { get; init; }
+
     /// <summary>Null for the data folder's host.</summary>
     [JsonIgnore]
     public Uri? Server { get; init; }
@@ -59,6 +66,7 @@ internal sealed record RunSummary(
         "succeeded" => ExitCodes.Success,
         "suspended" => ExitCodes.Suspended,
         "cancelled" => ExitCodes.Cancelled,
+        _ when Definition == WorkflowIds.DressRehearsal && Report is { Error: null, Findings.Count: > 0 } => ExitCodes.Differs,
         _ => ExitCodes.Failed,
     };
 

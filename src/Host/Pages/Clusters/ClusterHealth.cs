@@ -80,6 +80,8 @@ internal static class ClusterHealth
             yield return (Status.Warn("Backups are overdue"), $"The next was due {overdue} ago.");
         if (cluster.Backup.DescribeCopyFailure() is { } failure)
             yield return (Status.Bad("Backups are not copied to the bucket"), failure);
+        if (cluster.Backup.Drills.DescribeFailure() is { } drill)
+            yield return (Status.Bad("A backup failed its drill"), drill);
         foreach (var machine in cluster.UnknownMachines)
             yield return (Status.Warn("An unknown instance has the cluster's label"), machine);
         foreach (var warning in cluster.Warnings)

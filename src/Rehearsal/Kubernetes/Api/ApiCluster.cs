@@ -35,6 +35,9 @@ public sealed class ApiCluster
 
     public ConcurrentDictionary<string, KubeletSession> Kubelets { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>False for the copy of a drill.</summary>
+    internal bool HasControllers { get; init; } = true;
+
     public Func<string, bool> IsKubeletAlive { get; init; }
 
     /// <summary>API servers start together, and the table would call the constructor for each. Controllers would then run several
@@ -55,6 +58,7 @@ public sealed class ApiCluster
                 kubelet.Resume();
         }
 
-        Leaders.Notice(change);
+        if (HasControllers)
+            Leaders.Notice(change);
     }
 }

@@ -48,6 +48,9 @@ public sealed record ResourceType(string Group, string Version, string Plural, s
 
     public bool IsCustom { get; init; }
 
+    /// <summary>The first minor version of Kubernetes that serves it.</summary>
+    public int SinceMinor { get; init; }
+
     public bool IsMetrics => Group == "metrics.k8s.io";
 
     public string ApiVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
@@ -63,7 +66,7 @@ public sealed record ResourceType(string Group, string Version, string Plural, s
     public string KeyPrefix(string? scope) => IsNamespaced && scope is { Length: > 0 } ? $"{Prefix}{scope}/" : Prefix;
 }
 
-/// <summary>Columns: group/version, plural, kind, N(amespaced) or C(luster), short names, categories, subresources.</summary>
+/// <summary>Columns: group/version, plural, kind, N(amespaced) or C(luster), short names, categories, subresources, first minor.</summary>
 public static class BuiltIns
 {
     private const string Table = """
@@ -119,6 +122,7 @@ public static class BuiltIns
         flowcontrol.apiserver.k8s.io/v1 flowschemas FlowSchema C - - status
         flowcontrol.apiserver.k8s.io/v1 prioritylevelconfigurations PriorityLevelConfiguration C - - status
         node.k8s.io/v1 runtimeclasses RuntimeClass C - - -
+        storagemigration.k8s.io/v1 storageversionmigrations StorageVersionMigration C - - status 37
         events.k8s.io/v1 events Event N ev - -
         authentication.k8s.io/v1 tokenreviews TokenReview C - virtual -
         authentication.k8s.io/v1 selfsubjectreviews SelfSubjectReview C - virtual -
@@ -140,6 +144,7 @@ public static class BuiltIns
             Categories = words[5] == "virtual" ? [] : List(words[5]),
             IsVirtual = words[5] == "virtual",
             Subresources = List(words[6]),
+            SinceMinor = words.Length > 7 ? int.Parse(words[7]) : 0,
         };
     }
 

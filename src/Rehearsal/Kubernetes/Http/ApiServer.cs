@@ -32,11 +32,21 @@ public sealed class ApiServer(ApiCluster cluster, string machine, string version
     /// <summary>A full etcd accepts only reads and deletions. The server stays ready.</summary>
     public Func<bool> IsStorageFull { get; init; } = () => false;
 
+    /// <summary>Only its own machine reaches it, so no fault of the network strikes.</summary>
+    internal bool IsPrivate { get; init; }
+
+    internal bool CallsWebhooks { get; init; } = true;
+
+    /// <summary>Without the key of its Secrets, it serves everything else, but never gets ready.</summary>
+    internal bool CanDecrypt { get; init; } = true;
+
+    internal int Minor => Emulated.Minor;
+
     /// <summary>Without etcd, nearly every request fails.</summary>
     public bool HasStorage => hasStorage();
 
     /// <summary>A starting server repairs the addresses of Services. Until that succeeds, it serves requests but is not ready.</summary>
-    public bool HasStarted => _hasStarted = _hasStarted || CanStart(cluster);
+    public bool HasStarted => _hasStarted = _hasStarted || !CallsWebhooks || CanStart(cluster);
 
     private static bool CanStart(ApiCluster cluster) =>
         AdmissionWebhooks.Failing(cluster, new("create", "networking.k8s.io", "ipaddresses", "", "", "")) is null;

@@ -1,7 +1,7 @@
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
 /// <summary>Serves the documents per group. Clients that prefer the aggregated one accept them as well.</summary>
-public sealed class DiscoveryDocuments(Catalogue types)
+public sealed class DiscoveryDocuments(Catalogue types, Func<int> minor)
 {
     private static readonly string[] Verbs = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
@@ -15,11 +15,13 @@ public sealed class DiscoveryDocuments(Catalogue types)
         _ => throw ApiException.UnknownResource(),
     };
 
-    private IEnumerable<IGrouping<string, ResourceType>> Groups() => types.All.Where(t => t.Group.Length > 0).GroupBy(t => t.Group);
+    private IEnumerable<ResourceType> Served => types.All.Where(t => t.SinceMinor <= minor());
+
+    private IEnumerable<IGrouping<string, ResourceType>> Groups() => Served.Where(t => t.Group.Length > 0).GroupBy(t => t.Group);
 
     private JsonObject Resources(string group, string version)
     {
-        var served = types.All.Where(t => t.Group == group && t.Version == version).ToList();
+        var served = Served.Where(t => t.Group == group && t.Version == version).ToList();
         if (served.Count == 0)
             throw ApiException.UnknownResource();
         return Json.Of(("kind", "APIResourceList"), ("apiVersion", "v1"), ("groupVersion", served[0].ApiVersion),

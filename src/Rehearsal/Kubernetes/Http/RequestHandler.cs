@@ -5,14 +5,14 @@ public sealed class RequestHandler(ApiServer server)
     private const string RepairCheck = "poststarthook/start-service-ip-repair-controllers";
 
     private readonly ResourceHandler _resources = new(server);
-    private readonly DiscoveryDocuments _discovery = new(server.Cluster.Types);
+    private readonly DiscoveryDocuments _discovery = new(server.Cluster.Types, () => server.Minor);
     private readonly OpenApiDocuments _openApi = new(server.Cluster.Types);
 
     public async Task Handle(HttpContext context)
     {
         try
         {
-            if (await InjectsFault(context))
+            if (!server.IsPrivate && await InjectsFault(context))
                 return;
             var certificate = context.Connection.ClientCertificate;
             var path = context.Request.Path.Value ?? "/";
@@ -28,7 +28,7 @@ public sealed class RequestHandler(ApiServer server)
                 throw new ApiException(500, "InternalError", "etcdserver: request timed out");
             else if (info.Verb is "create" or "update" or "patch" && server.IsStorageFull())
                 throw new ApiException(500, "InternalError", EtcdSpace.Exceeded);
-            else if (AdmissionWebhooks.Failing(server.Cluster, access) is { } webhook)
+            else if (server.CallsWebhooks && AdmissionWebhooks.Failing(server.Cluster, access) is { } webhook)
                 throw new ApiException(500, "InternalError",
                     $"Internal error occurred: failed calling webhook \"{webhook}\": failed to call webhook: no backend answers");
             else
@@ -107,7 +107,13 @@ public sealed class RequestHandler(ApiServer server)
 
     private Task Health(HttpContext context, string path)
     {
-        var failed = !server.HasStorage ? "etcd" : !server.HasStarted ? RepairCheck : null;
+        var failed = server switch
+        {
+            { HasStorage: false } => "etcd",
+            { HasStarted: false } => RepairCheck,
+            { CanDecrypt: false } when server.Cluster.Objects.List("secrets").Any() => "informer-sync",
+            _ => null,
+        };
         var ready = failed is null;
         var verbose = context.Request.Query.ContainsKey("verbose") || !ready;
         var name = path.TrimStart('/').Split('/')[0];

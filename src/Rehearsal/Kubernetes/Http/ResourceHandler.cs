@@ -11,8 +11,11 @@ public sealed class ResourceHandler(ApiServer server)
 
     public async Task Serve(HttpContext context, RequestInfo info, UserInfo user)
     {
-        var type = info.Type(Cluster.Types) ?? throw ApiException.UnknownResource();
+        if (info.Type(Cluster.Types) is not { } type || type.SinceMinor > server.Minor)
+            throw ApiException.UnknownResource();
         var scope = type.IsNamespaced ? info.Scope : "";
+        if (!server.CanDecrypt && type.GroupResource == "secrets")
+            throw new ApiException(500, "InternalError", "Internal error occurred: output array was not large enough for encryption");
         if (type.IsMetrics)
             await RequestHandler.Write(context, 200, Metrics.Answer(Cluster, type, info, context.Request.Query));
         else if (type.IsVirtual)
@@ -71,7 +74,18 @@ public sealed class ResourceHandler(ApiServer server)
             return;
         }
 
+        if (int.TryParse(context.Request.Query["limit"], out var limit) && limit > 0)
+            items = Page(items, limit, context.Request.Query["continue"].ToString(), metadata);
         await RequestHandler.Write(context, 200, new { kind = type.Kind + "List", apiVersion = type.ApiVersion, metadata, items });
+    }
+
+    /// <summary>The token is the last name of the page before. Later pages show changes, which a real list does not.</summary>
+    private static List<JsonObject> Page(List<JsonObject> items, int limit, string after, JsonObject metadata)
+    {
+        var rest = items.FindAll(item => string.CompareOrdinal($"{item.Namespace()}/{item.Name()}", after) > 0);
+        if (rest.Count > limit)
+            metadata["continue"] = $"{rest[limit - 1].Namespace()}/{rest[limit - 1].Name()}";
+        return [.. rest.Take(limit)];
     }
 
     private IEnumerable<JsonObject> Query(HttpContext context, ResourceType type, string scope)

@@ -5,12 +5,16 @@ namespace Masterplan.Rehearsal.Nodes.Commands;
 /// <summary>The commands that activities run, without a shell. All others are unknown to a simulated node.</summary>
 public sealed class CommandTable
 {
+    /// <summary>By the system and the control plane of a small cluster.</summary>
+    private const long UsedMemory = 1L << 30;
+
     private readonly SimulatedMachine _machine;
     private readonly Dictionary<string, Func<Invocation, Task<CommandResult>>> _programs = new(StringComparer.Ordinal);
 
     public CommandTable(SimulatedMachine machine)
     {
         _machine = machine;
+        Transients = new(machine);
         new FileCommands(machine.Disk, machine.Artifacts).AddTo(_programs);
         _programs["true"] = _ => Task.FromResult(Ok());
         _programs["journalctl"] = invocation => Task.FromResult(ReadJournal(invocation));
@@ -20,7 +24,11 @@ public sealed class CommandTable
         _programs["iptables"] = invocation => Task.FromResult(invocation.Has("--jump") ? Ok() : Fail(2, "iptables: no rule given"));
         _programs["curl"] = invocation => Task.FromResult(AskWebhook(invocation));
         _programs["ss"] = _ => Task.FromResult(ListPorts());
+        _programs["df"] = invocation => Task.FromResult(ShowFreeDisk(invocation));
         _programs["systemctl"] = new SystemctlCommand(machine).Run;
+        _programs["systemd-run"] = Transients.Run;
+        _programs["nsenter"] = Transients.Enter;
+        _programs["unshare"] = invocation => Task.FromResult(Transients.Extract(invocation));
         _programs["flock"] = RunLocked;
         _programs["helm"] = new HelmCommand(machine).Run;
         _programs["sysctl"] = invocation => Task.FromResult(new KernelCommands(machine).Sysctl(invocation));
@@ -30,6 +38,8 @@ public sealed class CommandTable
         _programs["etcdctl"] = new EtcdctlCommand(machine).Run;
         _programs["etcdutl"] = new EtcdutlCommand(machine).Run;
     }
+
+    internal TransientUnits Transients { get; }
 
     public static CommandResult Ok(string output = "") => new(0, output, "");
 
@@ -48,6 +58,8 @@ public sealed class CommandTable
                 return Ok(name == "kubelet" ? $"Kubernetes v{version}\n" : $"{name} version {version}\n");
             if (name.StartsWith("kubelet", StringComparison.Ordinal) && _machine.Artifacts.VersionOf(argv[0]) is { } ofKubelet)
                 _ = new KubeletOptions(StartOf("kubelet", argv[1..], ofKubelet));
+            if (argv is ["cat", "/proc/meminfo"])
+                return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
             if (_programs.TryGetValue(name, out var program))
                 return await program(new Invocation(argv[1..], input, cancellationToken));
             return argv[0].StartsWith('/') && _machine.Disk.IsFile(argv[0]) ? Ok() : Fail(127, $"{argv[0]}: command not found");
@@ -115,6 +127,11 @@ public sealed class CommandTable
         var index = _machine.Addresses.ToList().IndexOf(address);
         return Ok(index < 0 ? "" : $"{index + 2}: eth{index}    inet {address}/22 scope global dynamic eth{index}\n");
     }
+
+    /// <summary>The system and the images take 5 GiB.</summary>
+    private CommandResult ShowFreeDisk(Invocation invocation) => invocation.Arguments is ["--block-size=1", "--output=avail", _]
+        ? Ok($"Avail\n{(_machine.Hardware.DiskGib - 5L) << 30}\n")
+        : Fail(1, "df: a simulated node knows only 'df --block-size=1 --output=avail PATH'");
 
     private static CommandResult AskWebhook(Invocation invocation) =>
         invocation.Arguments is [.., "--url", var url] && AdmissionWebhooks.Answers(url) ? Ok() : Fail(7, "curl: (7) Failed to connect");

@@ -155,7 +155,8 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
 
     private CommandResult Snapshot(EtcdMember member, string file)
     {
-        var text = new StringBuilder($"etcd-snapshot {member.Cluster!.Keys.Revision}\n");
+        var secretsKey = SecretsKeys.In(machine.Disk.ReadText("/etc/kubernetes/encryption.yaml") ?? "").FirstOrDefault();
+        var text = new StringBuilder($"etcd-snapshot {member.Cluster!.Keys.Revision} {secretsKey}\n");
         foreach (var key in member.Cluster.Keys.WithPrefix(""))
             text.Append(Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Key))).Append(' ').Append(Convert.ToBase64String(key.Value))
                 .Append('\n');

@@ -42,6 +42,7 @@ public sealed class EtcdutlCommand(SimulatedMachine machine)
             return true;
         });
         EtcdNetwork.Mark(machine, folder, cluster.Id);
+        machine.Disk.WriteText(SecretsKeys.FileOf(folder), lines[0].Split(' ').ElementAtOrDefault(2) ?? "", "0600");
         return Ok();
     }
 

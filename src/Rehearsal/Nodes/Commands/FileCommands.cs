@@ -9,6 +9,9 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
     {
         Add("cat", i => Each(i, "cat", disk.ReadText));
         Add("sha512sum", i => Each(i, "sha512sum", HashLine));
+        Add("tail", i => i.Arguments is ["-n", "1", var file]
+            ? Each(i with { Arguments = [file] }, "tail", path => disk.ReadText(path)?.TrimEnd('\n').Split('\n')[^1])
+            : Fail(1, "tail: a simulated node knows only 'tail -n 1 FILE'"));
         Add("ls", List);
         Add("find", Find);
         Add("test", Test);

@@ -20,7 +20,8 @@ public sealed class SystemctlCommand(SimulatedMachine machine)
             "start" => await Start(units, invocation, stopsFirst: false),
             "stop" or "kill" => await Stop(units),
             "restart" => await Start(units, invocation, stopsFirst: true),
-            "is-active" => Answer(units.Select(u => machine.Units.Get(u).ActiveState), ["active"], otherwise: 3),
+            "show" => machine.Commands.Transients.Show(invocation.Arguments),
+            "is-active" => Answer(units.Select(ActiveState), ["active"], otherwise: 3),
             "is-enabled" => Answer(units.Select(FileState), ["enabled", "static"], otherwise: 1),
             var verb => Fail(1, $"Unknown command verb '{verb}'."),
         };
@@ -31,6 +32,8 @@ public sealed class SystemctlCommand(SimulatedMachine machine)
         var all = states.ToList();
         return new CommandResult(all.Exists(good.Contains) ? 0 : otherwise, string.Concat(all.Select(s => s + "\n")), "");
     }
+
+    private string ActiveState(string unit) => machine.Commands.Transients.IsActive(unit) ? "active" : machine.Units.Get(unit).ActiveState;
 
     private CommandResult Reboot()
     {
@@ -91,6 +94,7 @@ public sealed class SystemctlCommand(SimulatedMachine machine)
 
     private async Task<CommandResult> Stop(List<string> units)
     {
+        await Task.WhenAll(units.Select(machine.Commands.Transients.Stop));
         await Task.WhenAll(units.Select(machine.Units.Stop));
         return Ok();
     }

@@ -16,6 +16,18 @@ public sealed class EtcdNetwork(World world)
         }
     }
 
+    /// <summary>For a cluster that no member has joined.</summary>
+    internal void Delete(Guid id)
+    {
+        lock (_gate)
+        {
+            if (_clusters.Remove(id, out var cluster))
+                cluster.Keys.Dispose();
+        }
+
+        Directory.Delete(EtcdCluster.FolderOf(world, id), recursive: true);
+    }
+
     /// <summary>A new cluster starts once a quorum of its initial members runs.</summary>
     public void Join(EtcdMember member)
     {

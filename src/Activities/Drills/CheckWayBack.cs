@@ -1,0 +1,23 @@
+namespace Masterplan.Activities.Drills;
+
+[Activity("Masterplan", "Drills", "Lets the current and an older API server read a fresh snapshot. Fails, naming the objects and "
+    + "fields, if the older one would lose any. The cluster is not changed.", DisplayName = "Check way back")]
+public sealed class CheckWayBack : ClusterActivity
+{
+    [Required]
+    [Input(DisplayName = "Version", Description = "The older Kubernetes version, as v1.36.5.")]
+    public Input<string> TargetVersion { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var version = ClusterCopy.VersionOf(scope.Context.Get(TargetVersion));
+        var pair = await ClusterCopy.CompareAsync(scope, version, ReadingDepth.Fields);
+        if (DrillReport.Shorten(pair.Differences()) is { Count: > 0 } losses)
+            throw new DrillException($"Cluster '{scope.Cluster}' cannot return to {version} without a loss. {string.Join(' ', losses)}");
+
+        foreach (var line in DrillReport.Shorten(pair.Unchecked()))
+            scope.Warn($"Not checked: {line}");
+        scope.Context.JournalData["Objects"] = pair.Other.Readable;
+        return Progress.Done;
+    }
+}

@@ -1,0 +1,56 @@
+namespace Masterplan.Activities.Drills;
+
+/// <summary>Adds to the report of its run. A fault goes into the report too: a suspended drill would prevent a restore.</summary>
+public abstract class DrillActivity : ClusterActivity
+{
+    [Output(DisplayName = "Problems", Description = "What the run has found so far, one problem a line. Empty if there is none.")]
+    public Output<string> Problems { get; set; } = default!;
+
+    private protected abstract DrillKind Kind { get; }
+
+    private protected abstract Task<DrillReport> AddToAsync(DrillReport report, ClusterScope scope);
+
+    protected sealed override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var report = await ReportOfRunAsync(scope.Context, scope.CancellationToken);
+        try
+        {
+            report = await AddToAsync(report, scope);
+        }
+        catch (MasterplanException exception) when (!exception.IsTransient)
+        {
+            report = report with { Error = exception.Message };
+        }
+
+        return await SaveAsync(scope.Context, report, scope.CancellationToken);
+    }
+
+    protected sealed override async Task<Progress> ExpireAsync(
+        ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause, CancellationToken cancellationToken) =>
+        await SaveAsync(context, await ReportOfRunAsync(context, cancellationToken) with { Error = last }, cancellationToken);
+
+    private async Task<DrillReport> ReportOfRunAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var run = ClusterScope.RunOf(context);
+        var last = await context.GetRequiredService<DrillReports>().FindAsync(ClusterOf(context), Kind, cancellationToken);
+        var now = context.GetRequiredService<TimeProvider>().GetUtcNow();
+        // Each drill is complete in itself, and one workflow may hold several.
+        return last?.Run == run && Kind == DrillKind.DressRehearsal ? last : new(run, now);
+    }
+
+    private async Task<Progress> SaveAsync(ActivityExecutionContext context, DrillReport report, CancellationToken cancellationToken)
+    {
+        var reports = context.GetRequiredService<DrillReports>();
+        report = report with { Findings = [.. report.Findings.Distinct()], Unchecked = [.. report.Unchecked.Distinct()] };
+        await reports.SaveAsync(ClusterOf(context), Kind, report, cancellationToken);
+        if (Kind == DrillKind.Drill && report.HasPassed)
+            await reports.SaveAsync(ClusterOf(context), DrillKind.Proof, report, cancellationToken);
+
+        foreach (var line in report.Unchecked)
+            context.AddExecutionLogEntry("Warning", $"Not checked: {line}");
+        var problems = string.Join('\n', report.Problems());
+        context.JournalData["Problems"] = problems;
+        context.Set(Problems, problems);
+        return Progress.Done;
+    }
+}

@@ -1,0 +1,15 @@
+using Masterplan.Activities.Etcd.Backups;
+
+namespace Masterplan.Activities.Drills;
+
+[Activity("Masterplan", "Drills", "Finds the clusters that have a backup, and no conflicting run.", DisplayName = "Find clusters to drill")]
+public sealed class FindClustersToDrill : FindClusters
+{
+    private protected override string Workflow => WorkflowIds.Drill;
+
+    private protected override bool NeedsLock => false;
+
+    protected override async Task<bool> IsDueAsync(
+        ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken) =>
+        await context.GetRequiredService<EtcdBackups>().NewestAsync(plan.Name, cancellationToken) is not null;
+}

@@ -1,0 +1,30 @@
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Drills;
+
+[Activity("Masterplan", "Drills", "Notifies the channels if a cluster's last drill has failed, and when one passes again.",
+    DisplayName = "Report drill")]
+public sealed class ReportDrill : ClusterActivity
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var token = scope.CancellationToken;
+        if (await scope.Service<DrillReports>().FindAsync(scope.Cluster, DrillKind.Drill, token) is not { } report)
+            return Progress.Done;
+
+        var cause = $"drill/{scope.Cluster}";
+        var notifier = scope.Service<Notifier>();
+        if (report.HasPassed)
+        {
+            await notifier.ResolveAsync(cause, token);
+        }
+        else
+        {
+            string[] lines = [.. report.Problems(), $"`masterplan backup {scope.Cluster} --verify` repeats the drill."];
+            var notice = new Notice($"The backup of cluster '{scope.Cluster}' failed its drill", string.Join('\n', lines));
+            await notifier.RaiseAsync(notice with { Cause = cause, Cluster = scope.Cluster, Run = report.Run }, token);
+        }
+
+        return await SendNotifications.SendAsync(scope.Context, token);
+    }
+}
