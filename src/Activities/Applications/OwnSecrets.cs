@@ -10,6 +10,8 @@ internal sealed class OwnSecrets(ClusterScope scope)
 
     public JsonObject Expand(JsonObject node) => SecretReferences.Expand(node, _values)!.AsObject();
 
+    public string Expand(string text) => $"{SecretReferences.Expand(text, _values)}";
+
     /// <summary>Changes with all that the entry installs, its secrets included.</summary>
     public string DigestOf(ApplicationSpec entry)
     {

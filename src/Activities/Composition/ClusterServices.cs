@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd;
@@ -35,6 +36,7 @@ public static class ClusterServices
         .AddSingleton<CopyPlaces>()
         .AddSingleton<NotificationChannels>()
         .AddSingleton<Notifier>()
+        .AddSingleton<ApprovalBook>()
         .AddSingleton<RepairRecords>()
         .AddSingleton<SavedJournals>()
         .AddSingleton<RunCleanup>()

@@ -80,6 +80,11 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
     public async Task<IReadOnlyList<JsonObject>> ItemsAsync(string path, CancellationToken cancellationToken) =>
         [.. ((await GetAsync(path, cancellationToken))?["items"] as JsonArray ?? []).OfType<JsonObject>()];
 
+    /// <summary>Asks a Service through the API server's proxy. The caller reads the answer, whatever its status.</summary>
+    internal Task<HttpResponseMessage> AskServiceAsync(string space, string name, Uri url, CancellationToken cancellationToken) =>
+        http.GetAsync($"/api/v1/namespaces/{space}/services/{url.Scheme}:{name}:{url.Port}/proxy{url.PathAndQuery}",
+            HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+
     public async Task<string> MetricsAsync(CancellationToken cancellationToken = default)
     {
         using var response = await http.GetAsync("/metrics", cancellationToken);

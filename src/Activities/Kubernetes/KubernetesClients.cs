@@ -32,6 +32,8 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
         var trusted = X509Certificate2.CreateFromPem(authority);
         var handler = new SocketsHttpHandler
         {
+            // The answer of a Service comes through the API server, and must not send this client elsewhere.
+            AllowAutoRedirect = false,
             ConnectTimeout = TimeSpan.FromSeconds(5),
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
             SslOptions = new()

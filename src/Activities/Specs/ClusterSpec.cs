@@ -63,6 +63,9 @@ public sealed record ClusterSpec
     [Description("When workers that stay NotReady are repaired. Clusters of earlier releases have it switched off.")]
     public RepairSpec Repair { get; init; } = new();
 
+    [Description("Your own health checks, and how health is judged after an upgrade.")]
+    public HealthSpec Health { get; init; } = new();
+
     [Description("How often both etcd clusters are backed up, and where to.")]
     public BackupSpec Backup { get; init; } = new();
 

@@ -43,6 +43,7 @@ public static class ClusterSpecRules
             .. Marks(spec), .. SignIn(spec), .. TokenIssuers.Faults(spec), .. Windows(spec), .. Backups(spec), .. Images(spec),
             .. ApplicationRules.Faults(spec),
             .. spec.Repair.Faults(),
+            .. HealthRules.Faults(spec),
             .. FirewallRules.Faults(spec), .. SettingsRules.Faults(spec), .. spec.Kubernetes.PodSecurity.Faults()];
 
     internal static bool IsNetwork(string text) => TryParse(text, out _);

@@ -4,9 +4,21 @@ namespace Masterplan.Activities.Specs;
 
 public sealed record KubernetesSpec
 {
+    public const string Off = "off";
+    public const string Patch = "patch";
+
     [Description("Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.")]
     [OnChange(ChangeEffect.NeedsUpgrade, ChangedBy.Operator)]
     public string Version { get; init; } = SupportedVersions.Kubernetes;
+
+    [Description("patch: a server installs new patch versions in the masters' maintenance window, and rolls back if health gets worse. "
+        + "off: only `upgrade` and `patch` change the version.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public string AutoUpgrade { get; init; } = Off;
+
+    [Description("How many days after its release a patch version is installed automatically, 0 to 90.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int AutoUpgradeAfterDays { get; init; } = 7;
 
     [Description("The services' addresses; the first is the API server's, the tenth the cluster DNS's.")]
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Masterplan.Activities.Specs;
 
-/// <summary>Manifests and the values of charts name a stored secret as ${secret:NAME}.</summary>
+/// <summary>Manifests, the values of charts and health checks name a stored secret as ${secret:NAME}.</summary>
 public static partial class SecretReferences
 {
     private const string Start = "${secret:";
@@ -10,10 +10,18 @@ public static partial class SecretReferences
     public static bool IsName(string name) => Name().IsMatch(name);
 
     /// <summary>Each secret that the spec names, with the path of its field.</summary>
-    public static IEnumerable<(string Path, string Name)> Of(ClusterSpec spec) =>
-        from item in ApplicationRules.Entries(spec)
-        from name in NamesIn(item.Entry)
-        select ($"{item.Path}.{(item.Entry is ChartSpec ? "values" : "content")}", name);
+    public static IEnumerable<(string Path, string Name)> Of(ClusterSpec spec)
+    {
+        var ofApplications =
+            from item in ApplicationRules.Entries(spec)
+            from name in NamesIn(item.Entry)
+            select ($"{item.Path}.{(item.Entry is ChartSpec ? "values" : "content")}", name);
+        var ofChecks =
+            from item in HealthRules.Checks(spec.Health)
+            from reference in Reference().Matches((item.Check as RequestCheckSpec)?.Authorization ?? "")
+            select ($"{item.Path}.authorization", reference.Groups[1].Value);
+        return ofApplications.Concat(ofChecks);
+    }
 
     internal static IEnumerable<string> NamesIn(ApplicationSpec entry)
     {

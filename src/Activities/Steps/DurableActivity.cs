@@ -52,6 +52,9 @@ public abstract partial class DurableActivity : Activity
         return Task.FromResult(Progress.Done);
     }
 
+    /// <summary>For a step whose own inputs say how long it waits.</summary>
+    private protected virtual bool HasDeadline => true;
+
     protected sealed override ValueTask ExecuteAsync(ActivityExecutionContext context) => ContinueAsync(context);
 
     /// <summary>Only an Elsa server needs it.</summary>
@@ -108,7 +111,7 @@ public abstract partial class DurableActivity : Activity
             context.Get(FirstDelay), context.Get(Factor), context.Get(Ceiling), context.Get(Jitter),
             Math.Max(state.Failures, state.Waits) - 1, Random.Shared.NextDouble());
         var deadline = context.Get(Deadline);
-        var isExpired = state.Spent + delay > deadline;
+        var isExpired = HasDeadline && state.Spent + delay > deadline;
         state = await DiagnoseAsync(context, state, isExpired);
         if (isExpired)
             return await ExpireAsync(context, state.Shown, deadline, failure, context.CancellationToken);

@@ -91,6 +91,7 @@ internal static class ApiEndpoints
         api.MapClusters();
         api.MapRuns();
         api.MapSchedules();
+        api.MapApprovals();
         api.MapNotifications();
         api.MapShippedWorkflows();
         api.MapAccess();

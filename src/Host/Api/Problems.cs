@@ -43,7 +43,8 @@ internal static class Problems
 
     private static int? StatusOf(Exception exception) => exception switch
     {
-        RunNotFoundException or DefinitionNotFoundException or ScheduleNotFoundException => StatusCodes.Status404NotFound,
+        RunNotFoundException or DefinitionNotFoundException or ScheduleNotFoundException or ApprovalNotFoundException =>
+            StatusCodes.Status404NotFound,
         AdminOnlyException => StatusCodes.Status403Forbidden,
         RunStateException or DefinitionInUseException => StatusCodes.Status409Conflict,
         StoreException or MasterplanException => StatusCodes.Status503ServiceUnavailable,

@@ -93,6 +93,7 @@ internal static class RootCommandFactory
         KubeconfigCommand.SshKey(),
         RunsCommand.Create(),
         SchedulesCommand.Create(),
+        ApprovalsCommand.Create(),
         NotificationsCommand.Create(),
         SupportBundleCommand.Create(),
         WorkflowsCommand.Create(),

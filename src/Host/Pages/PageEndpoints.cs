@@ -1,3 +1,4 @@
+using Masterplan.Host.Pages.Approvals;
 using Masterplan.Host.Pages.Clusters;
 using Masterplan.Host.Pages.Forms;
 using Masterplan.Host.Pages.Runs;
@@ -17,6 +18,7 @@ internal static class PageEndpoints
             context.Service<RunReader>().FindAsync(context.Route("id"), context.RequestAborted));
         app.MapOperations();
         app.MapSchedulePages();
+        app.MapApprovalPages();
         app.MapShippedWorkflowPage();
         foreach (var action in RunAction.All)
         {

@@ -118,6 +118,7 @@ public sealed class RunEndpointsTests : IAsyncLifetime
         document["paths"]!.AsObject().Select(path => path.Key).ShouldBe(
             ["/api/clusters", "/api/clusters/{name}", "/api/clusters/{name}/certificates", "/api/clusters/{name}/backups", "/api/clusters/{name}/backups/fetch", "/api/clusters/{name}/plan", "/api/clusters/{name}/artifacts", "/api/clusters/{name}/volumes", "/api/clusters/{name}/losses", "/api/clusters/{name}/locks/{holder}", "/api/clusters/{name}/registries/{host}", "/api/clusters/{name}/secrets", "/api/clusters/{name}/secrets/{secret}", "/api/clusters/{name}/kubeconfig", "/api/clusters/{name}/kubeconfig/sign-in", "/api/clusters/{name}/ssh-key", "/api/clusters/{name}/upgrade-check", "/api/runs", "/api/runs/{id}", "/api/runs/{id}/events", "/api/runs/{id}/summary", "/api/audit", "/api/audit/check",
              "/api/schedules", "/api/schedules/{id}/pause", "/api/schedules/{id}/resume", "/api/schedules/{id}/run",
+             "/api/approvals", "/api/approvals/{id}", "/api/approvals/{id}/approve", "/api/approvals/{id}/reject",
              "/api/notifications", "/api/notifications/channels/{name}", "/api/notifications/channels/{name}/test", "/api/clusters/{name}/support-bundle",
              "/api/host", "/api/users", "/api/users/{name}", "/api/users/{name}/password", "/api/keys", "/api/keys/{name}",
              "/api/runs/{id}/pause", "/api/runs/{id}/resume", "/api/runs/{id}/retry", "/api/runs/{id}/retry-alike", "/api/runs/{id}/skip", "/api/runs/{id}/cancel", "/api/workflows/{id}/shipped",

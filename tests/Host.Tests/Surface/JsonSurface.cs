@@ -35,6 +35,7 @@ internal static class JsonSurface
         ("rehearsal start", typeof(RehearsalDescription)),
         ("rehearsal status", Anonymous("running", "endpoint")),
         ("rehearsal stop", Anonymous("stopped")),
+        ("approvals", typeof(ApprovalLine)),
         ("runs", typeof(RunLine)),
         ("runs show", typeof(RunDetail)),
         ("schedules", typeof(ScheduleLine)),

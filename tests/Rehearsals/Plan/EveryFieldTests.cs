@@ -39,6 +39,9 @@ public sealed class EveryFieldTests
           "charts": [{"name": "web", "repository": "https://charts.example.org", "version": "1.0.0"}],
           "flags": {"v": "2"}, "featureGates": {"ContextualLogging": "true"}, "kubelet": {"maxPods": 50},
           "files": [{"path": "/etc/own", "content": "a"}], "sysctls": {"vm.swappiness": "1"}, "kernelModules": ["iscsi_tcp"],
+          "autoUpgrade": "patch", "health.http": [{"name": "shop", "url": "https://shop.example.org"}],
+          "health.prometheus": [{"name": "up", "url": "https://prometheus.example.org", "query": "up", "min": "1"}],
+          "health.jobs": [{"name": "smoke", "image": "busybox"}],
           "firewallRules": [{"ports": ["9100"], "cidrs": ["203.0.113.0/24"]}], "level": "restricted", "exemptNamespaces": ["monitoring"]
         }
         """.Replace("SHA512", new('a', 128), StringComparison.Ordinal))!.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!);

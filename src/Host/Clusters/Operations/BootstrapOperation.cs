@@ -63,6 +63,7 @@ internal sealed class BootstrapOperation : Operation
         var spec = SpecRevision.Revise(known, scope.Cluster, request).Spec;
         var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
+        scope.Get<HealthRequests>().Check(spec, known?.ReadSpec().LastKnown);
         await scope.Get<PlanChecks>().CheckAsync(plan, scope.CancellationToken);
         if (known is null)
             await scope.CheckPublishedAsync(spec, spec.Kubernetes.Version, $"The spec of cluster '{scope.Cluster}'", "kubernetes.version");

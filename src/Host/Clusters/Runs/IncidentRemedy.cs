@@ -89,9 +89,11 @@ internal static class IncidentRemedy
     private static readonly Dictionary<string, string> OfFolders = new(StringComparer.Ordinal)
     {
         ["Applications"] = Applications,
+        ["Approvals"] = "Check that Masterplan's database answers. `masterplan approvals` lists the open approvals.",
         ["Cloud"] = Cloud,
         ["Drills"] = "A master needs free memory and disk for the copy, and must reach the registry of the API server's image.",
         ["Etcd"] = Members,
+        ["Health"] = Api,
         ["Kubernetes"] = Api,
         ["Nodes"] = Machines,
         ["Lifecycle"] = $"`masterplan status {Name}` shows which part of the cluster does not answer. Bring it back.",

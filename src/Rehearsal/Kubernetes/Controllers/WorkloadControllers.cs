@@ -16,6 +16,7 @@ public sealed class WorkloadControllers(ApiCluster cluster)
             Namespace(scope);
         _replicas.Reconcile();
         _slices.Reconcile();
+        new JobController(cluster).Reconcile();
         foreach (var budget in cluster.Objects.List("poddisruptionbudgets").ToList())
             Budget(budget);
         CollectGarbage();

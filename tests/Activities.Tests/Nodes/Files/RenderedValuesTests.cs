@@ -52,6 +52,10 @@ public sealed class RenderedValuesTests
         access:
           oidc: {issuer: 'https://id.example.org', clientId: kubectl}
           firewallRules: [{ports: [9100], cidrs: [203.0.113.0/24]}]
+        health:
+          http: [{name: a, url: 'https://a.example.org'}]
+          prometheus: [{name: b, url: 'https://b.example.org', query: up, min: 1}]
+          jobs: [{name: c, image: busybox, command: [date]}]
         manifests: [{name: own, content: '# none'}]
         charts: [{name: chart, repository: 'https://charts.example.org', version: 1.0.0, after: [own]}]
         artifacts:

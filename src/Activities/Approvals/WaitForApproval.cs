@@ -1,0 +1,142 @@
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Approvals;
+
+[Activity("Masterplan", "Approvals",
+    "Asks the operators to approve a plan, and waits for the decision. Test its output Decision in the next step.",
+    DisplayName = "Wait for approval")]
+public sealed class WaitForApproval : NamedClusterActivity
+{
+    private const string IdProperty = "Approval";
+    private static readonly TimeSpan Longest = TimeSpan.FromDays(365);
+
+    /// <summary>A decision wakes the step. It also looks by itself, in case the host died between storing and waking.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromHours(1);
+
+    [Required]
+    [Input(DisplayName = "Subject", Description = "One line that says what is to be approved.", Order = -9)]
+    public Input<string> Subject { get; set; } = default!;
+
+    [Input(DisplayName = "Plan", UIHint = InputUIHints.MultiLine, Order = -8,
+        Description = "The text that the person sees. The approval is void if it changes, or the cluster's version or spec.")]
+    public Input<string> Plan { get; set; } = new("");
+
+    [Input(DisplayName = "Expires", Order = -7, DefaultValue = "1.00:00:00",
+        Description = "How long people have to decide, as in 04:00:00 or 3.00:00:00 for three days.")]
+    public Input<TimeSpan> Expires { get; set; } = new(TimeSpan.FromDays(1));
+
+    [Output(DisplayName = "Decision", Description = "Approved, Rejected or Expired. A void approval is Expired.")]
+    public Output<string> Decision { get; set; } = default!;
+
+    [Output(DisplayName = "Decided by", Description = "The person or API key. Empty if it has expired.")]
+    public Output<string> DecidedBy { get; set; } = default!;
+
+    [Output(DisplayName = "Reason", Description = "The person's reason, or why it has expired.")]
+    public Output<string> Reason { get; set; } = default!;
+
+    private protected override bool HasDeadline => false;
+
+    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        if (context.GetProperty<string>(IdProperty) is not { } id)
+            return await ListenAsync(context, cancellationToken);
+
+        var approval = await context.GetRequiredService<ApprovalBook>().FindAsync(ClusterOf(context), id, cancellationToken)
+            ?? await AskAsync(context, id, cancellationToken);
+        if (await TryEndAsync(context, approval, cancellationToken))
+            return Progress.Done;
+
+        await AnnounceAsync(context, approval, cancellationToken);
+        var left = approval.ExpiresAt - context.GetRequiredService<TimeProvider>().GetUtcNow();
+        // People are no faster in a rehearsal.
+        var pause = Tempo.Of(context).ToCloud(TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, Pause.Ticks)));
+        return Progress.NotYet($"{approval.Subject}: {Advice(approval)}", pause);
+    }
+
+    private static string Advice(Approval approval) =>
+        $"`masterplan approvals approve {approval.Id}` or `masterplan approvals reject {approval.Id}` decides, "
+        + $"until {approval.ExpiresAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC.";
+
+    private static async Task AnnounceAsync(ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
+    {
+        const string Announced = "Announced";
+        if (context.GetProperty<string>(Announced) == approval.Id)
+            return;
+        var message = $"{Advice(approval)} The web console has it under Approvals.\n{approval.Plan}".TrimEnd();
+        var notice = new Notice($"Approval needed: {approval.Subject}", message)
+        {
+            Id = Approval.BookmarkOf(approval.Id), Cluster = approval.Cluster, Run = approval.Run,
+        };
+        await context.GetRequiredService<Notifier>().AnnounceAsync(notice, cancellationToken);
+        await SendNotifications.SendAsync(context, cancellationToken);
+        context.SetProperty(Announced, approval.Id);
+    }
+
+    /// <summary>The bookmark is stored before the question, so that no decision can come too early.</summary>
+    private async Task<Progress> ListenAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
+        List<ConfigurationFault> faults = [];
+        if (string.IsNullOrWhiteSpace(context.Get(Subject)))
+            faults.Add(new("subject", "Say what is to be approved."));
+        if (context.Get(Expires) < TimeSpan.Zero || context.Get(Expires) > Longest)
+            faults.Add(new("expires", $"'{context.Get(Expires)}' is not possible; use a time of up to {Longest.TotalDays} days."));
+        if (faults.Count > 0)
+            throw new ConfigurationException("The approval", faults);
+
+        var id = RandomNumberGenerator.GetHexString(8, lowercase: true);
+        context.SetProperty(IdProperty, id);
+        context.CreateBookmark(new CreateBookmarkArgs
+        {
+            BookmarkId = Approval.BookmarkOf(id), Callback = OnDecidedAsync, AutoBurn = false, IncludeActivityInstanceId = true,
+        });
+        return Progress.NotYet("Asking for approval", TimeSpan.Zero);
+    }
+
+    private async Task<Approval> AskAsync(ActivityExecutionContext context, string id, CancellationToken cancellationToken)
+    {
+        var (book, now) = (context.GetRequiredService<ApprovalBook>(), context.GetRequiredService<TimeProvider>().GetUtcNow());
+        var approval = new Approval
+        {
+            Id = id,
+            Cluster = ClusterOf(context),
+            Run = ClusterScope.RunOf(context),
+            Instance = context.WorkflowExecutionContext.Id,
+            Subject = context.Get(Subject) ?? "",
+            Plan = context.Get(Plan) ?? "",
+            ClusterState = await book.StateOfAsync(ClusterOf(context), cancellationToken),
+            AskedAt = now,
+            ExpiresAt = now + context.Get(Expires),
+        };
+        return await book.AddAsync(approval, cancellationToken);
+    }
+
+    private async ValueTask OnDecidedAsync(ActivityExecutionContext context)
+    {
+        var (id, token) = (context.GetProperty<string>(IdProperty)!, context.CancellationToken);
+        var approval = await context.GetRequiredService<ApprovalBook>().FindAsync(ClusterOf(context), id, token);
+        if (approval is not null && await TryEndAsync(context, approval, token))
+            await context.CompleteActivityWithOutcomesAsync("Done");
+    }
+
+    private async Task<bool> TryEndAsync(ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
+    {
+        var book = context.GetRequiredService<ApprovalBook>();
+        if (approval.Decision is null or Approval.Approved)
+        {
+            var isSamePlan = approval.Plan == (context.Get(Plan) ?? "") && approval.Subject == context.Get(Subject);
+            var whyVoid = isSamePlan ? await book.WhyVoidAsync(approval, cancellationToken) : "The plan has changed.";
+            if (whyVoid is not null)
+                return await TryEndAsync(context, await book.VoidAsync(approval, whyVoid, cancellationToken), cancellationToken);
+        }
+
+        if (approval.Decision is not { } decision)
+            return false;
+        context.Set(Decision, decision);
+        context.Set(DecidedBy, approval.DecidedBy ?? "");
+        context.Set(Reason, approval.Reason ?? "");
+        var person = approval.DecidedBy is null ? "" : $" by {approval.DecidedBy}";
+        context.AddExecutionLogEntry("Decided", $"{decision}{person}. {approval.Reason}".TrimEnd());
+        return true;
+    }
+}

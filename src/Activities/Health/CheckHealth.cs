@@ -1,0 +1,137 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Health;
+
+[Activity("Masterplan", "Health",
+    "Checks nodes, etcd, workloads and the spec's own checks, and compares them with a baseline. Missing data is a failure.",
+    DisplayName = "Check health")]
+public sealed class CheckHealth : ClusterActivity
+{
+    private const string WatchProperty = "Watch";
+
+    private static readonly TimeSpan JobPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
+
+    [Input(DisplayName = "Baseline", Order = -9,
+        Description = "The output Health of an earlier check. Only newer problems count. Empty: every problem counts.")]
+    public Input<string> Baseline { get; set; } = new("");
+
+    [Input(DisplayName = "Watch", Order = -8, DefaultValue = "00:00:00",
+        Description = "How long to keep checking, as in 02:00:00 or 1.00:00:00 for a day. A lasting problem ends the step early.")]
+    public Input<TimeSpan> Watch { get; set; } = new(TimeSpan.Zero);
+
+    [Input(DisplayName = "Once", Order = -7, DefaultValue = false,
+        Description = "Check once, without waiting to see whether a problem lasts for health.toleranceSeconds.")]
+    public Input<bool> Once { get; set; } = new(false);
+
+    [Output(DisplayName = "Health", Description = "The last state, as JSON. A later check takes it as its baseline.")]
+    public Output<string> Health { get; set; } = default!;
+
+    [Output(DisplayName = "Is worse", Description = "Whether a problem has lasted that the baseline did not have.")]
+    public Output<bool> IsWorse { get; set; } = default!;
+
+    [Output(DisplayName = "Problems", Description = "Those problems in sentences. Empty if there are none.")]
+    public Output<string> Problems { get; set; } = default!;
+
+    private protected override bool HasDeadline => false;
+
+    /// <summary>Deletes the Jobs that the checks of a cancelled workflow instance have left in a cluster.</summary>
+    public static Task DeleteJobsAsync(KubernetesApi api, string instance, CancellationToken cancellationToken) =>
+        JobChecks.DeleteAsync(api, instance, cancellationToken);
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var context = scope.Context;
+        var baseline = HealthReport.Parse(context.Get(Baseline), "baseline");
+        var watch = context.GetProperty<string>(WatchProperty) is { } json
+            ? JsonSerializer.Deserialize<WatchState>(json)!
+            : new(scope.Clock.GetUtcNow() + scope.Tempo.ToReal(context.Get(Watch)), Suspicions.None);
+        var api = await FindApiServerAsync(scope);
+        var jobs = new JobChecks(scope, api, $"{watch.Looks}");
+        if (await jobs.PollAsync(watch.ForJobs) is not { } ofJobs)
+            return Wait(scope, watch with { ForJobs = watch.ForJobs + JobPause }, watch.Waiting, JobPause);
+
+        var report = await new HealthSurvey(scope).TakeAsync(api);
+        report = report with { Problems = [.. await new RequestChecks(scope, api).RunAsync(), .. ofJobs, .. report.Problems] };
+        await jobs.DeleteAsync();
+        return await JudgeAsync(scope, watch, report, report.WorseThan(baseline));
+    }
+
+    private static async Task<KubernetesApi?> FindApiServerAsync(ClusterScope scope)
+    {
+        try
+        {
+            return await scope.FindApiServerAsync();
+        }
+        catch (KubernetesException)
+        {
+            // The cluster has no certificates yet.
+            return null;
+        }
+    }
+
+    /// <summary>Such a run takes nodes away on purpose. A repair is no excuse: it begins because a node has failed.</summary>
+    private static async Task<ActiveRun?> FindDisruptionAsync(ClusterScope scope)
+    {
+        var holder = (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken))?.Owner.Split('/')[0];
+        return (await scope.OtherRunsAsync()).FirstOrDefault(run => (run.Id == holder || run.BusyNodes.Count > 0)
+            && run is { Pace: not RunPace.Halted, Workflow: not WorkflowIds.WorkerRepair });
+    }
+
+    private static Progress Wait(ClusterScope scope, WatchState watch, string waiting, TimeSpan pause)
+    {
+        scope.Context.SetProperty(WatchProperty, JsonSerializer.Serialize(watch with { Waiting = waiting }));
+        return Progress.NotYet(waiting, pause);
+    }
+
+    private static Progress LookAgain(ClusterScope scope, WatchState watch, string waiting, TimeSpan pause) =>
+        Wait(scope, watch with { Looks = watch.Looks + 1, Pause = pause, ForJobs = TimeSpan.Zero }, waiting, pause);
+
+    private async Task<Progress> JudgeAsync(ClusterScope scope, WatchState watch, HealthReport report, IReadOnlyList<HealthProblem> worse)
+    {
+        if (scope.Context.Get(Once))
+            return End(scope.Context, report, worse);
+        if (worse.Count > 0 && await FindDisruptionAsync(scope) is { } other)
+        {
+            return LookAgain(scope, watch with { Suspicions = Suspicions.None },
+                $"Run '{other.Id}' of '{other.Workflow}' is changing the cluster, so problems do not count yet", ShortestPause);
+        }
+
+        watch = watch with { Suspicions = watch.Suspicions.After(watch.Pause + watch.ForJobs, worse) };
+        var lasting = worse.Where(problem => watch.Suspicions.IsLasting(problem, scope.Plan.Spec.Health.ToleranceSeconds)).ToList();
+        var left = scope.Tempo.ToCloud(watch.Until - scope.Clock.GetUtcNow());
+        if (lasting.Count > 0 || (worse.Count == 0 && left <= TimeSpan.Zero))
+            return End(scope.Context, report, lasting);
+        if (worse.Count > 0)
+            return LookAgain(scope, watch, $"Checking whether this lasts: {HealthReport.Describe(worse)}", ShortestPause);
+
+        // Looks stay frequent while a part is suspected, so that its failures and its recoveries weigh the same.
+        var usual = watch.Suspicions.Seconds.Count > 0 ? ShortestPause : scope.Context.Get(Watch) / 60;
+        var pause = TimeSpan.FromTicks(Math.Min(Math.Clamp(usual.Ticks, ShortestPause.Ticks, LongestPause.Ticks), left.Ticks));
+        return LookAgain(scope, watch, $"Watching health until {watch.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC", pause);
+    }
+
+    private Progress End(ActivityExecutionContext context, HealthReport report, IReadOnlyList<HealthProblem> lasting)
+    {
+        var problems = HealthReport.Describe(lasting);
+        context.Set(Health, report.ToJson());
+        context.Set(IsWorse, lasting.Count > 0);
+        context.Set(Problems, problems);
+        if (lasting.Count > 0)
+            context.AddExecutionLogEntry("Warning", problems);
+        return Progress.Done;
+    }
+
+    /// <summary>Only the pauses that the step has asked for count as time in which a part has failed, so a host's outage does not.</summary>
+    private sealed record WatchState(DateTimeOffset Until, Suspicions Suspicions)
+    {
+        public int Looks { get; init; }
+
+        public TimeSpan Pause { get; init; }
+
+        public TimeSpan ForJobs { get; init; }
+
+        public string Waiting { get; init; } = "The Jobs of the health checks are running";
+    }
+}

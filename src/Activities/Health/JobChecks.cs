@@ -1,0 +1,142 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>Runs the spec's Jobs for one look. Their names follow from the look, so a repeated attempt finds them again.</summary>
+internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string look)
+{
+    private const string InstanceLabel = "masterplan/health-check";
+
+    /// <summary>Kubernetes deletes a finished Job after this time, if no host does.</summary>
+    private const int KeptSeconds = 600;
+
+    private string Instance => LabelOf(scope.Context.WorkflowExecutionContext.Id);
+
+    /// <summary>Deletes the Jobs of a workflow instance. Deleting a Job in the background deletes its pods too.</summary>
+    public static async Task DeleteAsync(KubernetesApi api, string instance, CancellationToken cancellationToken)
+    {
+        var selector = Uri.EscapeDataString($"{InstanceLabel}={LabelOf(instance)}");
+        foreach (var job in await api.ItemsAsync($"/apis/batch/v1/jobs?labelSelector={selector}", cancellationToken))
+            await DeleteAsync(api, $"{job["metadata"]!["namespace"]}", $"{job["metadata"]!["name"]}", cancellationToken);
+    }
+
+    /// <summary>Starts the missing Jobs. Null while one is running within its time.</summary>
+    public async Task<IEnumerable<HealthProblem>?> PollAsync(TimeSpan waited)
+    {
+        var (problems, areOver) = (new List<HealthProblem?>(), true);
+        foreach (var check in scope.Plan.Spec.Health.Jobs)
+        {
+            var (isOver, problem) = await PollAsync(check, waited);
+            areOver &= isOver;
+            problems.Add(problem);
+        }
+
+        return areOver ? problems.OfType<HealthProblem>() : null;
+    }
+
+    public async Task DeleteAsync()
+    {
+        foreach (var check in api is null ? [] : scope.Plan.Spec.Health.Jobs)
+        {
+            try
+            {
+                await DeleteAsync(api!, check.Namespace, NameOf(check), scope.CancellationToken);
+            }
+            catch (Exception exception) when (HealthSurvey.IsOutage(exception, scope.CancellationToken))
+            {
+                // The Job's own deadline ends it.
+            }
+        }
+    }
+
+    private static Task<bool> DeleteAsync(KubernetesApi api, string space, string name, CancellationToken cancellationToken) =>
+        api.DeleteAsync($"/apis/batch/v1/namespaces/{space}/jobs/{name}?propagationPolicy=Background", cancellationToken);
+
+    private static string LabelOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..10];
+
+    private static bool Has(JsonObject? job, string type) => (job?["status"]?["conditions"] as JsonArray ?? [])
+        .Any(condition => $"{condition?["type"]}" == type && $"{condition?["status"]}" == "True");
+
+    private static JsonObject Container(JobCheckSpec check)
+    {
+        var container = new JsonObject { ["name"] = "check", ["image"] = check.Image };
+        container["securityContext"] = new JsonObject
+        {
+            ["runAsUser"] = check.RunAsUser,
+            ["runAsNonRoot"] = check.RunAsUser != 0,
+            ["allowPrivilegeEscalation"] = false,
+            ["capabilities"] = new JsonObject { ["drop"] = new JsonArray("ALL") },
+            ["seccompProfile"] = new JsonObject { ["type"] = "RuntimeDefault" },
+        };
+        if (check.Command.Count > 0)
+            container["command"] = JsonSerializer.SerializeToNode(check.Command);
+        if (check.EnvFromSecret.Length > 0)
+            container["envFrom"] = new JsonArray(new JsonObject { ["secretRef"] = new JsonObject { ["name"] = check.EnvFromSecret } });
+        return container;
+    }
+
+    private string NameOf(JobCheckSpec check) => $"masterplan-{check.Name}-{LabelOf($"{Instance} {scope.Context.Id} {look}")}";
+
+    private async Task<(bool IsOver, HealthProblem? Problem)> PollAsync(JobCheckSpec check, TimeSpan waited)
+    {
+        if (api is null)
+            return (true, CheckVerdict.NoData(check, "no API server is ready"));
+        try
+        {
+            var path = $"/apis/batch/v1/namespaces/{check.Namespace}/jobs/{NameOf(check)}";
+            var job = await api.GetAsync(path, scope.CancellationToken);
+            if (Has(job, "Complete"))
+                return (true, null);
+            if (Has(job, "Failed") || waited.TotalSeconds > check.TimeoutSeconds)
+                return (true, await ExplainAsync(api, check));
+            if (job is null)
+                await api.ApplyAsync(path, Job(check), scope.CancellationToken);
+            return (false, null);
+        }
+        catch (Exception exception) when (HealthSurvey.IsOutage(exception, scope.CancellationToken))
+        {
+            return (true, CheckVerdict.NoData(check, exception.Message));
+        }
+    }
+
+    /// <summary>A container's output may contain secrets, so only its state is reported.</summary>
+    private async Task<HealthProblem> ExplainAsync(KubernetesApi server, JobCheckSpec check)
+    {
+        var path = $"/api/v1/namespaces/{check.Namespace}/pods?labelSelector=job-name%3D{NameOf(check)}";
+        var states = (await server.ItemsAsync(path, scope.CancellationToken))
+            .SelectMany(pod => pod["status"]?["containerStatuses"] as JsonArray ?? []).Select(status => status?["state"]).ToList();
+        if (states.Find(state => state?["terminated"] is not null)?["terminated"] is { } ended && $"{ended["exitCode"]}" != "0")
+            return CheckVerdict.Failed(check, $"its Job ended with exit code {ended["exitCode"]}");
+        var waiting = states.Find(state => state?["waiting"] is not null)?["waiting"];
+        var why = waiting is null ? "" : $" ({waiting["reason"]})";
+        return CheckVerdict.NoData(check, $"its Job did not complete within {check.TimeoutSeconds} s{why}");
+    }
+
+    private JsonObject Job(JobCheckSpec check)
+    {
+        var pod = new JsonObject
+        {
+            ["restartPolicy"] = "Never",
+            ["terminationGracePeriodSeconds"] = 5,
+            ["automountServiceAccountToken"] = check.ServiceAccount.Length > 0,
+            ["containers"] = new JsonArray(Container(check)),
+        };
+        if (check.ServiceAccount.Length > 0)
+            pod["serviceAccountName"] = check.ServiceAccount;
+        var labels = new JsonObject { [InstanceLabel] = Instance };
+        return new()
+        {
+            ["apiVersion"] = "batch/v1",
+            ["kind"] = "Job",
+            ["metadata"] = new JsonObject { ["name"] = NameOf(check), ["namespace"] = check.Namespace, ["labels"] = labels },
+            ["spec"] = new JsonObject
+            {
+                ["backoffLimit"] = 0,
+                // Later than the check's own limit, because Kubernetes then deletes the pod that explains the failure.
+                ["activeDeadlineSeconds"] = (2 * check.TimeoutSeconds) + 30,
+                ["ttlSecondsAfterFinished"] = KeptSeconds,
+                ["template"] = new JsonObject { ["metadata"] = new JsonObject { ["labels"] = labels.DeepClone() }, ["spec"] = pod },
+            },
+        };
+    }
+}

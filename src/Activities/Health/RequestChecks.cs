@@ -1,0 +1,154 @@
+using System.Net.Http.Headers;
+using Masterplan.Activities.Applications;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>Sends the requests of health checks to the addresses that the host allows. It follows no redirect.</summary>
+public interface IHealthRequests
+{
+    /// <summary>Returns after the headers. Throws <see cref="HttpRequestException"/> for a refused address too.</summary>
+    Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken);
+}
+
+/// <summary>Runs the spec's HTTP and Prometheus checks. A problem quotes no address or content, which viewers would see.</summary>
+internal sealed class RequestChecks(ClusterScope scope, KubernetesApi? api)
+{
+    private const int LongestAnswer = 1 << 20;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
+    private readonly OwnSecrets _secrets = new(scope);
+
+    public async Task<IEnumerable<HealthProblem>> RunAsync()
+    {
+        var health = scope.Plan.Spec.Health;
+        var problems = await Task.WhenAll(health.Http.Concat<RequestCheckSpec>(health.Prometheus).Select(RunAsync));
+        return problems.OfType<HealthProblem>().Select(problem => problem with { Text = _secrets.Hide(problem.Text) });
+    }
+
+    private static Uri AddressOf(RequestCheckSpec check)
+    {
+        var address = new UriBuilder(check.Url);
+        if (check is PrometheusCheckSpec prometheus)
+        {
+            const string Route = "/api/v1/query";
+            var path = address.Path.TrimEnd('/');
+            address.Path = path.EndsWith(Route, StringComparison.Ordinal) ? path : path + Route;
+            address.Query = $"{address.Query}&query={Uri.EscapeDataString(prometheus.Query)}".TrimStart('?', '&');
+        }
+
+        return address.Uri;
+    }
+
+    private static async Task<string> ReadAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    {
+        await using var stream = await answer.Content.ReadAsStreamAsync(cancellationToken);
+        using var start = new MemoryStream();
+        var buffer = new byte[16 * 1024];
+        while (start.Length < LongestAnswer && await stream.ReadAsync(buffer, cancellationToken) is > 0 and var count)
+            start.Write(buffer, 0, count);
+        return Encoding.UTF8.GetString(start.GetBuffer(), 0, (int)start.Length);
+    }
+
+    private async Task<HealthProblem?> RunAsync(RequestCheckSpec check)
+    {
+        using var late = new CancellationTokenSource(Patience, scope.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
+        try
+        {
+            using var answer = await SendAsync(check, either.Token);
+            var body = check is HttpCheckSpec { Contains: "" } ? "" : await ReadAsync(answer, either.Token);
+            return check is HttpCheckSpec http
+                ? CheckVerdict.Of(http, (int)answer.StatusCode, body)
+                : CheckVerdict.Of((PrometheusCheckSpec)check, (int)answer.StatusCode, body);
+        }
+        catch (Exception exception) when (HealthSurvey.IsOutage(exception, scope.CancellationToken))
+        {
+            return CheckVerdict.NoData(check, late.IsCancellationRequested ? $"no answer in {Patience.TotalSeconds} s" : exception.Message);
+        }
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(RequestCheckSpec check, CancellationToken cancellationToken)
+    {
+        var url = AddressOf(check);
+        if (HealthRules.ServiceOf(url, scope.Plan.Spec) is var (name, space))
+        {
+            return await (api ?? throw new HttpRequestException("no API server is ready"))
+                .AskServiceAsync(space, name, url, cancellationToken);
+        }
+
+        using var request = new HttpRequestMessage(HttpMethod.Get, url);
+        if (check.Authorization.Length > 0)
+        {
+            request.Headers.Authorization = AuthenticationHeaderValue.TryParse(_secrets.Expand(check.Authorization).Trim(), out var header)
+                ? header
+                : throw new HttpRequestException("its secret is no valid value of the header Authorization");
+        }
+
+        var sender = scope.Context.GetService<IHealthRequests>() ?? throw new HttpRequestException("this host sends no requests of checks");
+        return await sender.SendAsync(request, cancellationToken);
+    }
+}
+
+/// <summary>Judges the answers to checks. Null means that a check has passed.</summary>
+internal static class CheckVerdict
+{
+    private const int LongestQuote = 200;
+
+    public static HealthProblem Failed(HealthCheckSpec check, string why) =>
+        new($"check/{check.Name}", $"Check '{check.Name}' failed: {why.TrimEnd('.')}.");
+
+    public static HealthProblem NoData(HealthCheckSpec check, string why) => Failed(check, why) with { IsMissingData = true };
+
+    public static HealthProblem? Of(HttpCheckSpec check, int status, string body)
+    {
+        if (check.Status == 0 ? status is < 200 or > 299 : status != check.Status)
+            return Failed(check, $"the answer has status {status}");
+        return body.Contains(check.Contains, StringComparison.Ordinal) ? null : Failed(check, $"the answer lacks '{check.Contains}'");
+    }
+
+    /// <summary>See https://prometheus.io/docs/prometheus/latest/querying/api/#expression-query-result-formats.</summary>
+    public static HealthProblem? Of(PrometheusCheckSpec check, int status, string body)
+    {
+        var answer = Parse(body);
+        if ($"{answer?["status"]}" == "error")
+            return NoData(check, $"Prometheus refused the query: {Shorten($"{answer!["error"]}")}");
+        if (status != 200 || answer?["data"] is not JsonObject data || data["result"] is not JsonArray result)
+            return NoData(check, status == 200 ? "the answer is no result of Prometheus, or too large" : $"the answer has status {status}");
+        if ($"{data["resultType"]}" is not ("vector" or "scalar"))
+            return NoData(check, "the query must return an instant vector or a scalar");
+        if (result.Count == 0)
+            return NoData(check, "the query returned no data");
+
+        var problems = $"{data["resultType"]}" == "scalar"
+            ? [OfSample(check, result, null)]
+            : result.Select(series => OfSample(check, (series as JsonObject)?["value"], (series as JsonObject)?["metric"]));
+        return problems.FirstOrDefault(problem => problem is not null);
+    }
+
+    private static HealthProblem? OfSample(PrometheusCheckSpec check, JsonNode? sample, JsonNode? labels)
+    {
+        var text = sample is JsonArray { Count: 2 } pair ? $"{pair[1]}" : "";
+        var pairs = (labels as JsonObject ?? []).Select(label => $"{label.Key}={label.Value}").ToList();
+        var subject = pairs.Count == 0 ? "the value" : $"the value of {{{Shorten(string.Join(", ", pairs))}}}";
+        if (PrometheusCheckSpec.Number(text) is not { } value)
+            return NoData(check, $"{subject} is '{Shorten(text)}', which is no finite number");
+        if (value < PrometheusCheckSpec.Number(check.Min))
+            return Failed(check, $"{subject} is {text}, below {check.Min}");
+        return value > PrometheusCheckSpec.Number(check.Max) ? Failed(check, $"{subject} is {text}, above {check.Max}") : null;
+    }
+
+    private static JsonObject? Parse(string body)
+    {
+        try
+        {
+            return JsonNode.Parse(body, documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static string Shorten(string text) => string.Concat(text.EnumerateRunes().Take(LongestQuote)).ReplaceLineEndings(" ");
+}

@@ -1,0 +1,38 @@
+using Masterplan.Activities.Approvals;
+
+namespace Masterplan.Host.Pages.Approvals;
+
+internal sealed record ApprovalsView(IReadOnlyList<ApprovalLine> Approvals);
+
+internal static class ApprovalPages
+{
+    public const string Path = "/approvals";
+
+    /// <summary>The page is not live, because an update would erase a reason that somebody is typing.</summary>
+    public static void MapApprovalPages(this IEndpointRouteBuilder app)
+    {
+        app.MapGet(Path, ShowAsync).Demand(AccessRole.Viewer);
+        app.MapPost(Path + "/{id}/approve", (string id, HttpContext context) => DecideAsync(id, Approval.Approved, context))
+            .Audited(ApprovalEndpoints.Approve, AccessRole.Operator);
+        app.MapPost(Path + "/{id}/reject", (string id, HttpContext context) => DecideAsync(id, Approval.Rejected, context))
+            .Audited(ApprovalEndpoints.Reject, AccessRole.Operator);
+    }
+
+    private static async Task<IResult> ShowAsync(ApprovalDesk desk, CancellationToken cancellationToken) =>
+        View.Of<ApprovalsPage>(new ApprovalsView(await desk.ListAsync(null, isOpenOnly: false, cancellationToken))).Answer();
+
+    private static async Task<IResult> DecideAsync(string id, string decision, HttpContext context)
+    {
+        try
+        {
+            var form = context.Request.HasFormContentType ? await context.Request.ReadFormAsync(context.RequestAborted) : null;
+            var approval = await context.Service<ApprovalDesk>().DecideAsync(id, decision, form?["reason"], context);
+            return SeeOther.To($"/runs/{approval.Run}", context);
+        }
+        catch (Exception exception) when (exception is MasterplanException or RunStateException or InvalidDataException)
+        {
+            var status = exception is ApprovalNotFoundException ? StatusCodes.Status404NotFound : StatusCodes.Status409Conflict;
+            return new Message("Not done", exception.Message) { Link = ("Back to the approvals", Path) }.Answer(status);
+        }
+    }
+}
