@@ -80,6 +80,11 @@ workerPools: []
 kubernetes:
   # Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.
   version: v1.36.5
+  # patch: a server installs new patch versions in the masters' maintenance window, and rolls back if health gets worse.
+  # off: only `upgrade` and `patch` change the version.
+  autoUpgrade: off
+  # How many days after its release a patch version is installed automatically, 0 to 90.
+  autoUpgradeAfterDays: 7
   # The services' addresses; the first is the API server's, the tenth the cluster DNS's.
   serviceCidr: 10.100.0.0/16
   # The cluster's DNS domain.
@@ -271,6 +276,19 @@ repair:
   perDay: 3
   # Repairs stop while more than this percentage of the workers is NotReady, 1 to 100. One worker is always allowed.
   maxUnhealthyPercent: 40
+
+# Your own health checks, and how health is judged after an upgrade.
+health:
+  # How many minutes health is watched after an automatic patch, 1 to 1440.
+  watchMinutes: 30
+  # How many seconds a problem must last before it counts, 0 to 3600.
+  toleranceSeconds: 120
+  # GET requests that must succeed.
+  http: []
+  # Prometheus queries whose values must be within limits. A query without data fails.
+  prometheus: []
+  # Jobs that must complete in the cluster.
+  jobs: []
 
 # How often both etcd clusters are backed up, and where to.
 backup:

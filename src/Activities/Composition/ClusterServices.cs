@@ -11,6 +11,7 @@ using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ssh;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Patches;
 using Masterplan.Activities.Repair;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -37,6 +38,7 @@ public static class ClusterServices
         .AddSingleton<NotificationChannels>()
         .AddSingleton<Notifier>()
         .AddSingleton<ApprovalBook>()
+        .AddSingleton<PatchRecords>()
         .AddSingleton<RepairRecords>()
         .AddSingleton<SavedJournals>()
         .AddSingleton<RunCleanup>()

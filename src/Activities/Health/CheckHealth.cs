@@ -123,7 +123,7 @@ public sealed class CheckHealth : ClusterActivity
         return Progress.Done;
     }
 
-    /// <summary>Only the pauses that the step has asked for count as time in which a part has failed, so a host's outage does not.</summary>
+    /// <summary>Only the step's own pauses count as time in which a part has failed, so an outage of the host does not.</summary>
     private sealed record WatchState(DateTimeOffset Until, Suspicions Suspicions)
     {
         public int Looks { get; init; }

@@ -128,6 +128,8 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await database.Documents.Where(row => row.Name.StartsWith(repairs)).ExecuteDeleteAsync(cancellationToken);
         var drills = DrillsOf(cluster);
         await database.Documents.Where(row => row.Name.StartsWith(drills)).ExecuteDeleteAsync(cancellationToken);
+        var patches = PatchesOf(cluster);
+        await database.Documents.Where(row => row.Name == patches).ExecuteDeleteAsync(cancellationToken);
         await database.Backups.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await CopyFailures.ClearAsync(database, cluster, cancellationToken);
         await database.Clusters.Where(row => row.Name == cluster).ExecuteDeleteAsync(cancellationToken);
@@ -138,6 +140,9 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 
     /// <summary>The folder of the documents about a cluster's drills and dress rehearsals.</summary>
     internal static string DrillsOf(string cluster) => $"clusters/{cluster}/drills/";
+
+    /// <summary>The document about a cluster's automatic patches.</summary>
+    internal static string PatchesOf(string cluster) => $"clusters/{cluster}/patches";
 
     internal static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
 }

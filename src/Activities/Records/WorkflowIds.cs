@@ -8,6 +8,7 @@ public static class WorkflowIds
     public const string Drill = "backup-drill";
     public const string Maintenance = "os-maintenance";
     public const string NodeReboot = "node-reboot";
+    public const string Patch = "cluster-patch";
     public const string Renewal = "certificate-renewal";
     public const string Restore = "cluster-restore";
     public const string ScheduledBackup = "etcd-backup";

@@ -30,13 +30,14 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
     }
 
     public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken) =>
-        (await ListAsync(cluster, cancellationToken)).Any(run => run.DefinitionId != WorkflowIds.ScheduledBackup);
+        (await ListAsync(cluster, cancellationToken))
+            .Any(run => run.DefinitionId != WorkflowIds.ScheduledBackup && !RunConflicts.OnlyWatches(run.DefinitionId));
 
     public async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken) =>
         (await ReadAsync(cluster, cancellationToken)).Obstacle(workflow) is null;
 
     public async Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
-        (await ReadAsync(cluster, cancellationToken)).Runs;
+        [.. (await ReadAsync(cluster, cancellationToken)).Runs.Where(run => !RunConflicts.OnlyWatches(run.Workflow))];
 
     public async Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Patches;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters;
@@ -6,7 +7,7 @@ namespace Masterplan.Host.Clusters;
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
     ActiveRuns runs, ClusterObservations observer, CopyFailures copyFailures, ClusterSecrets secrets, DrillReports drills,
-    TimeProvider clock)
+    PatchRecords patches, ApprovalDesk approvals, TimeProvider clock)
 {
     public async Task<ClusterObservation> LookAsync(string cluster, CancellationToken cancellationToken) =>
         await observer.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
@@ -45,6 +46,10 @@ internal sealed class ClusterStatusReader(
             },
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
             Runs = await runs.LinesAsync(cluster, cancellationToken),
+            Approvals = await approvals.ListAsync(cluster, isOpenOnly: true, cancellationToken),
+            Patches = unreadable is not null ? null : PatchView.Of(
+                plan.Spec, row.Version, await patches.ReadAsync(cluster, cancellationToken), secrets.FindUpgrade(cluster),
+                clock.GetUtcNow()),
             Upgrade = unreadable is null ? await UpgradeAsync(row, cancellationToken) : null,
         };
     }
@@ -184,6 +189,12 @@ internal sealed record ClusterStatus
 
     /// <summary>Null if no upgrade is recorded.</summary>
     public UpgradeView? Upgrade { get; init; }
+
+    /// <summary>Null if patches are not automatic, and none has failed.</summary>
+    public PatchView? Patches { get; init; }
+
+    /// <summary>The open ones.</summary>
+    public IReadOnlyList<ApprovalLine> Approvals { get; init; } = [];
 
     public LockHolding? DisruptionLock { get; init; }
 

@@ -11,6 +11,8 @@ internal static class RunConflicts
     /// <summary>Whether the two exclude each other while the active run is working.</summary>
     public static bool Excludes(string starting, string active) => (SharingOf(starting), SharingOf(active)) switch
     {
+        (Sharing.Watching, _) => active == starting || active == WorkflowIds.Teardown,
+        (_, Sharing.Watching) => starting == WorkflowIds.Teardown,
         (Sharing.Harmless, var other) => other == Sharing.Alone || active == starting,
         // It gives way by itself. Otherwise, its retries would delay the restore of lost masters.
         _ when active == WorkflowIds.ScheduledBackup => false,
@@ -29,6 +31,9 @@ internal static class RunConflicts
             return true;
         return Operation.Find(starting)?.StartsBesideResting(resting, built) != true;
     }
+
+    /// <summary>Such a run explains no outage, and the steps of other runs need not know of it.</summary>
+    public static bool OnlyWatches(string workflow) => SharingOf(workflow) == Sharing.Watching;
 
     private static Sharing SharingOf(string workflow) =>
         workflow == WorkflowIds.ScheduledBackup ? Sharing.Harmless : Operation.Find(workflow)?.Sharing ?? Sharing.Disruptive;

@@ -47,6 +47,9 @@ internal static class ClusterStatusText
             Console.WriteLine(CertificateLife.Advise(status.Cluster, days));
         if (status.Upgrade is { } upgrade)
             Console.WriteLine($"Upgrade: {upgrade.Text}");
+        if (status.Patches is { } patches)
+            Console.WriteLine(Printable.Line($"Patches: {patches.Text}"));
+        ApprovalsCommand.WriteOpen(status.Approvals);
         WriteBackups(status);
         if (status.PendingReboots is { Answered: > 0 } reboots)
             Console.WriteLine(Reboots(reboots, status));

@@ -32,6 +32,10 @@ public sealed class RunConflictsTests
     [InlineData("etcd-compaction", "cluster-upgrade", RunPace.Working, true)]
     [InlineData("etcd-compaction", "cluster-restore", RunPace.Halted, false)]
     [InlineData("master-replace", "etcd-compaction", RunPace.Halted, true)]
+    [InlineData("cluster-restore", "cluster-patch", RunPace.Working, true)]
+    [InlineData("worker-repair", "cluster-patch", RunPace.Working, true)]
+    [InlineData("cluster-patch", "cluster-patch", RunPace.Halted, false)]
+    [InlineData("cluster-teardown", "cluster-patch", RunPace.Working, false)]
     public void A_run_starts_only_beside_runs_that_it_cannot_disturb(string starting, string active, RunPace pace, bool starts) =>
         (Work(new ActiveRun("1", active, pace, [])).Obstacle(starting) is null).ShouldBe(starts);
 

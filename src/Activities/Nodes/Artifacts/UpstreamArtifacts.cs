@@ -48,6 +48,26 @@ public sealed class UpstreamArtifacts(HttpClient http) : IArtifactSource
         }
     }
 
+    public async Task<PublishedFile?> FindAsync(string url, CancellationToken cancellationToken = default)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(Patience);
+        try
+        {
+            using var answer = await http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, patience.Token);
+            // A bucket that may not be listed answers 403 for a missing file.
+            return answer.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden
+                ? null
+                : new(answer.EnsureSuccessStatusCode().Content.Headers.LastModified);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException
+            && !cancellationToken.IsCancellationRequested)
+        {
+            var why = exception is HttpRequestException ? exception.Message.TrimEnd('.') : $"no answer in {Patience.TotalSeconds} s";
+            throw new HttpRequestException($"'{new Uri(url).Authority}' could not be asked: {why}.", exception);
+        }
+    }
+
     public async Task<string> ImageMd5Async(string url, CancellationToken cancellationToken = default)
     {
         var digests = await http.GetStringAsync($"{url}.DIGESTS", cancellationToken);
@@ -133,5 +153,12 @@ public interface IArtifactSource
     /// <summary>True if upstream cannot be reached.</summary>
     Task<bool> IsPublishedAsync(string url, CancellationToken cancellationToken = default);
 
+    /// <summary>Null if the server lacks the file. Throws <see cref="HttpRequestException"/> if it cannot be asked.</summary>
+    async Task<PublishedFile?> FindAsync(string url, CancellationToken cancellationToken = default) =>
+        await IsPublishedAsync(url, cancellationToken) ? new(null) : null;
+
     Task<string> ImageMd5Async(string url, CancellationToken cancellationToken = default);
 }
+
+/// <summary>The time is null if the server does not report it.</summary>
+public sealed record PublishedFile(DateTimeOffset? ModifiedAt);

@@ -129,6 +129,9 @@ internal enum Sharing
 
     /// <summary>None.</summary>
     Alone,
+
+    /// <summary>All but a teardown, and another run of the same workflow. It changes the cluster only through other runs.</summary>
+    Watching,
 }
 
 /// <summary>What a person is asked before the start.</summary>

@@ -98,6 +98,7 @@ internal static class IncidentRemedy
         ["Nodes"] = Machines,
         ["Lifecycle"] = $"`masterplan status {Name}` shows which part of the cluster does not answer. Bring it back.",
         ["Notifications"] = "Check that Masterplan's database answers. `masterplan notifications` shows the channels' errors.",
+        ["Patches"] = $"`masterplan status {Name}` shows which part of the cluster does not answer, and the state of its patch.",
         ["Records"] = "Check that Masterplan's database answers and has room.",
         ["Repair"] = $"`masterplan status {Name}` shows the worker. The next check cancels this repair, and repeats it an hour later.",
         ["Upgrades"] = $"`masterplan status {Name}` shows where the upgrade stands. Repair what the message names, "

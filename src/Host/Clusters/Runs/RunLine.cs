@@ -14,7 +14,8 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     public const string UnderWay = "under way";
 
     /// <summary>The shipped workflows whose scheduled runs often have nothing to do.</summary>
-    public static IReadOnlyList<string> MayIdle { get; } = [.. Operation.Ids, "problem-check", "drift-check", "repair-check"];
+    public static IReadOnlyList<string> MayIdle { get; } =
+        [.. Operation.Ids, "problem-check", "drift-check", "repair-check", "patch-check"];
 
     /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
     public string? Cloud { get; init; }

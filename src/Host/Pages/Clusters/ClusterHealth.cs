@@ -41,7 +41,11 @@ internal static class ClusterHealth
             found = found.Prepend((Status.Bad("The cluster's records cannot be read"), cluster.Problem));
         else if (!IsExplainedByARun(cluster))
             found = Outages(cluster).Concat(found);
-        return found.Select(finding => new Finding(finding.Title, cluster.Cluster, Hints.Apply(finding.Detail)));
+        var questions = cluster.Approvals.Select(approval => new Finding(Status.Warn("Approval needed"), cluster.Cluster, approval.Subject)
+        {
+            Link = ("Review", $"/approvals#approval-{approval.Id}"),
+        });
+        return found.Select(finding => new Finding(finding.Title, cluster.Cluster, Hints.Apply(finding.Detail))).Concat(questions);
     }
 
     /// <summary>A run takes nodes and etcd members away on purpose. A halted bootstrap may not have started an API server yet.</summary>
@@ -82,6 +86,8 @@ internal static class ClusterHealth
             yield return (Status.Bad("Backups are not copied to the bucket"), failure);
         if (cluster.Backup.Drills.DescribeFailure() is { } drill)
             yield return (Status.Bad("A backup failed its drill"), drill);
+        if (cluster.Patches?.Problem is { } patch)
+            yield return (Status.Warn("A patch is not installed"), patch);
         foreach (var machine in cluster.UnknownMachines)
             yield return (Status.Warn("An unknown instance has the cluster's label"), machine);
         foreach (var warning in cluster.Warnings)

@@ -1,0 +1,108 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Patches;
+
+[Activity("Masterplan", "Patches", "Decides whether a patch may continue now. Otherwise, it records and reports why it is postponed.",
+    DisplayName = "Confirm patch")]
+public sealed class ConfirmPatch : PatchActivity
+{
+    [Input(DisplayName = "Health", Order = -7,
+        Description = "The output Health of 'Check health'. Every problem but an unavailable workload postpones the patch.")]
+    public Input<string> Health { get; set; } = new("");
+
+    [Input(DisplayName = "Rehearsal's problem", Description = "What the rehearsal has found. It postpones the patch.", Order = -6)]
+    public Input<string> Problem { get; set; } = new("");
+
+    [Input(DisplayName = "When due", Description = "Respect kubernetes.autoUpgrade and the calendar.", DefaultValue = false, Order = -5)]
+    public Input<bool> WhenDue { get; set; } = new(false);
+
+    [Output(DisplayName = "May continue", Description = "False if the patch is postponed.")]
+    public Output<bool> MayContinue { get; set; } = default!;
+
+    internal static string CauseOf(string cluster) => $"patch/{cluster}/postponed";
+
+    internal static string? UnfinishedUpgrade(ClusterScope scope) => scope.Secrets.FindUpgrade(scope.Cluster) switch
+    {
+        { Phase: UpgradePhase.Soaking } soak => $"Its upgrade to {soak.To} is in its soak.",
+        { IsUnfinished: true } upgrade => $"It is between {upgrade.From} and {upgrade.To}. Finish that upgrade, or roll it back.",
+        _ => null,
+    };
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var attempt = Attempt(scope, PatchOutcome.Postponed);
+        var (passing, lasting) = (await BadTimeAsync(scope, attempt), (string?)null);
+        if (passing is null && await OtherRunAsync(scope) is { } other)
+        {
+            // A reboot in the same window, for example.
+            if (other.Pace != RunPace.Halted)
+                return Progress.NotYet($"Run '{other.Id}' of '{other.Workflow}' is under way");
+            passing = $"Run '{other.Id}' of '{other.Workflow}' is suspended or paused.";
+        }
+
+        if (passing is null)
+            lasting = await ObstacleAsync(scope, attempt);
+        return await EndAsync(scope, passing ?? lasting, needsAttention: lasting is not null);
+    }
+
+    protected override async Task<Progress> ExpireAsync(
+        ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause, CancellationToken cancellationToken)
+    {
+        var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
+        return await EndAsync(new(context, plan, cancellationToken), $"{last.TrimEnd('.')}.", needsAttention: cause is not null);
+    }
+
+    private static async Task<ActiveRun?> OtherRunAsync(ClusterScope scope) => (await scope.OtherRunsAsync())
+        .FirstOrDefault(run => scope.Service<IClusterRuns>().Excludes(WorkflowIds.Upgrade, run.Workflow));
+
+    private async Task<string?> BadTimeAsync(ClusterScope scope, PatchAttempt attempt)
+    {
+        var (spec, current, now) = (scope.Plan.Spec, await scope.ClusterVersionAsync(), scope.Clock.GetUtcNow());
+        if ($"{current}" != attempt.From)
+            return $"The cluster's version has changed to {current}.";
+        if (UnfinishedUpgrade(scope) is { } unfinished)
+            return unfinished;
+        if (!scope.Context.Get(WhenDue))
+            return null;
+        if (spec.Kubernetes.AutoUpgrade != KubernetesSpec.Patch)
+            return "kubernetes.autoUpgrade was switched off.";
+        return new PatchPolicy(spec, current, new()).Opening(now) > now ? "The maintenance window has closed." : null;
+    }
+
+    private async Task<string?> ObstacleAsync(ClusterScope scope, PatchAttempt attempt)
+    {
+        var problems = HealthReport.Parse(scope.Context.Get(Health), "health")?.Problems.Where(one => one.Available is null).ToList();
+        if (problems is { Count: > 0 })
+            return $"The cluster is not healthy: {HealthReport.Describe(problems)}";
+        if (scope.Context.Get(Problem) is { Length: > 0 } problem)
+            return $"The rehearsal did not succeed: {problem}";
+
+        // The upgrade would wait for these, get stuck, and count against the version.
+        var report = await scope.Service<UpgradeReview>().ReadAsync(scope.Plan, attempt.To, scope.CancellationToken);
+        List<string> obstacles = [.. report.VersionFaults.Select(fault => fault.Message), .. report.Obstacles];
+        return obstacles.Count == 0 ? null : $"The upgrade may not start: {string.Join(' ', obstacles)}";
+    }
+
+    private async Task<Progress> EndAsync(ClusterScope scope, string? reason, bool needsAttention)
+    {
+        scope.Context.Set(MayContinue, reason is null);
+        if (reason is null)
+            return Progress.Done;
+
+        var attempt = Attempt(scope, PatchOutcome.Postponed, reason);
+        await scope.ChangePatchesAsync(record => record with { Last = attempt });
+        scope.Warn(attempt.Describe());
+        if (!needsAttention || !scope.Context.Get(WhenDue))
+            return Progress.Done;
+
+        var message = $"{reason}\nNothing was changed. It is tried again in each window. Details: `masterplan runs show {scope.Run}`.";
+        var notice = new Notice($"The patch of cluster '{scope.Cluster}' to {attempt.To} is postponed", message)
+        {
+            Cause = CauseOf(scope.Cluster), Cluster = scope.Cluster, Run = scope.Run,
+        };
+        await scope.Service<Notifier>().RaiseAsync(notice, scope.CancellationToken);
+        return await SendNotifications.SendAsync(scope.Context, scope.CancellationToken);
+    }
+}

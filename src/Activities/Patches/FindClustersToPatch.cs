@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Patches;
+
+[Activity("Masterplan", "Patches", "Checks for new patch versions, and finds the clusters with kubernetes.autoUpgrade for which one is "
+    + "due within the next hour.", DisplayName = "Find clusters to patch")]
+public sealed class FindClustersToPatch : DurableActivity
+{
+    private const int ClustersAtOnce = 8;
+
+    [Output(DisplayName = "Clusters", Description = "The clusters' names.")]
+    public Output<ICollection<string>> Clusters { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var registry = context.GetRequiredService<ClusterRegistry>();
+        var findings = new ConcurrentDictionary<string, Finding>(StringComparer.Ordinal);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ClustersAtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(await registry.ListAsync(cancellationToken), options, async (cluster, token) =>
+        {
+            try
+            {
+                var plan = await registry.PlanAsync(cluster.Name, token);
+                if (plan.Spec.Kubernetes.AutoUpgrade == KubernetesSpec.Patch && await CheckAsync(new(context, plan, token)) is { } finding)
+                    findings[cluster.Name] = finding;
+            }
+            catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, token))
+            {
+                findings[cluster.Name] = new(IsDue: false, $"Cluster '{cluster.Name}' is broken and was skipped: {exception.Message}");
+            }
+        });
+
+        foreach (var warning in findings.Values.Select(finding => finding.Warning).OfType<string>().Order(StringComparer.Ordinal))
+            context.AddExecutionLogEntry("Warning", warning);
+        await context.GetRequiredService<Notifier>().ReconcileAsync([], HasNoPatchLeft, cancellationToken);
+        context.Set(Clusters, findings.Where(pair => pair.Value.IsDue).Select(pair => pair.Key).Order(StringComparer.Ordinal).ToList());
+        return Progress.Done;
+
+        bool HasNoPatchLeft(Notice problem) =>
+            problem.Cluster is { } cluster && problem.Cause == ConfirmPatch.CauseOf(cluster) && !findings.ContainsKey(cluster);
+    }
+
+    /// <summary>Null if no patch is waiting.</summary>
+    private static async Task<Finding?> CheckAsync(ClusterScope scope)
+    {
+        var (record, now) = (await PatchReleases.RefreshAsync(scope), scope.Clock.GetUtcNow());
+        if (record.LookProblem is { } problem)
+            return new(IsDue: false, $"The releases for cluster '{scope.Cluster}' are unknown: {problem}");
+        if (new PatchPolicy(scope.Plan.Spec, await scope.ClusterVersionAsync(), record).Next(now) is not var (_, at))
+            return null;
+        if (at > now + PatchPolicy.Lead)
+            return new(IsDue: false);
+        if (!await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.Patch, scope.Cluster, scope.CancellationToken))
+            return new(IsDue: false);
+        if (ConfirmPatch.UnfinishedUpgrade(scope) is { } unfinished)
+            return new(IsDue: false, $"Cluster '{scope.Cluster}' was skipped. {unfinished}");
+
+        // Without its secrets, each firing would leave a suspended run behind.
+        scope.Secrets.CheckReadable(scope.Cluster);
+        return new(IsDue: true);
+    }
+
+    private sealed record Finding(bool IsDue, string? Warning = null);
+}

@@ -1,0 +1,84 @@
+using System.Text.Json.Serialization;
+
+namespace Masterplan.Activities.Patches;
+
+/// <summary>What the automatic patches of one cluster remember.</summary>
+public sealed record PatchRecord
+{
+    /// <summary>The newer patch versions that the last look found.</summary>
+    public IReadOnlyList<PatchRelease> Releases { get; init; } = [];
+
+    /// <summary>Why the last look for releases failed.</summary>
+    public string? LookProblem { get; init; }
+
+    /// <summary>The highest version that has failed or was rolled back. Only higher ones are tried.</summary>
+    public RejectedPatch? Rejected { get; init; }
+
+    public PatchAttempt? Last { get; init; }
+
+    /// <summary>Keeps an earlier rejection of the same or a higher patch version.</summary>
+    public PatchRecord Reject(RejectedPatch patch)
+    {
+        var (known, next) = (KubernetesVersion.Parse(Rejected?.Version ?? "v0.0.0"), KubernetesVersion.Parse(patch.Version));
+        return known.Minor == next.Minor && known >= next ? this : this with { Rejected = patch };
+    }
+
+    /// <summary>A version that a person has taken back must not return by itself.</summary>
+    public PatchRecord With(UpgradeRecord? upgrade) => upgrade is { Phase: UpgradePhase.RolledBack or UpgradePhase.RollingBack }
+        && upgrade.Lower.Minor == upgrade.Higher.Minor
+            ? Reject(new(upgrade.To, "It was rolled back by hand.", upgrade.Since))
+            : this;
+}
+
+/// <summary>The time is the file's on the download server, or else that of the first look that found it.</summary>
+public sealed record PatchRelease(string Version, DateTimeOffset At);
+
+public sealed record RejectedPatch(string Version, string Reason, DateTimeOffset At);
+
+/// <summary>The last run for a patch. The reason says why it was postponed, or has failed.</summary>
+public sealed record PatchAttempt(string Run, string From, string To, PatchOutcome Outcome, DateTimeOffset At, string Reason = "")
+{
+    /// <summary>One or more sentences.</summary>
+    public string Describe() => Outcome switch
+    {
+        PatchOutcome.Begun => $"The patch to {To} has begun.",
+        PatchOutcome.Postponed => $"The patch to {To} was postponed. {Reason}",
+        PatchOutcome.Installed => $"{To} was installed, and the cluster has stayed healthy.",
+        PatchOutcome.RolledBack => $"{To} was rolled back to {From}. {Reason}",
+        _ => $"The patch to {To} has failed. {Reason}",
+    };
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<PatchOutcome>))]
+public enum PatchOutcome
+{
+    Begun,
+    Postponed,
+    Installed,
+
+    /// <summary>The cluster is not known to be back at its earlier version.</summary>
+    Failed,
+    RolledBack,
+}
+
+public sealed class PatchRecords(IDbContextFactory<ClusterDatabase> databases)
+{
+    public async Task<PatchRecord> ReadAsync(string cluster, CancellationToken cancellationToken) =>
+        await databases.FindDocumentAsync<PatchRecord>(ClusterRegistry.PatchesOf(cluster), cancellationToken) ?? new();
+
+    internal async Task<PatchRecord> ChangeAsync(string cluster, Func<PatchRecord, PatchRecord> change, CancellationToken token) =>
+        (await databases.ChangeDocumentAsync<PatchRecord>(ClusterRegistry.PatchesOf(cluster), record => change(record ?? new()), token))!;
+}
+
+internal static class ScopePatches
+{
+    public static Task<PatchRecord> PatchesAsync(this ClusterScope scope) =>
+        scope.Service<PatchRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
+
+    public static Task<PatchRecord> ChangePatchesAsync(this ClusterScope scope, Func<PatchRecord, PatchRecord> change) =>
+        scope.Service<PatchRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
+
+    /// <summary>The plan's own may be that of the spec's text.</summary>
+    public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope) =>
+        KubernetesVersion.Parse((await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version);
+}

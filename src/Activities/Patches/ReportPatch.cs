@@ -1,0 +1,67 @@
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Patches;
+
+[Activity("Masterplan", "Patches", "Records how a patch has ended, and notifies the channels.", DisplayName = "Report patch")]
+public sealed class ReportPatch : PatchActivity
+{
+    [Input(DisplayName = "Rollback's problem", Description = "Why the rollback has not succeeded.", Order = -7)]
+    public Input<string> RollbackProblem { get; set; } = new("");
+
+    [Input(DisplayName = "Remaining problems", Description = "The problems of health that have outlasted the rollback.", Order = -6)]
+    public Input<string> Remaining { get; set; } = new("");
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var attempt = await ConcludeAsync(scope);
+        await scope.ChangePatchesAsync(record => record with { Last = attempt });
+        var (subject, advice) = Describe(scope, attempt);
+        if (attempt.Outcome != PatchOutcome.Installed)
+            scope.Warn($"{attempt.Describe()} {advice}");
+
+        var message = $"{attempt.Reason}\n{advice}\nDetails: `masterplan runs show {scope.Run}`.".TrimStart();
+        var notice = new Notice(subject, message) { Id = $"patch-{scope.Run}", Cluster = scope.Cluster, Run = scope.Run };
+        var notifier = scope.Service<Notifier>();
+        await notifier.ResolveAsync(ConfirmPatch.CauseOf(scope.Cluster), scope.CancellationToken);
+        await notifier.AnnounceAsync(notice, scope.CancellationToken);
+        return await SendNotifications.SendAsync(scope.Context, scope.CancellationToken);
+    }
+
+    /// <summary>The cluster's own records decide, because a person may have rolled back or upgraded meanwhile.</summary>
+    private async Task<PatchAttempt> ConcludeAsync(ClusterScope scope)
+    {
+        var attempt = Attempt(scope, PatchOutcome.Installed);
+        var failure = (await scope.PatchesAsync()).Last is { Outcome: PatchOutcome.Failed or PatchOutcome.RolledBack } last
+            && last.Run == scope.Run ? last.Reason : null;
+        var hasOldVersion = $"{await scope.ClusterVersionAsync()}" == attempt.From;
+        var upgrade = scope.Secrets.FindUpgrade(scope.Cluster);
+        if (hasOldVersion && upgrade is { Phase: UpgradePhase.RolledBack } && upgrade.To == attempt.To)
+            return attempt with { Outcome = PatchOutcome.RolledBack, Reason = failure ?? "It was rolled back by hand." };
+        if (failure is not null || hasOldVersion)
+            return attempt with { Outcome = PatchOutcome.Failed, Reason = failure ?? $"The cluster does not have {attempt.To}." };
+        return attempt;
+    }
+
+    private (string Subject, string Advice) Describe(ClusterScope scope, PatchAttempt attempt)
+    {
+        var cluster = scope.Cluster;
+        var rejected = $"{attempt.To} is not tried again. `masterplan upgrade {cluster} --to {attempt.To}` installs it by hand.";
+        if (attempt.Outcome == PatchOutcome.Installed)
+        {
+            return ($"Cluster '{cluster}' was patched to {attempt.To}",
+                $"It has stayed healthy. `masterplan rollback {cluster}` returns to {attempt.From}.");
+        }
+
+        if (attempt.Outcome == PatchOutcome.RolledBack)
+        {
+            var health = scope.Context.Get(Remaining) is { Length: > 0 } remaining
+                ? $"The rollback has not helped: {remaining}"
+                : "Health is as it was before.";
+            return ($"Cluster '{cluster}' was rolled back to {attempt.From}", $"{health} {rejected}");
+        }
+
+        return scope.Context.Get(RollbackProblem) is { Length: > 0 } problem
+            ? ($"Cluster '{cluster}' could not be rolled back", $"{problem} Repair that, and run `masterplan rollback {cluster}`.")
+            : ($"The patch of cluster '{cluster}' to {attempt.To} has failed", $"Nothing was rolled back. {rejected}");
+    }
+}
