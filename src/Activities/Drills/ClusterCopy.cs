@@ -12,8 +12,10 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
     private const string ApiServer = "apiserver";
 
     /// <summary>The mount exists only in the namespace of this script, which runs to its end even if Masterplan does not.</summary>
-    private const string Extraction = "ctr -n k8s.io images mount \"$1\" \"$2\" && cp \"$2/usr/local/bin/kube-apiserver\" \"$3\"; "
-        + "status=$?; ctr -n k8s.io images unmount --rm \"$2\"; exit $status";
+    private const string Extraction = """
+        mkdir "$2" && ctr -n k8s.io images mount "$1" "$2" && cp "$2/usr/local/bin/kube-apiserver" "$3"
+        status=$?; ctr -n k8s.io images unmount --rm "$2"; rmdir "$2"; exit $status
+        """;
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(5);

@@ -74,7 +74,7 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
     public CommandResult Extract(Invocation invocation)
     {
         if (invocation.Arguments is not ["--mount", "sh", "-c", var script, "sh", var image, _, var target]
-            || !script.StartsWith("ctr -n k8s.io images mount ", StringComparison.Ordinal))
+            || !script.Contains("ctr -n k8s.io images mount ", StringComparison.Ordinal))
             return Fail(1, "unshare: a simulated node knows only the script that copies a program out of an image");
         if (!machine.Containers.IsRunning || !machine.Containers.Images.Contains(image))
             return Fail(1, $"ctr: image \"{image}\": not found");
