@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Upgrades;
 
-[Activity("Masterplan", "Upgrades", "Starts the soak's clock. From now on, this run is in the way of no other run of the cluster.",
-    DisplayName = "Let it soak")]
+[Activity("Masterplan", "Upgrades", "Starts the soak's clock, unless it runs already. From now on, this run is in the way of no other run "
+    + "of the cluster.", DisplayName = "Let it soak")]
 public sealed class LetSoak : ClusterActivity
 {
     [Required]
@@ -11,7 +11,7 @@ public sealed class LetSoak : ClusterActivity
     [Input(DisplayName = "Needs approval", Description = "Whether the workflow waits for a person after that time.", DefaultValue = false)]
     public Input<bool> NeedsApproval { get; set; } = new(false);
 
-    [Output(DisplayName = "Time", Description = "How long it soaks.")]
+    [Output(DisplayName = "Time", Description = "The time that is left, for the input Watch of 'Check health'.")]
     public Output<TimeSpan> Time { get; set; } = default!;
 
     [Output(DisplayName = "Plan", Description = "What completing the upgrade means, for the person who approves it.")]
@@ -22,15 +22,16 @@ public sealed class LetSoak : ClusterActivity
         var text = scope.Context.Get(Duration) ?? "";
         if (scope.FindUpgrade() is not { Phase: UpgradePhase.Soaking } record || SoakTime.Parse(text) is not { } time)
             throw new ConfigurationException($"The soak of cluster '{scope.Cluster}'", "", "Put 'Begin soak' before this step.");
-        scope.Save(record with
-        {
-            SoakEnds = scope.Clock.GetUtcNow() + time, NeedsApproval = scope.Context.Get(NeedsApproval), WaitingRun = scope.Run,
-        });
+        var now = scope.Clock.GetUtcNow();
+        var ends = record.SoakEnds ?? now + time;
+        scope.Save(record with { SoakEnds = ends, NeedsApproval = scope.Context.Get(NeedsApproval), WaitingRun = scope.Run });
         var back = record.Lower.Minor == record.Higher.Minor ? ""
             : $" After that, a rollback is possible only while {record.From} can read all data.";
-        scope.Context.Set(Time, time);
+        // A soak is no shorter in a rehearsal, where steps count the time of its cloud.
+        scope.Context.Set(Time, ends > now ? scope.Tempo.ToCloud(ends - now) : TimeSpan.Zero);
         scope.Context.Set(Plan, $"The control plane has {ProgramBuild.Of(record.Higher, record.Lower)}. Completing the upgrade takes a "
-            + $"backup, and drains and upgrades all nodes from {record.From} to {record.To}.{back}");
+            + $"backup, and drains and upgrades all nodes from {record.From} to {record.To}.{back} "
+            + $"`masterplan rollback {scope.Cluster}` returns to {record.From} instead.");
         return Task.FromResult(Progress.Done);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
             return await OfBootstrapAsync(cancellationToken) is not { } question || await question.AskAsync(cancellationToken);
         if (operation.Consent != Consent.None && MayAsk && !IsUnderWay(await FindClusterAsync(cancellationToken)))
             return await AcceptsLossesAsync(cancellationToken);
-        if (operation.StartNotice is { } notice)
+        if (operation.StartNotice(input) is { } notice)
             await Console.Error.WriteLineAsync(notice);
         return true;
     }

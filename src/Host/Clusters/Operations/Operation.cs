@@ -52,9 +52,6 @@ internal abstract class Operation
     /// <summary>The browser shows these sentences before the start.</summary>
     public virtual IReadOnlyList<string> Effects => [];
 
-    /// <summary>The command prints this if it starts without a question.</summary>
-    public virtual string? StartNotice => null;
-
     /// <summary>Printed when a working run is cancelled.</summary>
     public virtual string? CancelNotice => null;
 
@@ -67,6 +64,9 @@ internal abstract class Operation
     public static Operation? Find(string? id) => All.FirstOrDefault(operation => operation.Id == id);
 
     public static T Of<T>() where T : Operation => All.OfType<T>().Single();
+
+    /// <summary>The command prints this if it starts without a question.</summary>
+    public virtual string? StartNotice(RunInput input) => null;
 
     /// <summary>Refuses bad input before a run exists.</summary>
     public virtual Task CheckAsync(OperationScope scope) => scope.KnownAsync();

@@ -40,9 +40,9 @@ internal sealed class RestoreOperation : Operation
 
     public override Consent Consent => Consent.Losses;
 
-    public override string StartNotice => $"During a restore: {string.Join(' ', Interruptions)}";
-
     public override string CancelNotice => "if the restore has stopped the control plane, it starts it again first.";
+
+    public override string StartNotice(RunInput input) => $"During a restore: {string.Join(' ', Interruptions)}";
 
     public override async Task CheckAsync(OperationScope scope)
     {
