@@ -54,7 +54,7 @@ public sealed class RollbackTests
         running.Stop();
         await running.EndAsync();
         var upgrade = (await stage.RunAsync("status", "demo")).Summary.Json.GetProperty("run").GetProperty("id").GetString()!;
-        (await stage.RunAsync("runs", "pause", upgrade)).ShouldSucceed();
+        (await stage.RunAsync("runs", "pause", upgrade)).ShouldExitWith(3);
 
         (await stage.RunAsync("rollback", "demo")).ShouldSucceed();
 

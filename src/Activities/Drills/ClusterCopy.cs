@@ -64,7 +64,12 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
         await using var copy = await OpenAsync(scope, newest.Status!.Size, other);
         await copy.SaveSnapshotAsync(masters.First(master => master.Key == newest.Name));
         await copy.RestoreAsync();
-        var current = await copy.ReadAsync(version: null, depth);
+        // Between two versions, this master may have the older one, while others have stored what only the newer one reads.
+        var newer = scope.FindUpgrade() is { IsUnfinished: true, HasLeftSoak: true } record && other.Minor < record.Higher.Minor
+            ? record.Higher : (KubernetesVersion?)null;
+        if (newer is { } version)
+            await copy.Node.PullAsync(Images.Component(StaticPods.ApiServer, version), scope.CancellationToken);
+        var current = await copy.ReadAsync(newer, depth);
         if (current.Failure is { } failure)
             throw new DrillException(failure);
         await copy.ClearAsync();

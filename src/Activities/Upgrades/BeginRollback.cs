@@ -74,6 +74,9 @@ public sealed class BeginRollback : ClusterActivity
         {
             HasLeftSoak = rollback.ChangesNodes && (rollback.NeedsProof || rollback.Newest.Minor == rollback.Target.Minor),
         };
+        // A machine that is not in service yet starts with the older version.
+        foreach (var row in (await scope.NodesAsync()).ExceptBy(nodes.Select(node => node.Name), row => row.Name))
+            await scope.RememberAsync(row.Name, stored => stored.Version = null);
         foreach (var node in nodes)
         {
             var version = await scope.VersionAsync(node.Name);

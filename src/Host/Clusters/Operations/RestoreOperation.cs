@@ -54,7 +54,10 @@ internal sealed class RestoreOperation : Operation
     {
         var backup = await scope.Get<BackupHistory>().FindAsync(scope.Cluster, scope.Input.Text(Backup), scope.CancellationToken);
         var described = BackupHistory.Describe(backup);
-        return [$"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.", .. Interruptions];
+        var version = (await scope.KnownAsync()).Version;
+        string[] unreadable = KubernetesVersion.Parse(backup.Version).Minor > KubernetesVersion.Parse(version).Minor
+            ? [$"The cluster was rolled back to {version}, which cannot read objects and fields that only {backup.Version} knows."] : [];
+        return [$"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.", .. unreadable, .. Interruptions];
     }
 
     public override string? ClosingText(RunSummary summary)
