@@ -14,6 +14,20 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
     public async Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken) =>
         (await UnfinishedAsync(cluster, [WorkflowIds.Upgrade], cancellationToken)).FirstOrDefault(IsSoaking)?.Id;
 
+    public bool IsSoaking(WorkflowInstance run)
+    {
+        try
+        {
+            return run.DefinitionId == WorkflowIds.Upgrade
+                && services.GetRequiredService<ClusterSecrets>().FindUpgrade(run.CorrelationId!)?.WaitingRun == run.Id;
+        }
+        catch (SecretException)
+        {
+            // The cluster's status reports it.
+            return false;
+        }
+    }
+
     public bool Excludes(string starting, string active) => RunConflicts.Excludes(starting, active);
 
     public bool IsAttended(string run) =>
@@ -83,20 +97,6 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
             CorrelationId = cluster, DefinitionIds = workflows, Status = WorkflowStatus.Running, Ascending = true, Take = int.MaxValue,
         };
         return (await instances.ListAsync(filter, cancellationToken)).Items.Where(run => run.CorrelationId is not null);
-    }
-
-    private bool IsSoaking(WorkflowInstance run)
-    {
-        try
-        {
-            return run.DefinitionId == WorkflowIds.Upgrade
-                && services.GetRequiredService<ClusterSecrets>().FindUpgrade(run.CorrelationId!)?.WaitingRun == run.Id;
-        }
-        catch (SecretException)
-        {
-            // The cluster's status reports it.
-            return false;
-        }
     }
 
     private async Task<bool> RenewsEveryNodeAsync(CancellationToken cancellationToken)

@@ -77,6 +77,9 @@ internal sealed class FolderConnection(
             if (underWay.Items.FirstOrDefault(run => !followed.Contains(run.Id) && !waited.Contains(run.Id)) is not { } left)
                 return;
             waited.Add(left.Id);
+            // A soak lasts for days, and needs no host meanwhile.
+            if (_own.Services.GetRequiredService<ActiveRuns>().IsSoaking(left))
+                continue;
             if (RunLine.StatusOf(left,
                 (await instances.IncidentsAsync(left.Id, cancellationToken: cancellationToken)).Count) == RunLine.Suspended)
                 continue;
