@@ -1,9 +1,10 @@
 using System.CommandLine;
 using Masterplan.Bench.Bootstrap;
+using Masterplan.Bench.Drills;
 using Masterplan.Bench.Hosts;
 using Masterplan.Bench.Pki;
 using Masterplan.Bench.Runtime;
 using Masterplan.Bench.Serving;
 
-var root = new RootCommand("Measures Masterplan on this machine.") { BootstrapBench.Create(), RuntimeBench.Create(), PkiBench.Create(), HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(), IdleBench.Create() };
+var root = new RootCommand("Measures Masterplan on this machine.") { BootstrapBench.Create(), RuntimeBench.Create(), PkiBench.Create(), HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(), IdleBench.Create(), DrillBench.Create() };
 return await root.Parse(args).InvokeAsync();

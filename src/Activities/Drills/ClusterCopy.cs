@@ -58,7 +58,8 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
         var targets = NodeTarget.MastersOf(scope.Plan, await scope.HeldAsync(), scope.Secrets);
         await using (var any = await scope.Service<INodeConnector>().OpenAnyAsync(targets, scope.CancellationToken))
             etcd = await new EtcdCtl(any, EtcdCluster.Kubernetes, masters).ObserveAsync(scope.CancellationToken);
-        if (!etcd.LinearizableRead || etcd.Members.Where(one => one.Status is not null).MaxBy(one => one.Status!.Revision) is not { } newest)
+        var newest = etcd.Members.Where(member => member.Status is not null).MaxBy(member => member.Status!.Revision);
+        if (!etcd.LinearizableRead || newest is null)
             throw new EtcdException("No snapshot can be taken, because kubernetes-etcd has no quorum.", isTransient: true);
 
         await using var copy = await OpenAsync(scope, newest.Status!.Size, other);
@@ -138,7 +139,7 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
             var result = await sandbox.EnterAsync([$"{NodePaths.Binaries}/etcdctl", $"--endpoints={CopyFlags.EtcdUrl}",
                 "get", from, StoredKeys.End, "--keys-only", $"--limit={limit}", "--command-timeout=2m", "-w", "json"]);
             if (!result.Succeeded)
-                throw new EtcdException($"The keys of the copy on '{Node.Name}' cannot be listed: {result.Error.Trim()}", isTransient: true);
+                throw new EtcdException($"The copy on '{Node.Name}' does not list its keys: {result.Error.Trim()}", isTransient: true);
 
             var page = JsonNode.Parse(result.Output)!;
             // A page begins with the last key of the one before.

@@ -79,7 +79,8 @@ internal sealed class CopyApi(Sandbox sandbox, long size, CancellationToken canc
             throw new NodeException($"The copy on '{sandbox.Node.Name}' cannot be asked: {result.Error.Trim()}", isTransient: true);
         return [.. batch.Select((_, index) => (StatusOf(pieces[(2 * index) + 1]), pieces[2 * index]))];
 
-        static int StatusOf(string trailer) => trailer.Split(' ') is [var status, "0"] ? int.Parse(status, CultureInfo.InvariantCulture) : 0;
+        static int StatusOf(string trailer) =>
+            trailer.Split(' ') is [var status, "0"] ? int.Parse(status, CultureInfo.InvariantCulture) : 0;
     }
 
     private static string Configuration(CopyRequest request, List<NodeFile> files)

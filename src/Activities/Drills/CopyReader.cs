@@ -74,7 +74,7 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
             builtIn.AddRange(OfDiscovery(answer.Body));
         }
 
-        reading.Kinds.UnionWith(custom.Concat(builtIn).Select(resource => $"{resource.ApiVersion} {resource.Kind}"));
+        reading.Kinds.UnionWith(custom.Concat(builtIn).Select(resource => resource.TypeName));
         reading.Aggregated.UnionWith(aggregated);
         // Discovery names the preferred version first. Both groups of events share their keys.
         return [.. custom.Concat(builtIn).Where(resource => resource.Group != "events.k8s.io").DistinctBy(resource => resource.Name)];

@@ -122,7 +122,7 @@ internal sealed record ReadingPair(Reading Current, Reading Other)
         if (before.Unreadable is not null || before.Resource.IsFleeting)
             yield break;
         if (Other.Unserved.Contains(key))
-            yield return $"{before} cannot be read, because {Other.Version} does not serve {before.Resource.ApiVersion} {before.Resource.Kind}.";
+            yield return $"{before} cannot be read, because {Other.Version} does not serve {before.Resource.TypeName}.";
         if (!Other.Objects.TryGetValue(key, out var after))
             yield break;
 

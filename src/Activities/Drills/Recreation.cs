@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Drills;
 
-/// <summary>Turns a stored object into a dry run of its creation. An update would prove little: it accepts unchanged invalid fields.</summary>
+/// <summary>Turns a stored object into a dry run of its creation. An update would accept unchanged invalid fields.</summary>
 internal static class Recreation
 {
     private static readonly JsonSerializerOptions Deep = new() { MaxDepth = 1000 };

@@ -23,6 +23,8 @@ public sealed class ReportDrill : ClusterActivity
             string[] lines = [.. report.Problems(), $"`masterplan backup {scope.Cluster} --verify` repeats the drill."];
             var notice = new Notice($"The backup of cluster '{scope.Cluster}' failed its drill", string.Join('\n', lines));
             await notifier.RaiseAsync(notice with { Cause = cause, Cluster = scope.Cluster, Run = report.Run }, token);
+            // The run of a schedule serves all clusters, and does not fail for one.
+            scope.Warn($"{notice.Subject}. `masterplan status {scope.Cluster}` shows why.");
         }
 
         return await SendNotifications.SendAsync(scope.Context, token);

@@ -11,6 +11,8 @@ internal sealed record ApiResource(string Group, string Version, string Plural, 
 
     public string ApiVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
 
+    public string TypeName => $"{ApiVersion} {Kind}";
+
     public string Name => Group.Length == 0 ? Plural : $"{Plural}.{Group}";
 
     /// <summary>They describe a moment, and their owners write them again.</summary>

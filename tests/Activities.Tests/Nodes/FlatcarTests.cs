@@ -16,7 +16,7 @@ public sealed partial class FlatcarTests
         "crictl", // app-containers/cri-tools
         "curl", // net-misc/curl
         "find", // sys-apps/findutils
-        "findmnt", // sys-apps/util-linux
+        "findmnt", "nsenter", "unshare", // sys-apps/util-linux
         "ip", "ss", // sys-apps/iproute2
         "iptables", // net-firewall/iptables
         "nft", // net-firewall/nftables
@@ -24,8 +24,8 @@ public sealed partial class FlatcarTests
         "modprobe", // sys-apps/kmod
         "sysctl", // sys-process/procps
         "tar", // app-arch/tar
-        "busctl", "journalctl", "networkctl", "systemctl", // sys-apps/systemd
-        "cat", "ls", "mkdir", "mv", "rm", "test", // sys-apps/coreutils
+        "busctl", "journalctl", "networkctl", "systemctl", "systemd-run", // sys-apps/systemd
+        "cat", "df", "ls", "mkdir", "mv", "rm", "tail", "test", "touch", // sys-apps/coreutils
     ];
 
     /// <summary>From flatcar/baselayout (Makefile, tmpfiles.d/baselayout.conf), the kernel's package, and systemd's mounts.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Host.Access;
 using Masterplan.Host.Api;
@@ -50,6 +51,7 @@ internal static class JsonSurface
         ("a run's first line", Anonymous("event", "run")),
         ("a run's step", Anonymous("event", "execution")),
         ("a run's last line", Anonymous("waitChainSeconds", "next")),
+        ("a run's report", typeof(DrillReport)),
         ("a run's incident", Anonymous("Id", "step")),
         ("an error", Anonymous("error", "exitCode")),
         ("a notification", typeof(NoticeLine)),

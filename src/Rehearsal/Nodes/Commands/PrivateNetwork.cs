@@ -7,6 +7,8 @@ namespace Masterplan.Rehearsal.Nodes.Commands;
 /// <summary>A network with loopback only. It has room for one etcd and one API server, which only etcdctl and curl inside reach.</summary>
 internal sealed partial class PrivateNetwork(SimulatedMachine machine)
 {
+    private static readonly string[] WebhookPlugins = ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"];
+
     private readonly ConcurrentBag<Guid> _restored = [];
     private (EtcdCluster Cluster, EtcdOptions Options)? _etcd;
     private (RequestHandler Handler, ApiServerOptions Options)? _api;
@@ -42,7 +44,7 @@ internal sealed partial class PrivateNetwork(SimulatedMachine machine)
         {
             Emulated = options.Emulated,
             IsPrivate = true,
-            CallsWebhooks = flags.Items("disable-admission-plugins").Count(name => name.EndsWith("AdmissionWebhook", StringComparison.Ordinal)) < 2,
+            CallsWebhooks = WebhookPlugins.Except(flags.Items("disable-admission-plugins")).Any(),
             CanDecrypt = machine.Disk.ReadText(SecretsKeys.FileOf(ofEtcd.DataDir)) is not { Length: > 0 } used || keys.Contains(used),
         };
         _api = (new RequestHandler(server), options);
@@ -90,10 +92,12 @@ internal sealed partial class PrivateNetwork(SimulatedMachine machine)
         var (output, code) = (new StringBuilder(), 0);
         foreach (var transfer in configuration.Split("\nnext\n"))
         {
-            var settings = Setting().Matches(transfer).ToLookup(line => line.Groups[1].Value, line => Escape().Replace(line.Groups[2].Value, "$1"));
+            var settings = Setting().Matches(transfer)
+                .ToLookup(line => line.Groups[1].Value, line => Escape().Replace(line.Groups[2].Value, "$1"));
             (code, var status, var body) = await Transfer(settings, cancellationToken);
             output.Append(body).Append(settings["write-out"].Single()
-                .Replace("%{http_code}", $"{status:000}", StringComparison.Ordinal).Replace("%{exitcode}", $"{code}", StringComparison.Ordinal));
+                .Replace("%{http_code}", $"{status:000}", StringComparison.Ordinal)
+                .Replace("%{exitcode}", $"{code}", StringComparison.Ordinal));
         }
 
         return new(code, output.ToString(), "");
