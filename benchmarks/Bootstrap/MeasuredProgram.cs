@@ -21,15 +21,19 @@ internal sealed class MeasuredProgram : IAsyncDisposable
     private string Data => Path.Combine(folder, "data");
 
     /// <summary>One bootstrap from the start of the process to its end. The rehearsal's start is part of the first.</summary>
-    public Task<Measurement> BootstrapAsync(double speed) => MeasureAsync("bootstrap", speed, summary => summary.GetProperty("changes").GetInt32());
+    public Task<Measurement> BootstrapAsync(double speed) => MeasureAsync("bootstrap", ["--spec", spec], speed, ChangesOfRun);
 
-    public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", speed, summary => summary.GetProperty("steps").GetArrayLength());
+    public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", ["--spec", spec], speed, summary => summary.GetProperty("steps").GetArrayLength());
 
-    private async Task<Measurement> MeasureAsync(string command, double speed, Func<JsonElement, int> countChanges)
+    public Task<Measurement> UpgradeAsync(string version, double speed) => MeasureAsync("upgrade", ["--to", version], speed, ChangesOfRun);
+
+    private static int ChangesOfRun(JsonElement summary) => summary.GetProperty("changes").GetInt32();
+
+    private async Task<Measurement> MeasureAsync(string command, string[] options, double speed, Func<JsonElement, int> countChanges)
     {
         var before = await RehearsalCpuAsync();
         var started = Stopwatch.GetTimestamp();
-        using var process = Start(command, Cluster, "--data", Data, "--spec", spec, "--speed", speed.ToString("0.###"), "--json");
+        using var process = Start([command, Cluster, "--data", Data, .. options, "--speed", speed.ToString("0.###"), "--json"]);
         var output = LastLineAsync(process.StandardOutput);
         var errors = process.StandardError.ReadToEndAsync();
         var (peak, cpu) = await ProcessFacts.WatchAsync(process);

@@ -14,6 +14,7 @@ public sealed class DrawingTests(Chromium chromium) : BrowserTests
     private const string Changed = "BackUp";
     private const string Deadline = """{"typeName":"TimeSpan","expression":{"type":"Literal","value":"00:42:00"}}""";
     [Fact]
+    [Trait("Length", "long")]
     public async Task What_is_exported_equals_what_import_took_what_is_published_is_the_next_version_and_the_shipped_one_comes_back()
     {
         var run = await Server.Services.GetRequiredService<IWorkflowRuntime>().StartAsync(new(Workflow) { Input = new Dictionary<string, object?> { ["Cluster"] = "demo" }, CorrelationId = "demo" }, Token);

@@ -59,6 +59,7 @@ public sealed class MasterReplaceTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task One_master_becomes_three_and_then_five_though_the_host_is_killed()
     {
         await using var stage = new Stage();

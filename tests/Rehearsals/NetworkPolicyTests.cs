@@ -5,6 +5,7 @@ namespace Masterplan.Rehearsals;
 public sealed class NetworkPolicyTests
 {
     [Fact]
+    [Trait("Length", "long")]
     public async Task Policies_that_begin_to_apply_are_listed_first_and_what_enforces_them_can_be_switched_on_and_off()
     {
         await using var stage = new Stage();

@@ -23,6 +23,7 @@ public sealed class NotificationTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Drift_and_an_overdue_backup_are_reported_until_they_are_repaired()
     {
         await using var stage = Stage.OfProcesses();

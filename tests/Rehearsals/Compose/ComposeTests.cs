@@ -44,6 +44,7 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Hosts_behind_one_address_serve_on_while_either_is_lost()
     {
         await MakeSecretsAsync();
