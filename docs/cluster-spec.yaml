@@ -34,6 +34,8 @@ masters:
   kernelModules: []
   # Files to write to the nodes.
   files: []
+  # Whether drains of these nodes may add replicas. It needs maintenance.extraReplicas too.
+  extraReplicas: true
 
 # The nodes that run workloads. They are the pool 'worker'.
 workers:
@@ -61,6 +63,8 @@ workers:
   kernelModules: []
   # Files to write to the nodes.
   files: []
+  # Whether drains of these nodes may add replicas. It needs maintenance.extraReplicas too.
+  extraReplicas: true
   # Worker numbers to leave unused. `worker-remove --node` adds those of the workers that it removes.
   skip: []
   # Whether the workers have public addresses. Without them, they need network.private and a way to the internet there.
@@ -265,6 +269,13 @@ maintenance:
   freezes: []
   # How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.
   maxUnavailable: 1
+  # How many spare workers each pool gets while an upgrade or a replacement drains its workers, 0 to 100.
+  maxSurge: 0
+  # Whether a drain first adds a replica to a Deployment that would otherwise have a gap, or whose budget allows no
+  # eviction. Clusters of earlier releases have it switched off.
+  extraReplicas: true
+  # How many minutes a drain waits for an extra replica before it continues without one, 1 to 45.
+  extraReplicaMinutes: 5
 
 # When workers that stay NotReady are repaired. Clusters of earlier releases have it switched off.
 repair:

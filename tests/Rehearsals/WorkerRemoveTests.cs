@@ -11,7 +11,7 @@ public sealed class WorkerRemoveTests
     private static string Web(int pods, int minAvailable) => $$"""
         apiVersion: apps/v1
         kind: Deployment
-        metadata: { name: web, namespace: default }
+        metadata: { name: web, namespace: default, annotations: { masterplan/extra-replica: "false" } }
         spec:
           replicas: {{pods}}
           selector: { matchLabels: { app: web } }

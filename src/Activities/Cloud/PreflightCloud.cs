@@ -115,7 +115,7 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
             zones,
             await cloud.InstanceTypes.ListAsync(cancellationToken),
             await cloud.Quotas.ListAsync(cancellationToken),
-            held.Count(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true }),
+            held.Count(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true } && plan.SpareCalled(entry.Name) is null),
             held.Count(entry => entry is { Kind: ResourceKinds.ElasticIp, IsMade: true } && entry.Name == plan.ElasticIpDescription))
                 .ToList();
         if (plan.Spec.Network.Private.Length > 0 || plan.Spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0))

@@ -149,7 +149,8 @@ public sealed class PublishServices : CloudActivity
     {
         var names = scope.Plan.Workers.Select(worker => worker.Name).ToHashSet(StringComparer.Ordinal);
         var found = await Task.WhenAll((await CloudResources.InstancesAsync(scope))
-            .Where(instance => names.Contains(instance.Name) && !instance.IsLeaving && !instance.IsPrivate)
+            .Where(instance => names.Contains(instance.Name) || scope.Plan.SpareCalled(instance.Name) is not null)
+            .Where(instance => !instance.IsLeaving && !instance.IsPrivate)
             .Where(instance => !scope.IsAssumed(instance.Name))
             .Select(instance => scope.Cloud.Instances.FindAsync(instance.Id, scope.CancellationToken)));
         var assumed = scope.Plan.Workers.Where(worker => worker.HasPublicAddress && scope.IsAssumed(worker.Name));

@@ -5,6 +5,7 @@ using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Lifecycle.Settings;
@@ -41,6 +42,8 @@ public static class ClusterServices
         .AddSingleton<PatchRecords>()
         .AddSingleton<RepairRecords>()
         .AddSingleton<SavedJournals>()
+        .AddSingleton<DrainRecords>()
+        .AddSingleton<DrainLeftovers>()
         .AddSingleton<RunCleanup>()
         .AddSingleton<UpgradeReview>()
         .AddSingleton<SettingsReview>()

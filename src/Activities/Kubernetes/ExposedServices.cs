@@ -80,7 +80,8 @@ public static class ExposedServices
     }
 
     public static IReadOnlyList<string> WorkerAddresses(IReadOnlyList<LedgerEntry> held, ClusterPlan plan) =>
-        [.. held.AddressesOf(plan.Workers).Select(worker => worker.Value).Order(StringComparer.Ordinal)];
+        [.. held.AddressesOf(plan.Workers.Concat(plan.SparesAmong(held.Select(entry => entry.Name))))
+            .Select(worker => worker.Value).Order(StringComparer.Ordinal)];
 
     private static IEnumerable<ExposedService> Exposed(IReadOnlyList<JsonObject> services) => services.Where(IsExposed)
         .Select(service => new ExposedService(service, services.FirstOrDefault(

@@ -63,6 +63,9 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
     internal async Task<IReadOnlyList<V1Pod>> PodsOfAsync(JsonObject deployment, CancellationToken cancellationToken) =>
         [.. (await ReadAsync<V1PodList>(PodsPath(deployment), cancellationToken)).Items];
 
+    internal async Task<IReadOnlyList<V1Pod>> PodsAtAsync(string path, CancellationToken cancellationToken) =>
+        [.. (await ReadAsync<V1PodList>(path, cancellationToken)).Items];
+
     internal static string PodsPath(JsonObject deployment)
     {
         var labels = deployment["spec"]!["selector"]!["matchLabels"]!.AsObject().Select(label => $"{label.Key}%3D{label.Value}");
@@ -120,6 +123,17 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         using var content = Content(patch, "application/merge-patch+json");
         using var response = await http.PatchAsync($"{path}?fieldManager={FieldManager}", content, cancellationToken);
         await BodyAsync(response, $"Changing '{path}'", cancellationToken);
+    }
+
+    /// <summary>False if the object is gone, or no longer has the patch's resourceVersion.</summary>
+    internal async Task<bool> TryPatchAsAsync(string manager, string path, JsonObject patch, CancellationToken cancellationToken)
+    {
+        using var content = Content(patch, "application/merge-patch+json");
+        using var response = await http.PatchAsync($"{path}?fieldManager={manager}", content, cancellationToken);
+        if (response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
+            return false;
+        await BodyAsync(response, $"Changing '{path}'", cancellationToken);
+        return true;
     }
 
     public async Task<bool> DeleteAsync(string path, CancellationToken cancellationToken = default)

@@ -34,7 +34,7 @@ public sealed class LabelNodes : ClusterActivity
 
     private static Task LabelAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
     {
-        var changes = scope.Plan.AllNodes
+        var changes = scope.Plan.AllNodes.Concat(scope.Plan.SparesAmong(nodes.Keys))
             .Select(planned => (planned.Name,
                 Patch: nodes.TryGetValue(planned.Name, out var node) ? NodeMarks.Compare(planned, node) : null))
             .Where(change => change.Patch is not null).ToList();

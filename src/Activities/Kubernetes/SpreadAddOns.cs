@@ -1,5 +1,6 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Kubernetes;
 
@@ -16,7 +17,8 @@ public sealed class SpreadAddOns : ClusterActivity
         if (deployments.Count == 0)
             return Progress.Done;
         var api = await scope.AnyApiServerAsync();
-        var workers = (await api.NodesAsync(scope.CancellationToken)).Where(TakesPods).Select(node => node.Name()).ToList();
+        var workers = (await api.NodesAsync(scope.CancellationToken)).Where(TakesPods).Select(node => node.Name())
+            .Where(name => scope.Plan.SpareCalled(name) is null).ToList();
         if (workers.Count < 2)
             return Progress.Done;
         Progress? waiting = null;
@@ -40,7 +42,7 @@ public sealed class SpreadAddOns : ClusterActivity
         if (crowded is null && evictions == 0)
             return null;
         // An eviction must leave a replica that serves.
-        if (pods.Count < 2 || !pods.TrueForAll(IsReady))
+        if (pods.Count < 2 || !pods.TrueForAll(Workload.IsReady))
             return Progress.NotYet($"A replica of '{name}' is starting");
         if (crowded is null)
             return null;
@@ -70,10 +72,8 @@ public sealed class SpreadAddOns : ClusterActivity
     private static bool IsSpread(JsonObject manifest) => manifest["spec"]?["template"]?["spec"]?["topologySpreadConstraints"] is not null;
 
     private static bool TakesPods(V1Node node) =>
-        node.IsReady() && !node.IsCordoned() && (node.Spec?.Taints ?? []).All(taint => taint.Effect == "PreferNoSchedule");
-
-    private static bool IsReady(V1Pod pod) =>
-        pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
+        node.IsReady() && !node.IsCordoned() && !PendingDrain.Marks(node)
+        && (node.Spec?.Taints ?? []).All(taint => taint.Effect == "PreferNoSchedule");
 }
 
 internal static class Spreading

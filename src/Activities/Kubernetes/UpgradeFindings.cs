@@ -8,15 +8,21 @@ public static class UpgradeFindings
     private static readonly Regex Label = new(@"(\w+)=""([^""]*)""");
 
     /// <summary>Each API server counts only its own requests, so all are asked.</summary>
-    public static async Task<IReadOnlyList<string>> ReadAsync(
-        KubernetesApi api, IEnumerable<KubernetesApi> all, int minor, CancellationToken cancellationToken)
+    public static Task<IReadOnlyList<string>> ReadAsync(
+        KubernetesApi api, IEnumerable<KubernetesApi> all, int minor, CancellationToken cancellationToken) =>
+        ReadAsync(api, all, minor, [], cancellationToken);
+
+    /// <summary>Leaves out the budgets, each as namespace/name, that an extra replica satisfies.</summary>
+    internal static async Task<IReadOnlyList<string>> ReadAsync(
+        KubernetesApi api, IEnumerable<KubernetesApi> all, int minor, HashSet<string> solved, CancellationToken cancellationToken)
     {
         var findings = new List<string>();
         foreach (var server in all)
             findings.AddRange(await server.IsReadyAsync(cancellationToken)
                 ? RemovedApis(await server.MetricsAsync(cancellationToken), minor)
                 : [$"The API server '{server.Server}' is not ready, so its requests to removed APIs are unknown. Repair its master."]);
-        return [.. findings.Distinct(), .. await WebhooksAsync(api, cancellationToken), .. await BudgetsAsync(api, cancellationToken)];
+        var webhooks = await WebhooksAsync(api, cancellationToken);
+        return [.. findings.Distinct(), .. webhooks, .. await BudgetsAsync(api, solved, cancellationToken)];
     }
 
     /// <summary>API servers count requests to APIs that a later version removes.</summary>
@@ -50,8 +56,10 @@ public static class UpgradeFindings
             .SelectMany(slice => slice["endpoints"] as JsonArray ?? [])
             .Any(endpoint => endpoint?["conditions"]?["ready"]?.GetValue<bool>() != false);
 
-    private static async Task<IEnumerable<string>> BudgetsAsync(KubernetesApi api, CancellationToken cancellationToken) =>
+    private static async Task<IEnumerable<string>> BudgetsAsync(
+        KubernetesApi api, HashSet<string> solved, CancellationToken cancellationToken) =>
         from budget in await api.ItemsAsync("/apis/policy/v1/poddisruptionbudgets", cancellationToken)
+        where !solved.Contains($"{budget["metadata"]!["namespace"]}/{budget["metadata"]!["name"]}")
         let status = budget["status"]
         let expected = (int?)status?["expectedPods"] ?? 0
         where expected > 0 && ((int?)status?["desiredHealthy"] ?? 0) >= expected

@@ -3,15 +3,23 @@ using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle.Spares;
 using k8s.Models;
 
 namespace Masterplan.Activities.Lifecycle;
 
 /// <summary>Looks at a cluster before an upgrade, for the run and for `upgrade --check`. Changes nothing.</summary>
 public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledger, ClusterSecrets secrets, IKubernetesClients kubernetes,
-    INodeConnector connector, IEnumerable<BucketKey> bucketKeys)
+    INodeConnector connector, IEnumerable<BucketKey> bucketKeys, IClouds? clouds)
 {
     private const int NodesAtOnce = 16;
+
+    /// <summary>Without a cloud, the forecast counts on no spare workers.</summary>
+    public UpgradeReview(ClusterRegistry registry, ResourceLedger ledger, ClusterSecrets secrets, IKubernetesClients kubernetes,
+        INodeConnector connector, IEnumerable<BucketKey> bucketKeys)
+        : this(registry, ledger, secrets, kubernetes, connector, bucketKeys, null)
+    {
+    }
 
     public async Task<UpgradeReport> ReadAsync(ClusterPlan plan, string target, CancellationToken cancellationToken)
     {
@@ -36,10 +44,15 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
 
         await TryAsync("The nodes", report, async () =>
             AddNodes(plan, await api.NodesAsync(cancellationToken), current, target, report));
-        await TryAsync("The pods", report, () => PodsAsync(plan, api, report, cancellationToken));
+        var solved = new HashSet<string>(StringComparer.Ordinal);
+        await TryAsync("The pods", report, async () =>
+        {
+            solved = await ForecastAsync(plan, held, api, report, cancellationToken);
+            await PodsAsync(plan, api, report, cancellationToken);
+        });
         var minor = KubernetesVersion.Parse(target).Minor;
         await TryAsync("Removed APIs, webhooks and budgets", report, async () =>
-            report.Warnings.AddRange(await UpgradeFindings.ReadAsync(api, servers, minor, cancellationToken)));
+            report.Warnings.AddRange(await UpgradeFindings.ReadAsync(api, servers, minor, solved, cancellationToken)));
         return report;
     }
 
@@ -133,13 +146,34 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
             report.Obstacles.Add($"Node '{name}' is not Ready ({why}).");
     }
 
+    /// <summary>Returns the budgets, each as namespace/name, that extra replicas satisfy.</summary>
+    private async Task<HashSet<string>> ForecastAsync(
+        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
+    {
+        var drained = plan.AllNodes.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        var spares = clouds is null ? new([])
+            : await SparePlan.ReadAsync(plan, drained, held, () => clouds.Zone(plan.Spec.Zone), cancellationToken);
+        if (spares.Shortage is { } shortage)
+            report.Warnings.Add(shortage);
+        var workloads = await Workload.ReadAsync(api, null, cancellationToken);
+        if (workloads.Count == 0)
+            return [];
+        var nodes = await api.NodesAsync(cancellationToken);
+        var forecast = DrainForecast.WithSpares(plan, nodes, drained, spares.Workers, plan.Spec.Maintenance.MaxUnavailable);
+        report.Workloads.AddRange(forecast.Of(workloads));
+        var raised = report.Workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToHashSet();
+        return [.. workloads.Where(workload => workload.Budget is not null && raised.Contains(workload.Id))
+            .Select(workload => $"{workload.Id.Namespace}/{workload.Budget!.Name}")];
+    }
+
     private static async Task PodsAsync(ClusterPlan plan, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
     {
+        var raised = report.Workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToHashSet();
         foreach (var node in plan.AllNodes)
         {
             var pods = await api.PodsOnAsync(node.Name, cancellationToken);
             report.Losses.AddRange(DrainPlan.Losses(pods));
-            foreach (var pod in DrainPlan.Leaving(pods))
+            foreach (var pod in DrainPlan.Leaving(pods).Where(pod => !raised.Contains(WorkloadId.Of(pod))))
             {
                 if (await RefusalAsync(api, pod, cancellationToken) is { } why)
                     report.Obstacles.Add($"Pod '{pod.Namespace()}/{pod.Name()}' may not leave '{node.Name}': {why}");
@@ -185,4 +219,7 @@ public sealed class UpgradeReport
 
     /// <summary>What the drains destroy for good.</summary>
     public List<string> Losses { get; } = [];
+
+    /// <summary>What the drains do to each workload.</summary>
+    public List<WorkloadForecast> Workloads { get; } = [];
 }

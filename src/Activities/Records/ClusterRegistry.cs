@@ -130,6 +130,8 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await database.Documents.Where(row => row.Name.StartsWith(drills)).ExecuteDeleteAsync(cancellationToken);
         var patches = PatchesOf(cluster);
         await database.Documents.Where(row => row.Name == patches).ExecuteDeleteAsync(cancellationToken);
+        var drains = DrainsOf(cluster);
+        await database.Documents.Where(row => row.Name.StartsWith(drains)).ExecuteDeleteAsync(cancellationToken);
         await database.Backups.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await CopyFailures.ClearAsync(database, cluster, cancellationToken);
         await database.Clusters.Where(row => row.Name == cluster).ExecuteDeleteAsync(cancellationToken);
@@ -143,6 +145,9 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 
     /// <summary>The document about a cluster's automatic patches.</summary>
     internal static string PatchesOf(string cluster) => $"clusters/{cluster}/patches";
+
+    /// <summary>The folder of the documents about a cluster's extra replicas and spare workers.</summary>
+    internal static string DrainsOf(string cluster) => $"clusters/{cluster}/drains/";
 
     internal static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
 }

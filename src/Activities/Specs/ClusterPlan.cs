@@ -92,8 +92,26 @@ public sealed class ClusterPlan
     public IReadOnlyList<string> PrivateNetworksOf(PlannedNode node) =>
         [.. node.Pool.PrivateNetworks.Prepend(Spec.Network.Private).Where(name => name.Length > 0).Distinct(StringComparer.Ordinal)];
 
+    /// <summary>A worker that exists only during drains. No list of the plan has it, so nothing scales or repairs it.</summary>
+    internal PlannedNode Spare(string pool, int number) => new(
+        $"{Name}-{pool}-spare{number}", NodeRole.Worker, number, pool, Spec.PoolsOfWorkers().First(one => one.Name == pool).Pool, null);
+
+    /// <summary>Null if no spare worker can have this name.</summary>
+    internal PlannedNode? SpareCalled(string name)
+    {
+        var prefix = $"{Name}-";
+        if (!name.StartsWith(prefix, StringComparison.Ordinal) || name[prefix.Length..].Split("-spare") is not [var pool, var digits])
+            return null;
+        var isNumber = int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+        return isNumber && Spec.PoolsOfWorkers().Any(one => one.Name == pool) ? Spare(pool, number) : null;
+    }
+
+    public IEnumerable<PlannedNode> SparesAmong(IEnumerable<string> names) => names.Select(SpareCalled).OfType<PlannedNode>();
+
+    internal PlannedNode? FindNode(string name) => AllNodes.FirstOrDefault(node => node.Name == name) ?? SpareCalled(name);
+
     public PlannedNode Node(string name) =>
-        AllNodes.FirstOrDefault(node => node.Name == name)
+        FindNode(name)
         ?? throw new ConfigurationException($"Node '{name}'", "",
             $"The plan of cluster '{Name}' has no such node; it has {Masters.Count} masters and {Workers.Count} workers.");
 

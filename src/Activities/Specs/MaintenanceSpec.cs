@@ -22,6 +22,19 @@ public sealed record MaintenanceSpec
     [Description("How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int MaxUnavailable { get; init; } = 1;
+
+    [Description("How many spare workers each pool gets while an upgrade or a replacement drains its workers, 0 to 100.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int MaxSurge { get; init; }
+
+    [Description("Whether a drain first adds a replica to a Deployment that would otherwise have a gap, or whose budget allows no "
+        + "eviction. Clusters of earlier releases have it switched off.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public bool ExtraReplicas { get; init; } = true;
+
+    [Description("How many minutes a drain waits for an extra replica before it continues without one, 1 to 45.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int ExtraReplicaMinutes { get; init; } = 5;
 }
 
 public sealed record MaintenanceWindowSpec

@@ -53,6 +53,10 @@ public record NodePoolSpec
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<FileSpec> Files { get; init; } = [];
 
+    [Description("Whether drains of these nodes may add replicas. It needs maintenance.extraReplicas too.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public bool ExtraReplicas { get; init; } = true;
+
     public string FullInstanceType() => InstanceType.Contains('.') ? InstanceType : $"standard.{InstanceType}";
 }
 

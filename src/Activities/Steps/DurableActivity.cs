@@ -149,6 +149,9 @@ public abstract partial class DurableActivity : Activity
             context.AddExecutionLogEntry("Waiting", state.Shown, payload: context.JournalData.ToDictionary());
     }
 
+    /// <summary>How much of its deadline the step has used before this attempt.</summary>
+    internal static TimeSpan Spent(ActivityExecutionContext context) => Read(context)?.Spent ?? TimeSpan.Zero;
+
     private static AttemptState? Read(ActivityExecutionContext context) =>
         context.GetProperty<string>(StateProperty) is { } json ? JsonSerializer.Deserialize<AttemptState>(json) : null;
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Pki;
 using Masterplan.Host.Clusters.Operations;
@@ -16,6 +17,9 @@ internal sealed record BootstrapPreview(string Cluster, string Zone, string Vers
 
     /// <summary>What a run destroys for good.</summary>
     public IReadOnlyList<string> Losses { get; init; } = [];
+
+    /// <summary>What the drains of replaced nodes do to each workload.</summary>
+    public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
 
     /// <summary>Every change that a run would record: those of the whole cluster, then those of each node.</summary>
     public IReadOnlyList<PlannedStep> Steps { get; init; } = [];
@@ -82,6 +86,7 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
             NewerDefaults = after.NewerDefaults(),
             Changes = changes,
             Losses = found.Losses,
+            Workloads = found.Workloads,
             Steps = found.Steps,
             Drift = found.Drift,
             Unreached = found.Unreached,

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
 using Masterplan.Host.Clusters.Operations;
 
@@ -7,7 +8,7 @@ namespace Masterplan.Host.Clusters;
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
     ActiveRuns runs, ClusterObservations observer, CopyFailures copyFailures, ClusterSecrets secrets, DrillReports drills,
-    PatchRecords patches, ApprovalDesk approvals, TimeProvider clock)
+    PatchRecords patches, ApprovalDesk approvals, TimeProvider clock, DrainLeftovers leftovers)
 {
     public async Task<ClusterObservation> LookAsync(string cluster, CancellationToken cancellationToken) =>
         await observer.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
@@ -19,6 +20,7 @@ internal sealed class ClusterStatusReader(
         var held = await ledger.ListAsync(cluster, cancellationToken);
         var row = (await registry.FindAsync(cluster, cancellationToken))!;
         var stored = row.ReadSpec();
+        var spares = plan.SparesAmong(held.Select(entry => entry.Name));
         var (days, unreadable) = ReadCertificateDays(plan, cancellationToken);
         return new()
         {
@@ -33,7 +35,8 @@ internal sealed class ClusterStatusReader(
             ApiServer = look.ApiServer,
             ElasticIp = held.FirstOrDefault(
                 entry => entry.Kind == ResourceKinds.ElasticIp && entry.Name == plan.ElasticIpDescription)?.Address,
-            Nodes = [.. plan.AllNodes.Select(node => Describe(node, held, look))],
+            Nodes = [.. plan.AllNodes.Concat(spares).Select(node => Describe(node, held, look))],
+            Leftovers = await leftovers.WarningsAsync(cluster, cancellationToken),
             Etcd = look.Etcd,
             UnknownMachines = look.UnknownMachines,
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
@@ -156,6 +159,9 @@ internal sealed record ClusterStatus
 
     /// <summary>For example, a version that is past its support.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Spare workers and extra replicas that no run is going to remove.</summary>
+    public IReadOnlyList<string> Leftovers { get; init; } = [];
 
     /// <summary>Fields for which the cluster keeps its value, although a new cluster would get another.</summary>
     public IReadOnlyList<NewerDefault> NewerDefaults { get; init; } = [];

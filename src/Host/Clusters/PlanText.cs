@@ -16,6 +16,7 @@ internal static partial class PlanText
             new("Lost for good:", preview.Losses),
             new("A bootstrap would stop:", preview.Obstacles),
             new("Not reached, so a bootstrap may change more:", preview.Unreached),
+            new("During the drains:", [.. preview.Workloads.Select(workload => $"{workload}")]),
         ];
         PlanSection[] after =
         [

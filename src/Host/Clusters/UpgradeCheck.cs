@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Host.Clusters.Operations;
 
@@ -17,9 +18,13 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         List<string> findings = [.. report.VersionFaults.Select(fault => fault.ToString()), .. report.Obstacles, .. report.Warnings];
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             findings.Add($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}.");
-        return new(findings, report.Losses);
+        return new(findings, report.Losses) { Workloads = report.Workloads };
     }
 }
 
 /// <summary><c>findings</c> should be fixed first. <c>losses</c> are what the drains destroy, and do not stop the upgrade.</summary>
-internal sealed record UpgradeOutlook(IReadOnlyList<string> Findings, IReadOnlyList<string> Losses);
+internal sealed record UpgradeOutlook(IReadOnlyList<string> Findings, IReadOnlyList<string> Losses)
+{
+    /// <summary>What the drains do to each workload.</summary>
+    public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
+}

@@ -10,7 +10,7 @@ internal static class ClusterStatusText
             WriteState(status);
         else
             WriteRuns(status);
-        foreach (var warning in status.Warnings)
+        foreach (var warning in status.Warnings.Concat(status.Leftovers))
             Console.WriteLine($"Warning: {warning}");
         foreach (var line in NewerDefaultsText.Lines(status.Cluster, status.NewerDefaults))
             Console.WriteLine(line);

@@ -15,7 +15,10 @@ internal static class UpgradeCheckCommand
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
         var version = parsed.GetValue(InputOption.Option<string>(UpgradeOperation.Version))!;
         var path = parsed.ClusterPath($"/upgrade-outlook?version={Uri.EscapeDataString(version)}");
-        var (findings, losses) = await host.GetAsync<UpgradeOutlook>(path, cancellationToken);
+        var outlook = await host.GetAsync<UpgradeOutlook>(path, cancellationToken);
+        var (findings, losses) = outlook;
+        foreach (var workload in outlook.Workloads)
+            parsed.Print(new { workload }, Printable.Line($"{workload}"));
         foreach (var loss in losses)
             parsed.Print(new { loss }, $"Loss: {loss}");
         foreach (var finding in findings)

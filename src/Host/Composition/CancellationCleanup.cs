@@ -1,4 +1,5 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Composition;
@@ -13,18 +14,33 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     private static bool MayHoldLocks(WorkflowInstance instance) =>
         instance.ParentInstanceId is null || (instance.CorrelationId is not null && RunConflicts.Workflows.Contains(instance.DefinitionId));
 
+    private DrainLeftovers Leftovers => services.GetRequiredService<DrainLeftovers>();
+
     public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
         if (!MayHoldLocks(instance))
+        {
+            await UndoDrainOfChildAsync(instance, cancellationToken);
             return;
-        await services.GetRequiredService<CopyPlaces>().CleanAsync(instance.Id, cancellationToken);
-        await Cleanup.CleanAsync(instance.Id, cancellationToken);
+        }
+
+        try
+        {
+            await services.GetRequiredService<CopyPlaces>().CleanAsync(instance.Id, cancellationToken);
+            await Cleanup.CleanAsync(instance.Id, cancellationToken);
+        }
+        finally
+        {
+            await UndoDrainsAsync(instance, cancellationToken);
+        }
     }
 
     public async Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
         if (MayHoldLocks(instance) && await locks.IsHeldByAsync(instance.Id, cancellationToken))
             await Cleanup.CleanAsync(instance.Id, cancellationToken);
+        if (MayHoldLocks(instance))
+            await UndoDrainsAsync(instance, cancellationToken);
         if (instance is { ParentInstanceId: null, CorrelationId: not null })
             Operation.Find(instance.DefinitionId)?.OnEnded(ScopeOf(instance, cancellationToken));
     }
@@ -35,6 +51,27 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
             return null;
         var scope = ScopeOf(instance, cancellationToken);
         return await scope.FindAsync() is null ? null : await operation.MissedAsync(scope);
+    }
+
+    /// <summary>An ending run cannot wait for pods and instances, so a run of its own removes what is left.</summary>
+    private async Task UndoDrainsAsync(WorkflowInstance instance, CancellationToken cancellationToken)
+    {
+        var id = Operation.Of<DrainCleanupOperation>().Id;
+        if (instance.CorrelationId is not { } cluster || await Leftovers.TryUndoAsync(cluster, instance.Id, cancellationToken))
+            return;
+        await services.GetRequiredService<IWorkflowRuntime>().StartAsync(new(id)
+        {
+            Input = { [RunInput.ClusterName] = cluster }, CorrelationId = cluster, Name = $"{id} {cluster}",
+            IdempotencyKey = $"{id} after {instance.Id}",
+        }, cancellationToken);
+    }
+
+    /// <summary>A child is cancelled beside its parent, so its last attempt may add a replica after the parent's cleanup.</summary>
+    private async Task UndoDrainOfChildAsync(WorkflowInstance child, CancellationToken cancellationToken)
+    {
+        var input = (await services.GetRequiredService<IWorkflowInstances>().GetAsync(child.Id, cancellationToken)).Input;
+        if (input.TryGetValue("Node", out var node) && input.TryGetValue(RunInput.ClusterName, out var cluster))
+            await Leftovers.UndoDrainAsync($"{cluster}", $"{node}", cancellationToken);
     }
 
     private OperationScope ScopeOf(WorkflowInstance instance, CancellationToken cancellationToken)

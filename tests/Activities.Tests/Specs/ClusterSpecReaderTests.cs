@@ -53,7 +53,7 @@ public sealed class ClusterSpecReaderTests
             """
             The spec of cluster 'my_cluster' has 11 faults:
               masters.diskGib: Expected a whole number, found 'much'. (line 4)
-              workers.size: No such member; known here: antiAffinity, autoscale, count, diskGib, files, instanceType, kernelModules, kubelet, labels, privateNetworks, publicAddress, reserveBySize, skip, sysctls, taints. (line 7)
+              workers.size: No such member; known here: antiAffinity, autoscale, count, diskGib, extraReplicas, files, instanceType, kernelModules, kubelet, labels, privateNetworks, publicAddress, reserveBySize, skip, sysctls, taints. (line 7)
               access: Expected a mapping, found a text. (line 13)
               name: 'my_cluster' is not a valid cluster name: use 1 to 40 lower-case letters, digits and dashes, starting with a letter and not ending with a dash (the cloud refuses '_').
               zone: 'Geneva' is not a zone's name; one is ch-gva-2. (line 1)

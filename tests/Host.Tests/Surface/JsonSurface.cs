@@ -46,6 +46,7 @@ internal static class JsonSurface
         ("status NAME", typeof(ClusterStatus)),
         ("support-bundle", typeof(SavedBundle)),
         ("upgrade --check", Anonymous("finding")),
+        ("upgrade --check, a workload", typeof(Activities.Kubernetes.Drain.WorkloadForecast)),
         ("workflows", typeof(WorkflowLine)),
         ("workflows diff", typeof(WorkflowDifference)),
         ("a run's first line", Anonymous("event", "run")),

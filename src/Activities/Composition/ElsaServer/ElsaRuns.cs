@@ -4,6 +4,7 @@ using Elsa.Mediator.Contracts;
 using Elsa.Workflows.Management;
 using Elsa.Workflows.Management.Filters;
 using Elsa.Workflows.Runtime.Notifications;
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -30,8 +31,13 @@ internal sealed class ElsaRuns(IServiceScopeFactory scopes) : IClusterRuns
     }
 }
 
-internal sealed class CancelledRuns(RunCleanup cleanup) : INotificationHandler<WorkflowCancelled>
+internal sealed class CancelledRuns(RunCleanup cleanup, ClusterRegistry registry, DrainLeftovers leftovers)
+    : INotificationHandler<WorkflowCancelled>
 {
-    public Task HandleAsync(WorkflowCancelled notification, CancellationToken cancellationToken) =>
-        cleanup.CleanAsync(notification.WorkflowInstanceId, cancellationToken);
+    public async Task HandleAsync(WorkflowCancelled notification, CancellationToken cancellationToken)
+    {
+        foreach (var cluster in await registry.ListAsync(cancellationToken))
+            await leftovers.TryUndoAsync(cluster.Name, notification.WorkflowInstanceId, cancellationToken);
+        await cleanup.CleanAsync(notification.WorkflowInstanceId, cancellationToken);
+    }
 }

@@ -28,6 +28,7 @@ internal static class NodeDrain
     private const string FoundProperty = "FoundPods";
     private const string ReportedProperty = "StayingReported";
     private const int MostNamed = 3;
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(200);
 
     public static Change Eviction(V1Pod pod, string node) =>
         new(ChangeKind.Api, $"Evicting pod '{pod.Namespace()}/{pod.Name()}' from '{node}'");
@@ -43,31 +44,52 @@ internal static class NodeDrain
         await Cordon.AddAsync(scope, api, node);
         var name = node.Metadata.Name;
         var pods = DrainPlan.Leaving(await api.PodsOnAsync(name, scope.CancellationToken));
+        await PendingDrain.SteerAsync(scope, api, node);
         if (Begin(scope.Context, name, pods) is { } announcing)
             return announcing;
         var found = JsonSerializer.Deserialize<HashSet<string>>(scope.Context.GetProperty<string>(FoundProperty)!)!;
         var leaving = pods.Where(pod => found.Contains(Identity(pod))).ToList();
+        var extras = new ExtraReplicas(scope, api, node);
+        var held = await extras.AdvanceAsync(leaving);
         if (leaving.Count == 0)
         {
             ReportStaying(scope.Context, name, pods);
             return null;
         }
 
-        string? refusal = null;
-        foreach (var pod in leaving.Where(pod => pod.Metadata.DeletionTimestamp is null))
+        var due = leaving.Where(pod => pod.Metadata.DeletionTimestamp is null && !held.ContainsKey(WorkloadId.Of(pod)));
+        var (evicted, refusal) = await EvictAsync(scope, api, name, due);
+        refusal ??= held.Values.FirstOrDefault();
+        if (refusal is null && forGood && !node.IsReady())
         {
-            var change = Eviction(pod, name);
-            if (await scope.ChangeAsync([change], () => api.EvictAsync(pod, dryRun: false, scope.CancellationToken),
-                refused => refused is null) is { } refused)
-                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {refused}";
+            await extras.AdvanceAsync([]);
+            return null;
         }
 
-        if (refusal is null && forGood && !node.IsReady())
-            return null;
+        // The replacement of an evicted pod should be scaled away before it starts.
+        TimeSpan? delay = evicted.Exists(pod => extras.Raised.Contains(WorkloadId.Of(pod))) ? Soon : null;
         if (refusal is not null)
-            return Progress.NotYet($"Draining '{name}': {refusal}");
+            return Progress.NotYet($"Draining '{name}': {refusal}", delay);
         var named = string.Join(", ", leaving.Take(MostNamed).Select(pod => $"'{pod.Namespace()}/{pod.Name()}'"));
-        return Progress.NotYet($"{leaving.Count} pods are leaving '{name}': {named}{(leaving.Count > MostNamed ? ", …" : "")}");
+        return Progress.NotYet($"{leaving.Count} pods are leaving '{name}': {named}{(leaving.Count > MostNamed ? ", …" : "")}", delay);
+    }
+
+    /// <summary>The refusal is the first one.</summary>
+    private static async Task<(List<V1Pod> Evicted, string? Refusal)> EvictAsync(
+        ClusterScope scope, KubernetesApi api, string node, IEnumerable<V1Pod> pods)
+    {
+        var evicted = new List<V1Pod>();
+        string? refusal = null;
+        foreach (var pod in pods)
+        {
+            if (await scope.ChangeAsync([Eviction(pod, node)], () => api.EvictAsync(pod, dryRun: false, scope.CancellationToken),
+                refused => refused is null) is { } refused)
+                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {refused}";
+            else
+                evicted.Add(pod);
+        }
+
+        return (evicted, refusal);
     }
 
     /// <summary>Notes the pods once. With losses, it returns a wait, so that the warnings are stored before the first eviction.</summary>

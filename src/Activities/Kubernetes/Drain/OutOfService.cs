@@ -22,11 +22,11 @@ internal static class OutOfService
             () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
     }
 
-    /// <summary>Extends the patch if the node has Masterplan's taint.</summary>
+    /// <summary>Extends the patch if the node has Masterplan's taint, or that of a pending drain.</summary>
     public static JsonObject Remove(JsonObject patch, V1Node node)
     {
         var taints = node.Spec?.Taints ?? [];
-        var others = taints.Where(taint => !IsOutOfService(taint) || taint.Value != Value).ToList();
+        var others = taints.Where(taint => !PendingDrain.Is(taint) && (!IsOutOfService(taint) || taint.Value != Value)).ToList();
         if (others.Count < taints.Count)
             SetTaints(patch, node, others);
         return patch;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
@@ -28,6 +29,7 @@ public sealed class BootstrapPlanner(IServiceProvider services)
         {
             Created = [.. plan.Resources.Intersect(created).Union(created).Select(resource => $"{resource.Kind} {resource.Name}")],
             Replaced = preview.Replaced,
+            Workloads = walk.Workloads,
             Unreached = [.. walk.Unreached.Select(silent => $"{silent.Key}: {silent.Value}").Order(StringComparer.Ordinal)],
             Obstacles = [.. walk.Obstacles.Distinct()],
             Warnings = [.. preview.Warnings.Distinct()],
@@ -52,6 +54,9 @@ public sealed record BootstrapPlan(IReadOnlyList<PlannedStep> Steps, IReadOnlyLi
 
     /// <summary>The nodes that get another machine.</summary>
     public IReadOnlyList<string> Replaced { get; init; } = [];
+
+    /// <summary>What the drains of these nodes do to each workload.</summary>
+    public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
 
     /// <summary>What could not be compared, with the reason. A run may change more there.</summary>
     public IReadOnlyList<string> Unreached { get; init; } = [];

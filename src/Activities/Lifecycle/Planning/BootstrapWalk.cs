@@ -7,6 +7,7 @@ using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Settings;
+using Masterplan.Activities.Lifecycle.Spares;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
 
@@ -22,6 +23,9 @@ internal sealed class BootstrapWalk(ClusterScope scope)
     public ConcurrentDictionary<string, string> Unreached { get; } = new(StringComparer.Ordinal);
 
     public ConcurrentQueue<string> Obstacles { get; } = new();
+
+    /// <summary>What the drains of replaced machines do to each workload.</summary>
+    public List<WorkloadForecast> Workloads { get; } = [];
 
     public async Task WalkAsync(bool startsEmpty)
     {
@@ -101,7 +105,10 @@ internal sealed class BootstrapWalk(ClusterScope scope)
     /// <summary>The workflows master-replace and worker-replace.</summary>
     private async Task ReplaceAsync(IReadOnlyList<PlannedNode> nodes)
     {
-        foreach (var node in await ChangedMachines.FindAsync(scope, nodes))
+        var changed = await ChangedMachines.FindAsync(scope, nodes);
+        if (changed.Count > 0)
+            await ForecastAsync([.. changed.Select(node => node.Name)]);
+        foreach (var node in changed)
         {
             scope.Preview!.Replaced.Add(node.Name);
             scope.Preview.Losses.Enqueue($"Instance '{node.Name}' is drained and replaced, with everything on its disk.");
@@ -117,6 +124,27 @@ internal sealed class BootstrapWalk(ClusterScope scope)
         }
     }
 
+    /// <summary>With the workflows spares-launch and spares-delete, of which only the machines are listed.</summary>
+    private async Task ForecastAsync(List<string> drained)
+    {
+        var spares = await SparePlan.ReadAsync(_plan, drained, await scope.HeldAsync(), () => scope.Cloud, scope.CancellationToken);
+        if (spares.Shortage is { } shortage)
+            scope.Warn(shortage);
+        foreach (var spare in spares.Workers.Select(worker => worker.Name))
+            await ListAsync(new(ChangeKind.Api, $"Creating instance '{spare}'"), new(ChangeKind.Api, $"Deleting instance '{spare}'"));
+        await TryAsync(Api, async () =>
+        {
+            var api = await scope.AnyApiServerAsync();
+            var forecast = DrainForecast.WithSpares(_plan, await api.NodesAsync(scope.CancellationToken), drained, spares.Workers, 1);
+            var found = forecast.Of(await Workload.ReadAsync(api, null, scope.CancellationToken));
+            Workloads.AddRange([.. found.Except(Workloads)]);
+            foreach (var workload in found.Where(workload => workload.ExtraReplica))
+                await ListAsync(ExtraReplicas.Adding(workload.Id), ExtraReplicas.Removing(workload.Id));
+        });
+    }
+
+    private Task ListAsync(params Change[] changes) => scope.ChangeAsync(changes, () => Task.CompletedTask);
+
     private async Task DrainAsync(string name)
     {
         var api = await scope.AnyApiServerAsync();
@@ -125,7 +153,8 @@ internal sealed class BootstrapWalk(ClusterScope scope)
         var pods = await api.PodsOnAsync(name, scope.CancellationToken);
         foreach (var loss in DrainPlan.Losses(pods))
             scope.Preview!.Losses.Enqueue(loss);
-        foreach (var pod in DrainPlan.Leaving(pods))
+        var raised = Workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToHashSet();
+        foreach (var pod in DrainPlan.Leaving(pods).Where(pod => !raised.Contains(WorkloadId.Of(pod))))
         {
             if (await api.EvictAsync(pod, dryRun: true, scope.CancellationToken) is { } refusal)
                 scope.Warn($"The drain of '{name}' waits while pod '{pod.Metadata.Name}' may not leave: {refusal}");

@@ -69,7 +69,7 @@ internal sealed partial class StepReader(ClusterScope scope, bool onlyReverts)
         "Creating" or "Registering" or "Reserving" or "Opening" or "Adding" or "Installing" => PlannedStep.Create,
         "Deleting" or "Removing" or "Releasing" or "Evicting" => PlannedStep.Delete,
         "Applying" => change.Fields is null ? PlannedStep.Create : OfExisting(),
-        "Cordoning" => PlannedStep.Change,
+        "Cordoning" or "Scaling" => PlannedStep.Change,
         _ when isNew => PlannedStep.Create,
         "Starting" => PlannedStep.Restart,
         "Labelling" or "Correcting" or "Returning" => OfExisting(),

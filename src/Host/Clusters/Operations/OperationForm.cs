@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes.Drain;
+
 namespace Masterplan.Host.Clusters.Operations;
 
 /// <summary>Derives the fields of an operation's form from its inputs, and reads them back.</summary>
@@ -68,6 +70,9 @@ internal sealed record OperationPlan(Operation Operation, RunInput Input, IReadO
 
     /// <summary>The findings at which the run would stop.</summary>
     public IReadOnlyList<string> Obstacles { get; init; } = [];
+
+    /// <summary>What the drains do to each workload.</summary>
+    public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
 
     /// <summary>Only a bootstrap has one.</summary>
     public BootstrapPreview? Preview { get; init; }

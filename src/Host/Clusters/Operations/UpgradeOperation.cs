@@ -101,6 +101,7 @@ internal sealed class UpgradeOperation : Operation
             Effects =
                 ["A backup is taken first.", .. soaking, $"Masters are drained and upgraded to {version} one by one, then the workers."],
             Losses = outlook.Losses,
+            Workloads = outlook.Workloads,
             Obstacles = outlook.Findings,
         };
     }

@@ -51,6 +51,8 @@ internal static class IncidentRemedy
         [nameof(NodeException)] = $"Repair the node as the message says. `masterplan ssh-key {Name}` prints the key of the user core.",
         [nameof(EtcdException)] = $"Repair etcd as the message says. `masterplan status {Name}` shows its members.",
         [nameof(KubernetesException)] = Api,
+        [nameof(ReplicasResetException)] = "Let that manager ignore the number of replicas, or give the Deployment a second replica. "
+            + "To accept the gap, annotate the Deployment with `masterplan/extra-replica=false`.",
         [nameof(BucketException)] = Bucket,
         [nameof(SecretException)] = "Restore the key ring and the database that belong to this cluster.",
         [nameof(Runtime.Activities.ChildFailedException)] = "Look at the child run that the message names.",
@@ -64,6 +66,7 @@ internal static class IncidentRemedy
             + $"If it has ended, run `masterplan maintenance {Name} --unlock HOLDER`.",
         [nameof(TakeRebootLock)] = $"If the lock's holder no longer reboots, run `masterplan maintenance {Name} --unlock MACHINE-ID`.",
         [nameof(UpgradePreflight)] = $"Remove each obstacle that `masterplan upgrade {Name} --to VERSION --check` lists.",
+        [nameof(WaitForOtherRuns)] = "Let the run that the message names end, or cancel it.",
         [nameof(DrainNode)] = Drain,
         [nameof(DrainAndUpgradeNode)] = Drain,
         [nameof(WaitForControlPlane)] = Members,

@@ -90,6 +90,8 @@ internal static class ClusterHealth
             yield return (Status.Warn("A patch is not installed"), patch);
         foreach (var machine in cluster.UnknownMachines)
             yield return (Status.Warn("An unknown instance has the cluster's label"), machine);
+        foreach (var leftover in cluster.Leftovers)
+            yield return (Status.Warn("A drain was not cleaned up"), leftover);
         foreach (var warning in cluster.Warnings)
             yield return (Status.Warn("The spec has a warning"), warning);
     }

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Pages.Parts;
@@ -28,6 +29,9 @@ internal sealed record PlanView(FormSubject Subject, FormValues Form, OperationP
                 new("Fix first: the run would stop", Tone.Bad, [.. Preview?.Obstacles ?? [], .. Plan.Obstacles]),
                 new("Not reached, so the run may change more", Tone.Warn, Preview?.Unreached ?? []),
                 new("Warnings", Tone.Warn, Preview?.Warnings ?? []),
+                new("Workloads that block a drain", Tone.Bad, Forecasts(WorkloadForecast.Blocks)),
+                new("Workloads that are interrupted", Tone.Warn, Forecasts(WorkloadForecast.Interrupted)),
+                new("Workloads that move without a gap", null, Forecasts(WorkloadForecast.Moves)),
                 new("Changes of the spec", null, Preview?.Changes ?? []),
                 new("Changes", null, Plan.Effects) { Rows = rows },
                 new("Differs from the spec, and stays", null, Preview?.Drift ?? []),
@@ -35,4 +39,7 @@ internal sealed record PlanView(FormSubject Subject, FormValues Form, OperationP
             return [.. groups.Where(group => group.Sentences.Count + group.Rows.Count > 0)];
         }
     }
+
+    private List<string> Forecasts(string outcome) =>
+        [.. (Preview?.Workloads ?? Plan.Workloads).Where(workload => workload.Outcome == outcome).Select(workload => $"{workload}")];
 }

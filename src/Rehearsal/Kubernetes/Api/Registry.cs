@@ -166,7 +166,7 @@ public sealed class Registry(ApiCluster cluster)
             return after;
         }
 
-        if (options.DryRun || IsSame(before, after, options.IsApply))
+        if (options.DryRun || IsSame(before, after, options.IsApply || options is { Manager: not null, Subresource: "" }))
             return options.DryRun ? after : before;
         return cluster.Store.Put(type.Key(scope, name), after).Value;
     }

@@ -6,6 +6,8 @@ public sealed class ReplicaControllers(ApiCluster cluster)
 {
     public void Reconcile()
     {
+        foreach (var autoscaler in Live("horizontalpodautoscalers"))
+            Autoscaler(autoscaler);
         foreach (var deployment in Live("deployments"))
             Deployment(deployment);
         foreach (var set in Live("replicasets"))
@@ -20,6 +22,23 @@ public sealed class ReplicaControllers(ApiCluster cluster)
 
     private List<JsonObject> Owned(string plural, JsonObject owner) =>
         [.. cluster.Objects.OwnedBy(plural, owner).Where(o => !o.IsEnding())];
+
+    /// <summary>Simulated pods have no load, so an autoscaler keeps its Deployment at the minimum.</summary>
+    private void Autoscaler(JsonObject autoscaler)
+    {
+        var target = autoscaler.At("spec", "scaleTargetRef");
+        var wanted = autoscaler.Number("spec", "minReplicas") ?? 1;
+        var deployment = cluster.Objects.Find("deployments", autoscaler.Namespace(), target.Text("name") ?? "");
+        var replicas = deployment.Number("spec", "replicas");
+        if (target.Text("kind") != "Deployment" || replicas is null or 0 || replicas == wanted)
+            return;
+        var options = WriteOptions.Plain with { Manager = "kube-controller-manager", Subresource = "scale" };
+        cluster.Objects.Modify(Catalogue.Of("deployments"), autoscaler.Namespace(), deployment!.Name(), options, value =>
+        {
+            value.Make("spec")["replicas"] = wanted;
+            return value;
+        });
+    }
 
     private void Deployment(JsonObject deployment)
     {
@@ -72,7 +91,9 @@ public sealed class ReplicaControllers(ApiCluster cluster)
         var pods = Owned("pods", set).Where(p => p.Text("status", "phase") is not ("Succeeded" or "Failed")).ToList();
         for (var n = pods.Count; n < wanted; n++)
             CreatePod(set, Json.Of(("generateName", set.Name() + "-")), _ => { });
-        foreach (var surplus in pods.OrderBy(Budgets.IsReady).Take(Math.Max(0, pods.Count - wanted)))
+        var byRank = pods.OrderBy(p => p.NodeName() is not null).ThenBy(Budgets.IsReady)
+            .ThenByDescending(p => p.Text("metadata", "creationTimestamp"), StringComparer.Ordinal);
+        foreach (var surplus in byRank.Take(Math.Max(0, pods.Count - wanted)))
             cluster.Objects.Delete("pods", surplus);
         var ready = pods.Count(Budgets.IsReady);
         SetStatus("replicasets", set,

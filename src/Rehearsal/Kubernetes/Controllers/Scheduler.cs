@@ -1,6 +1,6 @@
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>Prefers nodes with few pods of the same owner, then those with few pods.</summary>
+/// <summary>Avoids PreferNoSchedule taints. Prefers nodes with few pods of the same owner, then those with few pods.</summary>
 public sealed class Scheduler(ApiCluster cluster)
 {
     public void Reconcile()
@@ -34,6 +34,10 @@ public sealed class Scheduler(ApiCluster cluster)
             || (toleration.Text("key") == key
                 && (toleration.Text("operator") == "Exists" || (toleration.Text("value") ?? "") == (value ?? ""))));
 
+    private static int Aversion(JsonObject pod, JsonObject node) => node.Items("spec", "taints").Count(t =>
+        t.Text("effect") == "PreferNoSchedule"
+        && !pod.Items("spec", "tolerations").Any(o => Tolerates(o, t.Text("key"), t.Text("effect"), t.Text("value"))));
+
     private void Place(JsonObject pod)
     {
         var pods = cluster.Objects.List("pods").ToLookup(p => p.NodeName());
@@ -42,7 +46,8 @@ public sealed class Scheduler(ApiCluster cluster)
         var isUnbound = HasUnboundClaim(pod);
         var chosen = cluster.Objects.List("nodes").Where(n => !isUnbound && Fits(pod["spec"], n))
             .Where(n => ports.Count == 0 || pods[n.Name()].All(p => !HostPorts(p).Overlaps(ports)))
-            .OrderBy(n => pods[n.Name()].Count(p => owner is not null && p.Owners().FirstOrDefault().Text("uid") == owner))
+            .OrderBy(n => Aversion(pod, n))
+            .ThenBy(n => pods[n.Name()].Count(p => owner is not null && p.Owners().FirstOrDefault().Text("uid") == owner))
             .ThenBy(n => pods[n.Name()].Count()).FirstOrDefault();
         cluster.Objects.Change("pods", pod, value =>
         {

@@ -1,0 +1,57 @@
+using k8s.Models;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+/// <summary>The scheduler's rules that need no look at other workloads. It may still find a node too full.</summary>
+internal static class NodeFit
+{
+    private const string Hostname = "kubernetes.io/hostname";
+
+    public static bool Takes(V1Node node, V1Pod pod)
+    {
+        var terms = pod.Spec.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [];
+        return node.IsReady() && !node.IsCordoned()
+            && (node.Spec?.Taints ?? []).All(taint => taint.Effect == "PreferNoSchedule" || Tolerates(pod, taint))
+            && (pod.Spec.NodeSelector ?? new Dictionary<string, string>()).All(label => node.GetLabel(label.Key) == label.Value)
+            && (terms.Count == 0 || terms.Any(term => Matches(node, term)));
+    }
+
+    /// <summary>Whether two such pods cannot share a node.</summary>
+    public static bool NeedsOwnNode(V1Pod pod)
+    {
+        var ports = (pod.Spec.Containers ?? []).SelectMany(container => container.Ports ?? []);
+        var terms = pod.Spec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
+        return ports.Any(port => port.HostPort > 0) || terms.Any(term => term.TopologyKey == Hostname && Selects(term.LabelSelector, pod));
+    }
+
+    /// <summary>The Node object that a spare worker will have. A worker of its pool has the labels that kubelets add.</summary>
+    public static V1Node OfSpare(PlannedNode spare, IEnumerable<V1Node> nodes)
+    {
+        var sibling = nodes.FirstOrDefault(node => node.GetLabel("masterplan/pool") == spare.PoolName);
+        var labels = new Dictionary<string, string>(sibling?.Metadata.Labels ?? new Dictionary<string, string>());
+        foreach (var (key, value) in NodeMarks.LabelsOf(spare).Append(new(Hostname, spare.Name)))
+            labels[key] = value;
+        var taints = spare.Pool.Taints.Select(NodeTaint.Parse).OfType<NodeTaint>()
+            .Select(taint => new V1Taint { Key = taint.Key, Value = taint.Value, Effect = taint.Effect });
+        return new()
+        {
+            Metadata = new() { Name = spare.Name, Labels = labels },
+            Spec = new() { Taints = [.. taints] },
+            Status = new() { Conditions = [new() { Type = "Ready", Status = "True" }] },
+        };
+    }
+
+    private static bool Tolerates(V1Pod pod, V1Taint taint) => (pod.Spec.Tolerations ?? []).Any(toleration =>
+        (string.IsNullOrEmpty(toleration.Effect) || toleration.Effect == taint.Effect)
+        && (string.IsNullOrEmpty(toleration.Key) || toleration.Key == taint.Key)
+        && (toleration.OperatorProperty == "Exists" || (toleration.Value ?? "") == (taint.Value ?? "")));
+
+    private static bool Matches(V1Node node, V1NodeSelectorTerm term) =>
+        (term.MatchExpressions ?? []).All(rule => LabelRules.Holds(node.GetLabel(rule.Key), rule.OperatorProperty, rule.Values ?? []))
+        && (term.MatchFields ?? []).All(rule => LabelRules.Holds(node.Name(), rule.OperatorProperty, rule.Values ?? []));
+
+    private static bool Selects(V1LabelSelector? selector, V1Pod pod) => selector is not null
+        && (selector.MatchLabels ?? new Dictionary<string, string>()).All(label => pod.GetLabel(label.Key) == label.Value)
+        && (selector.MatchExpressions ?? [])
+            .All(rule => LabelRules.Holds(pod.GetLabel(rule.Key), rule.OperatorProperty, rule.Values ?? []));
+}

@@ -1,0 +1,147 @@
+using k8s.Models;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+/// <summary>The pods of one controller that a drain would evict, on all nodes, with the objects that decide how they move.</summary>
+internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
+{
+    public JsonObject? Deployment { get; init; }
+
+    public IReadOnlyList<Budget> Budgets { get; init; } = [];
+
+    public IReadOnlyList<JsonObject> Autoscalers { get; init; } = [];
+
+    /// <summary>A claim of its pods that only one node can mount.</summary>
+    public string? ExclusiveClaim { get; init; }
+
+    public int Replicas => (int?)Deployment?["spec"]?["replicas"] ?? Pods.Count;
+
+    public Budget? Budget => Budgets is [var only] ? only : null;
+
+    /// <summary>Reads one namespace, or all.</summary>
+    public static async Task<IReadOnlyList<Workload>> ReadAsync(KubernetesApi api, string? space, CancellationToken cancellationToken)
+    {
+        var within = space is null ? "" : $"/namespaces/{space}";
+        var pods = DrainPlan.Leaving(await api.PodsAtAsync($"/api/v1{within}/pods", cancellationToken));
+        if (pods.Count == 0)
+            return [];
+        var lists = await Task.WhenAll(
+            api.ItemsAsync($"/apis/apps/v1{within}/deployments", cancellationToken),
+            api.ItemsAsync($"/apis/policy/v1{within}/poddisruptionbudgets", cancellationToken),
+            api.ItemsAsync($"/apis/autoscaling/v2{within}/horizontalpodautoscalers", cancellationToken),
+            api.ItemsAsync($"/api/v1{within}/persistentvolumeclaims", cancellationToken));
+        return Of(pods, lists[0], lists[1], lists[2], lists[3]);
+    }
+
+    public static IReadOnlyList<Workload> Of(IEnumerable<V1Pod> pods, IEnumerable<JsonObject> deployments, IEnumerable<JsonObject> budgets,
+        IEnumerable<JsonObject> autoscalers, IEnumerable<JsonObject> claims)
+    {
+        var deploymentsById = deployments.ToLookup(found => new WorkloadId(WorkloadId.Deployment, NamespaceOf(found), NameOf(found)));
+        var budgetsByNamespace = budgets.ToLookup(NamespaceOf, found => new Budget(found));
+        var autoscalersByTarget = autoscalers.ToLookup(TargetOf);
+        var shared = claims.Where(IsShared).Select(claim => (NamespaceOf(claim), NameOf(claim))).ToHashSet();
+        var owned = pods.Where(pod => pod.Metadata.DeletionTimestamp is null).GroupBy(WorkloadId.Of);
+        return
+        [
+            .. owned.Select(group => new Workload(group.Key, [.. group])
+            {
+                Deployment = deploymentsById[group.Key].FirstOrDefault(),
+                Budgets = [.. budgetsByNamespace[group.Key.Namespace].Where(budget => group.Any(budget.Selects))],
+                Autoscalers = [.. autoscalersByTarget[group.Key]],
+                ExclusiveClaim = group.SelectMany(ClaimsOf).FirstOrDefault(claim => !shared.Contains((group.Key.Namespace, claim))),
+            }),
+        ];
+    }
+
+    public static string NameOf(JsonObject found) => $"{found["metadata"]?["name"]}";
+
+    public static bool IsReady(V1Pod pod) =>
+        pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
+
+    private static string NamespaceOf(JsonObject found) => $"{found["metadata"]?["namespace"]}";
+
+    private static WorkloadId TargetOf(JsonObject autoscaler)
+    {
+        var target = autoscaler["spec"]?["scaleTargetRef"];
+        return new($"{target?["kind"]}", NamespaceOf(autoscaler), $"{target?["name"]}");
+    }
+
+    private static bool IsShared(JsonObject claim) =>
+        (claim["spec"]?["accessModes"] as JsonArray ?? []).Any(mode => $"{mode}" is "ReadWriteMany" or "ReadOnlyMany");
+
+    private static IEnumerable<string> ClaimsOf(V1Pod pod) =>
+        (pod.Spec?.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>();
+}
+
+internal sealed record WorkloadId(string Kind, string Namespace, string Name)
+{
+    public const string Deployment = "Deployment";
+    public const string Pod = "Pod";
+
+    /// <summary>A Deployment names its ReplicaSets after itself and the hash of their template.</summary>
+    public static WorkloadId Of(V1Pod pod)
+    {
+        if (pod.Metadata.OwnerReferences?.FirstOrDefault(owner => owner.Controller == true) is not { } controller)
+            return new(Pod, pod.Namespace(), pod.Name());
+        var suffix = $"-{pod.GetLabel("pod-template-hash")}";
+        return controller.Kind == "ReplicaSet" && controller.Name.EndsWith(suffix, StringComparison.Ordinal)
+            ? new(Deployment, pod.Namespace(), controller.Name[..^suffix.Length])
+            : new(controller.Kind, pod.Namespace(), controller.Name);
+    }
+
+    public override string ToString() => $"{Kind} '{Namespace}/{Name}'";
+}
+
+/// <summary>A PodDisruptionBudget, with the arithmetic of Kubernetes' disruption controller.</summary>
+internal sealed class Budget(JsonObject budget)
+{
+    public string Name => Workload.NameOf(budget);
+
+    public bool AllowsNow => Status("disruptionsAllowed") > 0;
+
+    public bool LacksPods => !AllowsNow && Status("currentHealthy") < Expected;
+
+    /// <summary>It demands every pod, so waiting does not help.</summary>
+    public bool DemandsAll => Expected > 0 && Desired(Expected) >= Expected;
+
+    public bool AllowsWithOneMore => Desired(Expected + 1) <= Expected;
+
+    private int Expected => Status("expectedPods");
+
+    /// <summary>Whether one of so many replicas stays. The budget may cover other workloads too.</summary>
+    public bool KeepsOneOf(int replicas) => Expected > 0 && Expected - Desired(Expected) < replicas;
+
+    public bool Selects(V1Pod pod) => budget["spec"]?["selector"] is { } selector
+        && LabelRules.HaveAll(pod.Metadata.Labels, selector["matchLabels"])
+        && (selector["matchExpressions"] as JsonArray ?? []).All(rule => LabelRules.Holds(
+            pod.GetLabel($"{rule!["key"]}"), $"{rule["operator"]}", [.. (rule["values"] as JsonArray ?? []).Select(value => $"{value}")]));
+
+    private int Desired(int expected) => budget["spec"]?["maxUnavailable"] is { } unavailable
+        ? expected - Share(unavailable, expected)
+        : Share(budget["spec"]?["minAvailable"], expected);
+
+    private int Status(string field) => (int?)budget["status"]?[field] ?? 0;
+
+    private static int Share(JsonNode? amount, int total)
+    {
+        var text = $"{amount}";
+        if (!int.TryParse(text.TrimEnd('%'), CultureInfo.InvariantCulture, out var number))
+            return 0;
+        return text.EndsWith('%') ? ((total * number) + 99) / 100 : number;
+    }
+}
+
+internal static class LabelRules
+{
+    public static bool HaveAll(IDictionary<string, string>? labels, JsonNode? wanted) =>
+        (wanted as JsonObject ?? []).All(label => labels?.TryGetValue(label.Key, out var value) == true && value == $"{label.Value}");
+
+    /// <summary>The value is null if the label is missing.</summary>
+    public static bool Holds(string? value, string operation, IList<string> values) => operation switch
+    {
+        "In" => value is not null && values.Contains(value),
+        "NotIn" => value is null || !values.Contains(value),
+        "DoesNotExist" => value is null,
+        _ => value is not null,
+    };
+}
