@@ -10,7 +10,7 @@ public sealed class EditedWorkflowTests(Chromium chromium) : BrowserTests
     [Theory]
     [Trait("Length", "long")]
     [InlineData("worker-remove", "LowerWorkers")]
-    [InlineData("cluster-upgrade", "NoteVersion", Traits = ["Length", "long"])]
+    [InlineData("cluster-upgrade", "NoteVersion")]
     public async Task Studio_keeps_retired_steps_and_inputs_and_the_page_shows_only_the_edit_as_yours(string workflow, string step)
     {
         await Definitions.DeleteAsync(workflow, cancellationToken: Token);
