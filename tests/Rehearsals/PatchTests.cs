@@ -60,11 +60,11 @@ public sealed class PatchTests
         using var drill = new RepairDrill(stage);
         await drill.ListenAsync();
 
-        (await stage.RunAsync("health", "demo")).ShouldExitWith(1).Output.ShouldContain("exit code 1");
+        (await stage.RunAsync("health", "demo")).ShouldExitWith(15).Output.ShouldContain("exit code 1");
         (await stage.RunAsync("schedules", "run", "patch-check")).ShouldSucceed();
 
         (await drill.ExpectAsync("problem", $"The patch of cluster 'demo' to {New} is postponed")).ShouldContain("Check 'smoke' failed");
-        (await stage.RunAsync("patch", "demo")).ShouldExitWith(1);
+        (await stage.RunAsync("patch", "demo")).ShouldExitWith(15);
         (await stage.RunAsync("patch", "demo", "--to", "v1.37.1")).ShouldExitWith(2);
         (await VersionAsync(stage)).ShouldBe(Old);
     }

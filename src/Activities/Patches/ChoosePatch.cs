@@ -37,9 +37,15 @@ public sealed class ChoosePatch : ClusterActivity
             return await EndAsync(scope, current, "", $"The releases are unknown: {problem}");
         var (policy, now) = (new PatchPolicy(scope.Plan.Spec, current, record), scope.Clock.GetUtcNow());
         if (!context.Get(WhenDue))
-            return await EndAsync(scope, current, policy.Candidates is [.., var newest] ? newest.Version : "");
+        {
+            var floor = policy.Rejected is { } rejected ? $"{rejected.Version}, which has failed" : $"{current}";
+            return policy.Candidates is [.., var newest]
+                ? await EndAsync(scope, current, newest.Version)
+                : await EndAsync(scope, current, "", $"No patch version is newer than {floor}.");
+        }
+
         if (policy.Next(now) is not var (version, at) || at > now + PatchPolicy.Lead)
-            return await EndAsync(scope, current, "");
+            return await EndAsync(scope, current, "", "No automatic patch is due within the next hour.");
         return at > now
             ? Progress.NotYet($"The patch to {version} begins at {at.UtcDateTime:HH:mm} UTC", scope.Tempo.ToCloud(at - now))
             : await EndAsync(scope, current, version);

@@ -17,7 +17,7 @@ public sealed class ReportPatch : PatchActivity
         await scope.ChangePatchesAsync(record => record with { Last = attempt });
         var (subject, advice) = Describe(scope, attempt);
         if (attempt.Outcome != PatchOutcome.Installed)
-            scope.Warn($"{attempt.Describe()} {advice}");
+            scope.Warn(attempt.Outcome == PatchOutcome.RolledBack ? $"{subject}. {advice}" : $"{attempt.Describe()} {advice}");
 
         var message = $"{attempt.Reason}\n{advice}\nDetails: `masterplan runs show {scope.Run}`.".TrimStart();
         var notice = new Notice(subject, message) { Id = $"patch-{scope.Run}", Cluster = scope.Cluster, Run = scope.Run };

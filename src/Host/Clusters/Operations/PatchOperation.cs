@@ -75,7 +75,7 @@ internal sealed class PatchOperation : Operation
     {
         { Missed: not null, Warnings.Count: > 0 } =>
             $"The cluster is not patched. The warnings say why. Next: ./masterplan status {summary.Cluster}{summary.There}",
-        { IsSuccess: true } => $"No further patch is due. See the version with: ./masterplan status {summary.Cluster}{summary.There}",
+        { IsSuccess: true } => $"See the version and the next patch with: ./masterplan status {summary.Cluster}{summary.There}",
         _ => null,
     };
 }
