@@ -28,7 +28,8 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         if (reason?.Length > LongestReason)
             throw new ConfigurationException("The decision", "reason", $"It has {reason.Length} characters; {LongestReason} are possible.");
         var because = reason is null ? "" : $" Reason: {reason}";
-        AuditTrail.Describe($"{decision} {id}: {approval.Subject}. Plan: {approval.Plan.TrimEnd()}{because}");
+        var verb = decision == Approval.Approved ? "Approve" : "Reject";
+        AuditTrail.Describe($"{verb} {id}: {approval.Subject}. Plan: {approval.Plan.ReplaceLineEndings(" ").TrimEnd()}{because}");
 
         var person = context.User.Identity?.Name ?? "";
         var line = await DescribeAsync(approval, token);

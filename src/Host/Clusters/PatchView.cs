@@ -36,7 +36,7 @@ internal sealed record PatchView(bool IsAutomatic, string? Next, DateTimeOffset?
     {
         if (policy.Rejected is { Version: var version } rejected)
         {
-            yield return $"{version} failed at {rejected.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and is not tried again. {rejected.Reason}";
+            yield return $"{version} is not tried again. {rejected.Reason}";
             yield return $"Install it by hand with: `masterplan upgrade {cluster} --to {version}`.";
         }
 

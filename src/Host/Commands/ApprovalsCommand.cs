@@ -30,8 +30,8 @@ internal static class ApprovalsCommand
         {
             var request = new DecisionRequest(parsed.GetValue(Reason));
             var approval = await host.PostAsync<ApprovalLine>($"{PathOf(parsed)}/{action}", request, cancellationToken);
-            var text = $"'{approval.Subject}' {approval.Outcome()}";
-            parsed.Print(approval, $"{Printable.Line(text)}\nFollow its run with: `masterplan runs show {approval.Run}`");
+            var text = $"'{approval.Subject}' was {approval.Status}. Follow its run with: `masterplan runs show {approval.Run}`";
+            parsed.Print(approval, Printable.Line(text));
         });
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
@@ -70,7 +70,7 @@ internal static class ApprovalsCommand
                 ? $"Decide with: `masterplan approvals approve {one.Id}` or `masterplan approvals reject {one.Id}`"
                 : $"Its run: `masterplan runs show {one.Run}`",
         ];
-        parsed.Print(one, string.Join('\n', lines.Select(line => Printable.Line(line))));
+        parsed.Print([one], () => lines.ForEach(line => Console.WriteLine(Printable.Line(line))));
     }
 
     private static string PathOf(ParseResult parsed) => $"api/approvals/{Uri.EscapeDataString(parsed.GetValue(Id)!)}";

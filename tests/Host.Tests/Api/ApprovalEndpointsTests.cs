@@ -33,7 +33,7 @@ public sealed class ApprovalEndpointsTests
         (await DecideAsync(server, id, "reject", AccessRole.Admin)).ShouldBe(HttpStatusCode.Conflict);
         var audit = await server.Services.GetRequiredService<AuditLog>().ReadAsync("demo", 0, 10, Token);
         var entry = audit.Single(line => line.Outcome == "done");
-        (entry.Who, entry.Run, entry.Detail).ShouldBe(("Operator", run, $"Approved {id}: Upgrade demo. Plan: <b>Drain</b> all nodes. Reason: Looks good."));
+        (entry.Who, entry.Run, entry.Detail).ShouldBe(("Operator", run, $"Approve {id}: Upgrade demo. Plan: <b>Drain</b> all nodes. Reason: Looks good."));
     }
 
     [Fact]
