@@ -71,6 +71,32 @@ public sealed class PatchTests
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task An_upgrade_that_gets_stuck_at_a_worker_is_rolled_back()
+    {
+        await using var stage = new Stage();
+        await BootstrapAsync(stage, "");
+        (await stage.KubectlAsync("apply", "-f", stage.Write("""
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: { name: stuck }
+            spec:
+              selector: { matchLabels: { app: stuck } }
+              template:
+                metadata: { labels: { app: stuck }, finalizers: [example.org/never] }
+                spec: { containers: [{ name: stuck, image: busybox }] }
+            """))).ShouldSucceed();
+        await stage.PaceAsync("600");
+
+        var ended = (await stage.RunAsync("patch", "demo", "--to", "v1.36.6")).ShouldExitWith(15);
+
+        $"{ended.Summary}".ShouldContain($"was rolled back to {Old}");
+        var status = (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary.Json;
+        $"{status.GetProperty("patches").GetProperty("problem")}".ShouldContain("The upgrade did not succeed");
+        status.GetProperty("nodes").EnumerateArray().Select(node => $"{node.GetProperty("kubernetes")} {node.GetProperty("state")}").ShouldAllBe(node => node == $"{Old} Ready");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task A_healthy_patch_continues_after_kills_and_blocks_nothing_while_it_watches()
     {
         await using var stage = Stage.OfProcesses();
