@@ -179,14 +179,14 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
     {
         // Helm compares an upgrade with the deployed revision only.
         var labels = secret["metadata"]!["labels"];
-        if ((string?)labels?["status"] != "deployed")
+        if ((string?)labels?["status"] != "deployed" || secret["data"]?["release"] is null)
             return;
         try
         {
             var kinds = new HelmRelease(secret).Objects.Select(item => $"{item["apiVersion"]} {item["kind"]}");
             reading.Releases[$"{secret["metadata"]!["namespace"]}/{labels["name"]}"] = [.. kinds.Distinct()];
         }
-        catch (Exception exception) when (exception is FormatException or InvalidDataException or JsonException)
+        catch (Exception exception) when (exception is FormatException or InvalidDataException or JsonException or InvalidOperationException)
         {
             reading.Unchecked.Add($"The Helm release in Secret '{id}', because it cannot be decoded.");
         }

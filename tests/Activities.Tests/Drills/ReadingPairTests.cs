@@ -43,6 +43,7 @@ public sealed class ReadingPairTests
     [Fact]
     public void A_helm_release_differs_by_the_kinds_that_the_new_version_drops()
     {
+        Add("web", new(), new());
         _pair.Current.Kinds.UnionWith(["v1 Service", "batch/v1beta1 CronJob"]);
         _pair.Other.Kinds.Add("v1 Service");
         _pair.Current.Releases["shop/web"] = ["v1 Service", "batch/v1beta1 CronJob", "extensions/v1beta1 Ingress"];
