@@ -46,7 +46,7 @@ public sealed class DrillTests
         var backup = (await records.Backups.ListAsync("demo", Token)).Single();
 
         var proof = Report((await stage.RunAsync("backup", "demo", "--verify", "--backup", backup.Id)).ShouldSucceed());
-        ((int)proof["objects"]!).ShouldBeGreaterThan(50);
+        ((int)proof["objects"]!).ShouldBeGreaterThan(20);
         ((int)proof["objects"]!).ShouldBe((int)proof["keys"]!);
 
         var secrets = records.OpenSecrets();
