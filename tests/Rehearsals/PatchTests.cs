@@ -71,27 +71,29 @@ public sealed class PatchTests
 
     [Fact]
     [Trait("Length", "long")]
-    public async Task An_upgrade_that_gets_stuck_at_a_worker_is_rolled_back()
+    public async Task A_patch_after_which_a_workload_stays_unavailable_is_rolled_back()
     {
         await using var stage = new Stage();
         await BootstrapAsync(stage, "");
         (await stage.KubectlAsync("apply", "-f", stage.Write("""
             apiVersion: apps/v1
-            kind: Deployment
+            kind: StatefulSet
             metadata: { name: stuck }
             spec:
               selector: { matchLabels: { app: stuck } }
               template:
-                metadata: { labels: { app: stuck }, finalizers: [example.org/never] }
+                metadata: { labels: { app: stuck } }
                 spec: { containers: [{ name: stuck, image: busybox }] }
             """))).ShouldSucceed();
+        (await stage.KubectlAsync("rollout", "status", "statefulset", "stuck", "--timeout=120s")).ShouldSucceed();
+        (await stage.KubectlAsync("patch", "pod", "stuck-0", "--type=merge", "-p", """{"metadata": {"finalizers": ["example.org/never"]}}""")).ShouldSucceed();
         await stage.PaceAsync("600");
 
         var ended = (await stage.RunAsync("patch", "demo", "--to", "v1.36.6")).ShouldExitWith(15);
 
         $"{ended.Summary}".ShouldContain($"was rolled back to {Old}");
         var status = (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary.Json;
-        $"{status.GetProperty("patches").GetProperty("problem")}".ShouldContain("The upgrade did not succeed");
+        $"{status.GetProperty("patches").GetProperty("problem")}".ShouldContain("StatefulSet default/stuck has 0 of 1 pods available");
         status.GetProperty("nodes").EnumerateArray().Select(node => $"{node.GetProperty("kubernetes")} {node.GetProperty("state")}").ShouldAllBe(node => node == $"{Old} Ready");
     }
 
