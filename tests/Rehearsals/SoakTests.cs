@@ -56,7 +56,7 @@ public sealed class SoakTests
         using var first = stage.Start("upgrade", "demo", "--to", New, "--soak", "1s", "--approval");
         (await stage.RunAsync("approvals", "reject", await AskedAsync(stage, first))).ShouldSucceed();
         var rejected = (await first.EndAsync(commands: 2)).ShouldExitWith(3);
-        rejected.Incidents.ShouldHaveSingleItem().ShouldContain("goes on soaking");
+        rejected.Incidents.ShouldHaveSingleItem().ShouldContain("keeps soaking");
         await stage.ShouldHaveVersionsAsync(Emulating, Old);
 
         using var second = stage.Start("runs", "skip", rejected.Run);

@@ -14,7 +14,8 @@ internal static class UpgradeJournal
     public static IReadOnlyDictionary<string, ProgramBuild> BuildsOf(this UpgradeRecord record, ClusterPlan plan) =>
         record is not { Phase: UpgradePhase.Soaking, SoakEnds: not null } ? record.Builds
             : plan.Masters.SelectMany(master => StaticPods.ControlPlane.Select(program => (master.Name, Program: program)))
-                .ToDictionary(one => UpgradeRecord.KeyOf(one.Name, one.Program), one => record.BuildOf(one.Name, one.Program, record.Lower));
+                .ToDictionary(
+                    one => UpgradeRecord.KeyOf(one.Name, one.Program), one => record.BuildOf(one.Name, one.Program, record.Lower));
 
     /// <summary>Precedes each change of a node's version. Returns whether the change belongs to a rollback.</summary>
     public static async Task<bool> NoteChangeAsync(ClusterScope scope, string node, KubernetesVersion version)

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Masterplan.Activities.Records;
 
-/// <summary>The last change of a cluster's Kubernetes version. While it is unfinished, the cluster's own version is the lower one.</summary>
+/// <summary>The last change of a cluster's Kubernetes version. While it is unfinished, the cluster's version is the lower one.</summary>
 public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, DateTimeOffset Since)
 {
     /// <summary>The builds of the control plane that do not follow their node's version, by <see cref="KeyOf"/>.</summary>

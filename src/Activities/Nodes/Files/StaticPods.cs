@@ -53,7 +53,8 @@ public static class StaticPods
     private static StaticPod ControllerManagerPod(NodeContext context,
         IReadOnlyList<NodeFile> files) => new StaticPodTemplate(ControllerManager, ImageOf(context, ControllerManager))
         {
-            Command = ["kube-controller-manager", .. ControlPlaneFlags.ControllerManager(context), .. Emulation(context, ControllerManager)],
+            Command =
+                ["kube-controller-manager", .. ControlPlaneFlags.ControllerManager(context), .. Emulation(context, ControllerManager)],
             Folders = [new(NodePaths.KubernetesPki)],
             Files = [NodePaths.Kubeconfig("controller-manager")],
             Probe = new(10257, "/healthz", "/healthz"),
