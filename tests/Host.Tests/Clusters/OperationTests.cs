@@ -9,7 +9,7 @@ public sealed class OperationTests
     [Fact]
     public void Every_class_is_listed_with_an_id_and_a_page_of_its_own()
     {
-        var classes = typeof(Operation).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Operation)));
+        var classes = typeof(Operation).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Operation)) && !type.IsAbstract);
 
         Operation.All.Select(operation => operation.GetType()).ShouldBe(classes, ignoreOrder: true, "Add [assembly: Operation(…)].");
         Operation.Ids.ShouldBeUnique();
