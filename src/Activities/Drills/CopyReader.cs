@@ -186,7 +186,8 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
             var kinds = new HelmRelease(secret).Objects.Select(item => $"{item["apiVersion"]} {item["kind"]}");
             reading.Releases[$"{secret["metadata"]!["namespace"]}/{labels["name"]}"] = [.. kinds.Distinct()];
         }
-        catch (Exception exception) when (exception is FormatException or InvalidDataException or JsonException or InvalidOperationException)
+        catch (Exception exception)
+            when (exception is FormatException or InvalidDataException or JsonException or InvalidOperationException)
         {
             reading.Unchecked.Add($"The Helm release in Secret '{id}', because it cannot be decoded.");
         }

@@ -62,7 +62,8 @@ internal static partial class SpecSpellings
             _ when field.DeclaringType == typeof(ImagesSpec) => trimmed,
             nameof(FileSpec.Mode) when field.DeclaringType == typeof(FileSpec) => OctalMode().Replace(trimmed, "0$1"),
             nameof(NodePoolSpec.KernelModules) => trimmed,
-            nameof(KubernetesSpec.AutoUpgrade) => Boolean(trimmed) == false ? KubernetesSpec.Off : trimmed.ToLowerInvariant(),
+            nameof(KubernetesSpec.AutoUpgrade) =>
+                trimmed.All(char.IsAsciiLetter) && Boolean(trimmed) == false ? KubernetesSpec.Off : trimmed.ToLowerInvariant(),
             nameof(MaintenanceWindowSpec.Start) => Time(trimmed),
             nameof(ClusterSpec.Zone) => Zone().IsMatch(trimmed) ? trimmed.ToLowerInvariant() : trimmed,
             nameof(NodePoolSpec.Taints) => Effect().Replace(trimmed, effect => NodeTaintEffect(effect.Value)),
