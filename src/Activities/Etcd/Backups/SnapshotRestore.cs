@@ -3,6 +3,9 @@ namespace Masterplan.Activities.Etcd.Backups;
 /// <summary>The way from a backup to etcd's data. Restores and drills share it, so that a drill proves the restore.</summary>
 internal static class SnapshotRestore
 {
+    /// <summary>Each part leaves about 14 MB of large strings and arrays, which the runtime would let pile up beyond 400 MB.</summary>
+    private const int PartsBetweenCollections = 4;
+
     /// <summary>Holds one part in memory at a time.</summary>
     public static async Task CarryAsync(
         EtcdBackup backup, EtcdCluster etcd, Func<int, Task<byte[]>> readPart, INode node, string file, CancellationToken cancellationToken)
@@ -17,6 +20,8 @@ internal static class SnapshotRestore
             var content = await readPart(part);
             hash.AppendData(content);
             await node.WriteAsync(file, at, content, cancellationToken);
+            if (part % PartsBetweenCollections == PartsBetweenCollections - 1)
+                GC.Collect();
         }
 
         if (Convert.ToHexStringLower(hash.GetHashAndReset()) is var read && read != snapshot.Sha256)
