@@ -8,6 +8,13 @@ public sealed class RollbackTests
     private const string Patch = "v1.36.6";
     private const string Minor = "v1.37.1";
 
+    private const string OnlyNew = """
+        apiVersion: storagemigration.k8s.io/v1
+        kind: StorageVersionMigration
+        metadata: { name: only-new }
+        spec: { resource: { resource: secrets } }
+        """;
+
     [Fact]
     public async Task A_patch_goes_back_with_its_nodes_and_a_wrong_version_changes_nothing()
     {
@@ -29,17 +36,22 @@ public sealed class RollbackTests
     }
 
     [Fact]
-    public async Task A_completed_minor_upgrade_goes_back_if_the_old_api_server_reads_everything()
+    public async Task A_completed_minor_upgrade_goes_back_only_if_the_old_api_server_reads_everything()
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
         (await stage.RunAsync("upgrade", "demo", "--to", Minor)).ShouldSucceed();
         await stage.CreateConfigMapAsync("since");
         (await stage.UpgradeStatusAsync())["wayBack"].ShouldBe("checked");
+        var onlyNew = stage.Write(OnlyNew);
+        (await stage.KubectlAsync("apply", "-f", onlyNew)).ShouldSucceed();
 
-        var rollback = (await stage.RunAsync("rollback", "demo")).ShouldSucceed();
+        var refused = (await stage.RunAsync("rollback", "demo")).ShouldExitWith(3);
+        refused.Incidents.ShouldHaveSingleItem().ShouldContain("StorageVersionMigration 'only-new'");
+        refused.Summary["changes"].ShouldBe("0");
+        (await stage.KubectlAsync("delete", "-f", onlyNew)).ShouldSucceed();
+        var rollback = (await stage.RunAsync("runs", "retry", refused.Run)).ShouldSucceed();
 
-        rollback.Output.ShouldContain("Old API server reads all");
         rollback.Output.ShouldContain("Old API server still reads all");
         await ShouldBeBackAsync(stage);
     }

@@ -86,6 +86,11 @@ internal sealed class UpgradeOperation : Operation
         return version == scope.Input.Text(Version) ? null : $"cluster '{scope.Cluster}' still has Kubernetes {version}";
     }
 
+    /// <summary>A rollback or another upgrade may have cancelled the run, so repeating it is no advice.</summary>
+    public override string? ClosingText(RunSummary summary) => summary is not { Status: "cancelled", Changes: > 0 } ? null
+        : $"The run was cancelled, and its locks were released. See where the upgrade stands with: ./masterplan status {summary.Cluster}"
+            + summary.There;
+
     public override async Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
         await scope.FindPlanAsync() is { } plan ? WaitChain.OfUpgrade(plan, waits) : 0;
 
