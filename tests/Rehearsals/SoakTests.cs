@@ -8,6 +8,18 @@ public sealed class SoakTests
     private const string New = "v1.37.1";
     private const string Emulating = "v1.37.1 as 1.36";
 
+    private const string NeverScheduled = """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: stuck, namespace: default }
+        spec:
+          replicas: 1
+          selector: { matchLabels: { app: stuck } }
+          template:
+            metadata: { labels: { app: stuck } }
+            spec: { nodeSelector: { pool: none }, containers: [{ name: stuck, image: stuck }] }
+        """;
+
     [Fact]
     public async Task Other_runs_keep_the_state_in_between_and_a_rollback_ends_the_soak()
     {
@@ -57,13 +69,31 @@ public sealed class SoakTests
         (await stage.RunAsync("approvals", "reject", await AskedAsync(stage, first))).ShouldSucceed();
         var rejected = (await first.EndAsync(commands: 2)).ShouldExitWith(3);
         rejected.Incidents.ShouldHaveSingleItem().ShouldContain("keeps soaking");
+        (await stage.UpgradeStatusAsync())["needsPerson"].ShouldBe("True");
         await stage.ShouldHaveVersionsAsync(Emulating, Old);
 
-        using var second = stage.Start("runs", "skip", rejected.Run);
+        using var second = stage.Start("runs", "retry", rejected.Run);
         (await stage.RunAsync("approvals", "approve", await AskedAsync(stage, second))).ShouldSucceed();
 
         (await second.EndAsync(commands: 2)).ShouldSucceed();
         await stage.ShouldHaveVersionsAsync(New, New);
+    }
+
+    [Fact]
+    public async Task A_soak_with_another_time_still_notices_what_has_got_worse_since_the_first()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await stage.SoakAsync(New, "--soak", "2d");
+        (await stage.KubectlAsync("apply", "-f", stage.Write(NeverScheduled))).ShouldSucceed();
+
+        using var shorter = stage.Start("upgrade", "demo", "--to", New, "--soak", "1s");
+        var approval = await AskedAsync(stage, shorter);
+
+        (await stage.RunAsync("approvals", "show", approval)).ShouldSucceed().Output.ShouldContain("default/stuck");
+        (await stage.UpgradeStatusAsync())["needsPerson"].ShouldBe("True");
+        shorter.Stop();
+        await shorter.EndAsync();
     }
 
     [Fact]
@@ -122,7 +152,8 @@ public sealed class SoakTests
     private static async Task<string> AskedAsync(Stage stage, Running running)
     {
         (await running.NextAsync(line => line.Text.Contains("approvals approve", StringComparison.Ordinal))).ShouldNotBeNull();
-        return (await stage.RunAsync("approvals")).ShouldSucceed().Lines[0]["id"];
+        var asked = (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary.Json.GetProperty("approvals");
+        return asked.EnumerateArray().ShouldHaveSingleItem().GetProperty("id").GetString()!;
     }
 
     private static async Task ShouldHaveEndedAsync(Stage stage, string run, string status) =>

@@ -89,13 +89,16 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
     {
         var real = (await scope.ConfigurationAsync(Node.Name)).StaticPods.Single(pod => pod.Name == StaticPods.ApiServer);
         var image = version is { } other ? Images.Component(StaticPods.ApiServer, other) : real.Image;
-        var reading = new Reading(image.Split(':')[^1]);
+        var tag = image.Split(':')[^1];
+        var build = version is null
+            ? scope.FindUpgrade()?.BuildOf(Node.Name, StaticPods.ApiServer, await scope.VersionAsync(Node.Name)) : null;
+        var reading = new Reading(build?.ToString() ?? tag);
         if (!(await sandbox.StartAsync(Etcd, 0.3, ["Type=notify"], CopyFlags.Etcd(Folder))).Succeeded)
             throw new DrillException($"etcd does not start with the restored data: {await sandbox.LastWordsAsync(Etcd)}");
 
         var keys = await KeysAsync();
         var api = new CopyApi(sandbox, size, Token);
-        await StartApiServerAsync(image, reading.Version, CopyFlags.ApiServer(real, isOtherVersion: version is not null));
+        await StartApiServerAsync(image, tag, CopyFlags.ApiServer(real, isOtherVersion: version is not null));
         try
         {
             var isReady = await WaitAsync(api, reading.Version);

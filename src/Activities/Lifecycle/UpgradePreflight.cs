@@ -48,7 +48,7 @@ public static class UpgradeRules
         if (!SupportedVersions.Has(wanted) && !catchesUp)
             yield return new("version", $"{wanted} is not supported; use {SupportedVersions.Range}.");
         if (wanted < current)
-            yield return new("version", $"{wanted} is older than the cluster's {current}; `masterplan rollback` goes back.");
+            yield return new("version", $"{wanted} is older than the cluster's {current}; `rollback` goes back.");
         if (wanted.Minor > current.Minor + 1)
             yield return new("version", $"{wanted} skips a minor version: go from {current} to a v1.{current.Minor + 1}.x first.");
         foreach (var (node, version) in kubelets)
@@ -67,7 +67,7 @@ public static class UpgradeRules
         if (record is not { IsUnfinished: true } || !KubernetesVersion.TryParse(target, out var wanted))
             yield break;
         if (wanted.Minor < record.Higher.Minor || (wanted == record.Lower && record.Phase != UpgradePhase.Upgrading))
-            yield return new("version", $"The control plane has {record.To}. Upgrade to that, or finish with `masterplan rollback` first.");
+            yield return new("version", $"The control plane has {record.To}. Upgrade to that, or finish with `rollback` first.");
     }
 }
 

@@ -13,6 +13,12 @@ public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, D
 
     public bool NeedsApproval { get; init; }
 
+    /// <summary>The cluster's health before the soak. A later run with another time keeps it.</summary>
+    public string Baseline { get; init; } = "";
+
+    /// <summary>The step that has suspended the run for a rejection. Its retry asks again.</summary>
+    public string? ReportedRejection { get; init; }
+
     /// <summary>The run that waits for the end of the soak. It is in no other run's way.</summary>
     public string? WaitingRun { get; init; }
 

@@ -12,6 +12,12 @@ public sealed class BeginSoak : ClusterActivity
     [Input(DisplayName = "Soak", Description = "How long it will soak, as 2d or 1h30m.")]
     public Input<string> Duration { get; set; } = default!;
 
+    [Input(DisplayName = "Health", Description = "The output Health of an earlier 'Check health'.")]
+    public Input<string> Health { get; set; } = new("");
+
+    [Output(DisplayName = "Baseline", Description = "That health, or if the cluster soaks already, the one before the soak began.")]
+    public Output<string> Baseline { get; set; } = default!;
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var cluster = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!;
@@ -20,7 +26,11 @@ public sealed class BeginSoak : ClusterActivity
             throw new ConfigurationException($"The soak of cluster '{scope.Cluster}'", faults);
         await WaitingUpgrade.CancelSoakAsync(scope);
         var record = new UpgradeRecord(UpgradePhase.Soaking, cluster.Version, version, scope.Clock.GetUtcNow());
-        scope.Save(earlier is { Phase: UpgradePhase.Soaking } ? record with { Builds = earlier.BuildsOf(scope.Plan) } : record);
+        record = earlier is { Phase: UpgradePhase.Soaking }
+            ? record with { Builds = earlier.BuildsOf(scope.Plan), Baseline = earlier.Baseline }
+            : record with { Baseline = scope.Context.Get(Health) ?? "" };
+        scope.Save(record);
+        scope.Context.Set(Baseline, record.Baseline);
         return Progress.Done;
     }
 }

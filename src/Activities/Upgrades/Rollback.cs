@@ -21,8 +21,9 @@ public sealed record Rollback(KubernetesVersion Newest, KubernetesVersion Target
         var newest = record is { IsUnfinished: true } && record.Higher > ofNodes ? record.Higher : ofNodes;
         if (version.Length == 0)
         {
-            version = Earlier(record, current, newest) ?? throw new ConfigurationException(subject, "version",
-                $"No upgrade to {current} is recorded that could be taken back. Name an older version with `--to`.");
+            var why = record is null ? $"No upgrade to {current} is recorded" : $"It is rolled back to {current} already";
+            version = Earlier(record, current, newest)
+                ?? throw new ConfigurationException(subject, "version", $"{why}. To go further back, name a version with `--to`.");
         }
 
         if (!KubernetesVersion.TryParse(version, out var target))
@@ -44,7 +45,7 @@ public sealed record Rollback(KubernetesVersion Newest, KubernetesVersion Target
         ClusterSpec spec, KubernetesVersion current, KubernetesVersion newest, KubernetesVersion target)
     {
         if (target > current || target == newest)
-            yield return new("version", $"{target} is not older than the cluster's {current}; `masterplan upgrade` goes forward.");
+            yield return new("version", $"{target} is not older than the cluster's {current}; `upgrade` goes forward.");
         else if (target.Major != newest.Major || target.Minor < newest.Minor - 1)
             yield return new("version", $"{target} skips a minor version: go from {newest} to a v1.{newest.Minor - 1}.x at most.");
         else if (!SupportedVersions.Has(target) && target.Minor != current.Minor && SupportedVersions.Has(current))

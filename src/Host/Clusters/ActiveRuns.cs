@@ -28,6 +28,9 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         }
     }
 
+    public async Task<bool> IsHaltedAsync(string run, CancellationToken cancellationToken) =>
+        (await DescribeAsync(await instances.GetAsync(run, cancellationToken), [], cancellationToken)).Pace == RunPace.Halted;
+
     public bool Excludes(string starting, string active) => RunConflicts.Excludes(starting, active);
 
     public bool IsAttended(string run) =>

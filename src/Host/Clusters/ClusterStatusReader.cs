@@ -83,11 +83,18 @@ internal sealed class ClusterStatusReader(
     private async Task<UpgradeView?> UpgradeAsync(ClusterRow row, CancellationToken cancellationToken)
     {
         var record = secrets.FindUpgrade(row.Name);
-        if (record is not { IsUnfinished: true })
-            return UpgradeView.Of(row, record, soaking: null, isAtWork: false, clock.GetUtcNow());
-        var isAtWork = (await runs.ListAsync(row.Name, cancellationToken))
+        var work = record is { IsUnfinished: true } ? await WorkAsync(row.Name, cancellationToken) : new();
+        return UpgradeView.Of(row, record, work, clock.GetUtcNow());
+    }
+
+    private async Task<UpgradeWork> WorkAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var isActive = (await runs.ListAsync(cluster, cancellationToken))
             .Any(run => Operation.Find(run.DefinitionId) is UpgradeOperation or RollbackOperation);
-        return UpgradeView.Of(row, record, await runs.FindSoakingAsync(row.Name, cancellationToken), isAtWork, clock.GetUtcNow());
+        if (await runs.FindSoakingAsync(cluster, cancellationToken) is not { } soaking)
+            return new(isActive);
+        var isAsking = (await approvals.ListAsync(cluster, isOpenOnly: true, cancellationToken)).Any(approval => approval.Run == soaking);
+        return new(isActive, soaking, isAsking || await runs.IsHaltedAsync(soaking, cancellationToken));
     }
 
     private (int? Days, Exception? Unreadable) ReadCertificateDays(ClusterPlan plan, CancellationToken cancellationToken)

@@ -25,19 +25,20 @@ internal sealed record PatchView(bool IsAutomatic, string? Next, DateTimeOffset?
             _ when upgrade?.IsUnfinished == true => "automatic, after the current upgrade has ended.",
             _ => "automatic. No newer one is known.",
         };
-        var problem = string.Join(' ', Problems(spec.Name, policy, record, isAutomatic));
+        var problem = string.Join(' ', Problems(spec.Name, policy, record, isAutomatic, upgrade?.IsUnfinished == true));
         return new(isAutomatic, next?.Version, next?.At, policy.Rejected?.Version, $"{outlook} {problem}".TrimEnd())
         {
             Problem = problem.Length == 0 ? null : problem,
         };
     }
 
-    private static IEnumerable<string> Problems(string cluster, PatchPolicy policy, PatchRecord record, bool isAutomatic)
+    private static IEnumerable<string> Problems(string cluster, PatchPolicy policy, PatchRecord record, bool isAutomatic, bool isBetween)
     {
         if (policy.Rejected is { Version: var version } rejected)
         {
             yield return $"{version} is not tried again. {rejected.Reason}";
-            yield return $"Install it by hand with: `masterplan upgrade {cluster} --to {version}`.";
+            if (!isBetween)
+                yield return $"Install it by hand with: `masterplan upgrade {cluster} --to {version}`.";
         }
 
         if (isAutomatic && record.Last is { Outcome: PatchOutcome.Postponed } last && policy.IsPatch(last.To))

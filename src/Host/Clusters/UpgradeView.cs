@@ -12,6 +12,9 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
     /// <summary>The run that completes the soak. Null if none does.</summary>
     public string? Run { get; init; }
 
+    /// <summary>Whether that run waits for an approval, or is suspended or paused.</summary>
+    public bool NeedsPerson { get; init; }
+
     /// <summary><c>open</c>, <c>checked</c> (the older API server must read all data first) or <c>none</c>.</summary>
     public string WayBack { get; init; } = "none";
 
@@ -22,7 +25,7 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
     public string Text { get; init; } = "";
 
     /// <summary>Null if the cluster's version has never changed, or has changed without a record.</summary>
-    public static UpgradeView? Of(ClusterRow cluster, UpgradeRecord? record, string? soaking, bool isAtWork, DateTimeOffset now)
+    public static UpgradeView? Of(ClusterRow cluster, UpgradeRecord? record, UpgradeWork work, DateTimeOffset now)
     {
         if (record is null || cluster.Version != (record.Phase == UpgradePhase.Upgraded ? record.To : record.From))
             return null;
@@ -31,9 +34,10 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
         {
             SoakEnds = record.SoakEnds,
             NeedsApproval = record.NeedsApproval,
-            Run = soaking,
+            Run = work.Soaking,
+            NeedsPerson = work.NeedsPerson,
             WayBack = record.Phase == UpgradePhase.RolledBack ? "none" : isChecked ? "checked" : "open",
-            IsAbandoned = record.IsUnfinished && soaking is null && !isAtWork,
+            IsAbandoned = record.IsUnfinished && work is { Soaking: null, IsActive: false },
         };
         return view with { Text = $"{view.State(record, now)} {view.Advice(record, cluster.Name)}".TrimEnd() };
     }
@@ -49,6 +53,8 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
         {
             UpgradePhase.Soaking when SoakEnds is null => $"The control plane is changing from {From} to {build}.",
             UpgradePhase.Soaking when Run is null => $"The control plane has {build}; the nodes have {From}.",
+            UpgradePhase.Soaking when NeedsPerson =>
+                $"The control plane soaks {build}, and the run waits for a person: `masterplan runs show {Run}` says why.",
             UpgradePhase.Soaking when SoakEnds > now => $"The control plane soaks {build} until {At(SoakEnds.Value)}. "
                 + $"Then run {Run} {(NeedsApproval ? "waits for an approval" : "completes the upgrade")}.",
             UpgradePhase.Soaking => $"The soak of {build} ended at {At(SoakEnds!.Value)}. "
@@ -76,3 +82,6 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
             : back;
     }
 }
+
+/// <summary>The runs that could finish an upgrade: an active one, or the one that soaks.</summary>
+internal sealed record UpgradeWork(bool IsActive = false, string? Soaking = null, bool NeedsPerson = false);

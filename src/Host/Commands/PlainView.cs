@@ -61,7 +61,8 @@ internal sealed class PlainView(StepTracker steps) : ProgressView
             foreach (var step in steps.Active.Where(step => step is { Status: "waiting", IsError: false }))
             {
                 var (message, at) = _reported.GetValueOrDefault(step, ("", step.StartedAt));
-                if (step.Message == message || steps.Now - at < LongWait)
+                // A wait that names a command needs a person.
+                if (step.Message == message || (steps.Now - at < LongWait && !step.Message.Contains('`', StringComparison.Ordinal)))
                     continue;
                 _reported[step] = (step.Message, steps.Now);
                 lines.Add(Line(step));

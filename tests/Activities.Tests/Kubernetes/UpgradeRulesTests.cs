@@ -14,8 +14,8 @@ public sealed class UpgradeRulesTests
 
     [Theory]
     [InlineData("v1.35.2", "v1.37.1", "version: v1.37.1 skips a minor version: go from v1.35.2 to a v1.36.x first.")]
-    [InlineData("v1.36.5", "v1.35.9", "version: v1.35.9 is older than the cluster's v1.36.5; `masterplan rollback` goes back.")]
-    [InlineData("v1.36.5", "v1.36.4", "version: v1.36.4 is older than the cluster's v1.36.5; `masterplan rollback` goes back.")]
+    [InlineData("v1.36.5", "v1.35.9", "version: v1.35.9 is older than the cluster's v1.36.5; `rollback` goes back.")]
+    [InlineData("v1.36.5", "v1.36.4", "version: v1.36.4 is older than the cluster's v1.36.5; `rollback` goes back.")]
     [InlineData("v1.38.1", "v1.39.0", "version: v1.39.0 is not supported; use v1.35.x to v1.38.x.")]
     [InlineData("v1.36.5", "1.37.1", "version: '1.37.1' is not a version; write it as v1.37.1.")]
     [InlineData("v1.36.5", "", "version: '' is not a version; write it as v1.37.1.")]

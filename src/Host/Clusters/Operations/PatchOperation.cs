@@ -53,7 +53,7 @@ internal sealed class PatchOperation : Operation
         if (!new PatchPolicy(spec, KubernetesVersion.Parse(known.Version), new()).IsPatch(version))
         {
             throw new ConfigurationException(subject, Version.Path,
-                $"'{version}' is not a higher patch version of {known.Version}. `masterplan upgrade` changes the minor version.");
+                $"'{version}' is not a higher patch version of {known.Version}. `upgrade` and `rollback` reach other versions.");
         }
 
         await scope.CheckPublishedAsync(spec, version, subject, Version.Path);

@@ -30,7 +30,7 @@ internal sealed class RollbackOperation : Operation
 
     public override string BackupReason => "before a rollback";
 
-    public override string CancelNotice => "The cluster may be between two versions. Run the same command again to finish.";
+    public override string CancelNotice => "The cluster may stay between two versions, until a rollback or an upgrade succeeds.";
 
     public override bool StartsBesideResting(Operation other, ClusterProgress built) => other is UpgradeOperation;
 
@@ -58,6 +58,8 @@ internal sealed class RollbackOperation : Operation
         var isBack = scope.Get<ClusterSecrets>().FindUpgrade(scope.Cluster) is { Phase: UpgradePhase.RolledBack };
         return Task.FromResult(isBack ? null : $"cluster '{scope.Cluster}' is not rolled back");
     }
+
+    public override string? ClosingText(RunSummary summary) => Of<UpgradeOperation>().ClosingText(summary);
 
     public override async Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form)
     {

@@ -51,7 +51,7 @@ internal sealed class UpgradeOperation : Operation
 
     public override string BackupReason => "before an upgrade";
 
-    public override string? StartNotice(RunInput input) => input.Text(Soak).Length == 0 ? null
+    public override string? StartNotice(RunInput input) => SoakTime.Parse(input.Text(Soak)) is null ? null
         : "The run waits during the soak. You can leave with Ctrl-C then: a server completes the upgrade, and so does this command "
             + "if you repeat it.";
 

@@ -45,6 +45,8 @@ internal static class IncidentRemedy
     private static readonly Dictionary<string, string> OfFaults = new(StringComparer.Ordinal)
     {
         [nameof(Activities.Applications.ApplicationFailedException)] = Applications,
+        [nameof(Activities.Upgrades.UpgradeRejectedException)] =
+            $"Take the upgrade back with `masterplan rollback {Name}`, or decide to be asked again.",
         [nameof(ConfigurationException)] = Spec,
         [nameof(Activities.Drills.DrillException)] = "Change or delete the objects that the message names, or remove its other cause.",
         [nameof(ExoscaleException)] = Cloud,

@@ -1,0 +1,20 @@
+namespace Masterplan.Activities.Upgrades;
+
+[Activity("Masterplan", "Upgrades", "Suspends the run of a soak whose completion was rejected. A retry or a skip lets it continue.",
+    DisplayName = "Report rejection")]
+public sealed class ReportRejection : ClusterActivity
+{
+    [Input(DisplayName = "Person", Description = "Who has rejected it.")]
+    public Input<string> Person { get; set; } = new("");
+
+    protected override Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var step = $"{scope.Context.WorkflowExecutionContext.Id}/{scope.Context.Id}";
+        if (scope.FindUpgrade() is not { Phase: UpgradePhase.Soaking } record || record.ReportedRejection == step)
+            return Task.FromResult(Progress.Done);
+        scope.Save(record with { ReportedRejection = step });
+        throw new UpgradeRejectedException($"The upgrade was rejected by {scope.Context.Get(Person)}, and the cluster keeps soaking.");
+    }
+}
+
+public sealed class UpgradeRejectedException(string message) : MasterplanException(message, isTransient: false, exitCode: 14);
