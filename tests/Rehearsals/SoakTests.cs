@@ -8,16 +8,16 @@ public sealed class SoakTests
     private const string New = "v1.37.1";
     private const string Emulating = "v1.37.1 as 1.36";
 
-    private const string NeverScheduled = """
+    private const string Workload = """
         apiVersion: apps/v1
-        kind: Deployment
+        kind: StatefulSet
         metadata: { name: stuck, namespace: default }
         spec:
           replicas: 1
           selector: { matchLabels: { app: stuck } }
           template:
             metadata: { labels: { app: stuck } }
-            spec: { nodeSelector: { pool: none }, containers: [{ name: stuck, image: stuck }] }
+            spec: { containers: [{ name: stuck, image: stuck }] }
         """;
 
     [Fact]
@@ -84,8 +84,11 @@ public sealed class SoakTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
+        (await stage.KubectlAsync("apply", "-f", stage.Write(Workload))).ShouldSucceed();
+        (await stage.KubectlAsync("rollout", "status", "statefulset", "stuck", "--timeout=120s")).ShouldSucceed();
         await stage.SoakAsync(New, "--soak", "2d");
-        (await stage.KubectlAsync("apply", "-f", stage.Write(NeverScheduled))).ShouldSucceed();
+        (await stage.KubectlAsync("cordon", "demo-master-1", "demo-worker-1")).ShouldSucceed();
+        (await stage.KubectlAsync("delete", "pod", "stuck-0")).ShouldSucceed();
 
         using var shorter = stage.Start("upgrade", "demo", "--to", New, "--soak", "1s");
         var approval = await AskedAsync(stage, shorter);
