@@ -75,6 +75,22 @@ public sealed class RollbackTests
         await ShouldBeBackAsync(stage);
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_worker_whose_new_kubelet_is_down_gets_the_old_one()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunAsync("upgrade", "demo", "--to", Patch)).ShouldSucceed();
+        await stage.CreateConfigMapAsync("since");
+        using var drill = new RepairDrill(stage);
+        await drill.StopKubeletAsync("demo-worker-1");
+
+        (await stage.RunAsync("rollback", "demo")).ShouldSucceed();
+
+        await ShouldBeBackAsync(stage);
+    }
+
     [Theory]
     [Trait("Length", "long")]
     [InlineData(Patch)]

@@ -17,7 +17,7 @@ public sealed class ReadingPairTests
         Add("old", new() { Refusal = Zeros }, new() { Refusal = Zeros with { Message = "in other words" } });
         Add("masked", new() { Refusal = Policy }, new() { Refusal = Zeros });
         Add("pods", new(), new() { PodRefusal = Policy });
-        Add("mended", new() { Refusal = Zeros }, new());
+        Add("repaired", new() { Refusal = Zeros }, new());
 
         _pair.Differences().ShouldBe([
             "Deployment 'shop/new' cannot be created in v1.36.2: must not have leading 0s",

@@ -22,8 +22,13 @@ public sealed class DrainAndUpgradeNode : NodeActivity
         desired = desired with { StaticPods = [.. desired.StaticPods.Where(pod => pod.Name != StaticPods.Etcd)] };
         if (await LastApiServer.ObstacleAsync(scope, machine, desired.StaticPods) is { } needed)
             return needed;
-        if (isBack)
-            return await GoBackAsync(scope, machine, desired, version, isDue);
+        // A broken kubelet ends neither pods nor static pods, so a rollback replaces it first.
+        if (isBack && isDue && await IsNotReadyAsync(scope, name))
+        {
+            await UpgradeKubeletAsync(scope, machine, desired, version);
+            return Progress.NotYet($"The kubelet {version} of '{name}' is starting");
+        }
+
         // An only master has no API server meanwhile, so nothing before this may need one.
         var stopping = isDue ? await StaticPodChange.ReplaceAsync(scope, machine, desired.StaticPods) : null;
         if (await scope.FindApiServerAsync() is not { } api)
@@ -44,23 +49,8 @@ public sealed class DrainAndUpgradeNode : NodeActivity
             ?? Reached(await api.NodeAsync(name, scope.CancellationToken), name, version);
     }
 
-    /// <summary>The kubelet comes first, because the newer one may be broken. Then it ends neither pods nor static pods.</summary>
-    private static async Task<Progress> GoBackAsync(
-        ClusterScope scope, INode machine, NodeConfiguration desired, KubernetesVersion version, bool isDue)
-    {
-        if (await scope.FindApiServerAsync() is not { } api)
-            return Progress.NotYet("No API server is ready");
-        if (isDue)
-        {
-            var node = await NodeDrain.RegisteredAsync(scope, api, machine.Name);
-            if (node.IsReady() && await NodeDrain.AdvanceAsync(scope, api, node) is { } draining)
-                return draining;
-            await UpgradeKubeletAsync(scope, machine, desired, version);
-        }
-
-        return await StaticPodChange.AdvanceAsync(scope, machine, desired.StaticPods)
-            ?? Reached(await api.NodeAsync(machine.Name, scope.CancellationToken), machine.Name, version);
-    }
+    private static async Task<bool> IsNotReadyAsync(ClusterScope scope, string name) =>
+        await scope.FindApiServerAsync() is { } api && await api.NodeAsync(name, scope.CancellationToken) is { } node && !node.IsReady();
 
     private static Progress Reached(V1Node? node, string name, KubernetesVersion version) =>
         node is not null && node.KubeletVersion() == version.ToString() && node.IsReady()
