@@ -9,6 +9,25 @@ namespace Masterplan.Browser;
 /// <summary>Elsa Studio's designer, as hands use it.</summary>
 internal sealed class Designer(Window window)
 {
+    private const string Flaws = """
+        () => {
+          const canvas = document.querySelector('.graph-container');
+          const [pane, top] = [canvas.closest('.rz-splitter-pane').getBoundingClientRect(), canvas.getBoundingClientRect().top];
+          const isInside = box => box.left >= pane.left && box.right <= pane.right && box.top >= top && box.bottom <= pane.bottom;
+          const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+          const nameOf = element => element.closest('[data-cell-id]').dataset.cellId;
+          const all = selector => [...canvas.querySelectorAll(selector)].map(element => [element, element.getBoundingClientRect()]);
+          const steps = all('.x6-node foreignObject');
+          const scale = canvas.querySelector('.x6-graph-svg-viewport').getCTM().a;
+          const size = scale * parseFloat(getComputedStyle(canvas.querySelector('.activity-label')).fontSize);
+          return [
+            ...all('.x6-node, .x6-edge').filter(([, box]) => !isInside(box)).map(([cell]) => `${nameOf(cell)} is cut off`),
+            ...steps.filter(([, box]) => steps.some(([, other]) => other !== box && overlap(box, other))).map(([step]) => `${nameOf(step)} is covered`),
+            ...size < 10 ? [`names have ${size} pixels`] : [],
+          ];
+        }
+        """;
+
     private IPage Page => window.Page;
 
     private sealed record DrawnNode(string Id, double X, double Y, string Text, bool HasIcon);
@@ -27,24 +46,18 @@ internal sealed class Designer(Window window)
     }
 
     /// <summary>No part of the drawing is outside its pane, no step covers another, and no name is smaller than 10 pixels.</summary>
-    public async Task ShouldBeWholeAndLegibleAsync(string definition) => (await Page.EvaluateAsync<string[]>("""
-        () => {
-          const canvas = document.querySelector('.graph-container');
-          const [pane, top] = [canvas.closest('.rz-splitter-pane').getBoundingClientRect(), canvas.getBoundingClientRect().top];
-          const isInside = box => box.left >= pane.left && box.right <= pane.right && box.top >= top && box.bottom <= pane.bottom;
-          const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
-          const nameOf = element => element.closest('[data-cell-id]').dataset.cellId;
-          const all = selector => [...canvas.querySelectorAll(selector)].map(element => [element, element.getBoundingClientRect()]);
-          const steps = all('.x6-node foreignObject');
-          const scale = canvas.querySelector('.x6-graph-svg-viewport').getCTM().a;
-          const size = scale * parseFloat(getComputedStyle(canvas.querySelector('.activity-label')).fontSize);
-          return [
-            ...all('.x6-node, .x6-edge').filter(([, box]) => !isInside(box)).map(([cell]) => `${nameOf(cell)} is cut off`),
-            ...steps.filter(([, box]) => steps.some(([, other]) => other !== box && overlap(box, other))).map(([step]) => `${nameOf(step)} is covered`),
-            ...size < 10 ? [`names have ${size} pixels`] : [],
-          ];
+    public async Task ShouldBeWholeAndLegibleAsync(string definition)
+    {
+        try
+        {
+            // Steps get their sizes after they are placed, and the view follows.
+            await Page.WaitForFunctionAsync($"() => ({Flaws})().length === 0");
         }
-        """)).ShouldBeEmpty(definition);
+        catch (TimeoutException)
+        {
+            (await Page.EvaluateAsync<string[]>(Flaws)).ShouldBeEmpty(definition);
+        }
+    }
 
     /// <summary>The contrast between a connection and the canvas, as WCAG defines it.</summary>
     public Task<double> ContrastAsync() => Page.EvaluateAsync<double>("""

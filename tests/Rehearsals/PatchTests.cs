@@ -112,7 +112,7 @@ public sealed class PatchTests
             await remote.RestartAsync(Token);
         }
 
-        (await remote.RunAsync("worker-add", "demo")).ShouldSucceed();
+        (await remote.RunAsync("worker-add", "demo", "--workers", "2")).ShouldSucceed();
         (await running.EndAsync()).ShouldSucceed();
         (await UpgradesAsync(stage)).ShouldBe(1);
         await remote.StopAsync();

@@ -42,8 +42,8 @@ public sealed class Interruptions(Stage stage)
         for (var last = Kills + kills; Kills < Most;)
         {
             using var running = stage.Start(command);
-            // A step that has ended its host three times suspends its run, so each third host completes one first.
-            var isKilled = Kills < last && await running.NextAsync(line => Kills % 3 != 2 || line.IsCheckpoint) is not null;
+            // A step that has ended its host three times suspends its run, so each second host completes one first.
+            var isKilled = Kills < last && await running.NextAsync(line => Kills % 2 == 0 || line.IsCheckpoint) is not null;
             if (isKilled)
                 await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1500)), TimeProvider.System);
             var isCloudKilled = isKilled && Kills % 3 == 2;
