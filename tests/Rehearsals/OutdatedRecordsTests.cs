@@ -21,7 +21,7 @@ public sealed class OutdatedRecordsTests
 
         (await KeysAsync(stage))[0].ShouldBe(key);
         (await stage.KubectlAsync("get", "pods", "-A", "-o", "jsonpath={..image}")).ShouldSucceed().Output.ShouldNotContain("v1.36");
-        (await stage.RunAsync("status", "demo")).Output.ShouldNotContain("v1.36");
+        await stage.ShouldHaveVersionsAsync("v1.37.1", "v1.37.1");
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
     }
 
