@@ -37,7 +37,8 @@ public sealed class Kubeconfig
 
     public (ApiServer? Server, UserInfo? User, string? Fault) Connect(SimulatedMachine from)
     {
-        if (from.World.Network.Connect<ApiServer>(from, Server.Host, Server.Port) is not { } api)
+        // A stopping server still holds its port. Its clients would connect again and again without a pause.
+        if (from.World.Network.Connect<ApiServer>(from, Server.Host, Server.Port) is not { Stopping.IsCancellationRequested: false } api)
             return (null, null, $"dial tcp {Server.Authority}: connect: connection refused");
         if (!api.HasStorage)
             return (null, null, "the server is currently unable to handle the request");
