@@ -15,6 +15,9 @@ internal sealed class CopyApi(Sandbox sandbox, long size, CancellationToken canc
 
     private static readonly JsonDocumentOptions Deep = new() { MaxDepth = 1000 };
 
+    /// <summary>Names are short, so only the copy's memory limits their pages. That memory grows with the snapshot.</summary>
+    public long PageBytesOfNames => Math.Max(PageBytes, size / 16);
+
     /// <summary>The bytes that objects of a kind with so many keys have at most, on average.</summary>
     public long WeightOf(int keys) => Math.Clamp(size / Math.Max(1, keys), 1, LargestObject);
 

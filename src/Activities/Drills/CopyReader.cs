@@ -124,7 +124,7 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
         CopyRequest Page(ApiResource resource, string token)
         {
             var weight = api.WeightOf(counts[resource]);
-            var limit = Math.Clamp(CopyApi.PageBytes / weight, 1, LargestPage);
+            var limit = Math.Clamp((namesOnly ? api.PageBytesOfNames : CopyApi.PageBytes) / weight, 1, LargestPage);
             var path = $"{resource.PathIn(null)}?limit={limit}&continue={Uri.EscapeDataString(token)}";
             return namesOnly ? new(path, Accept: MetadataOfList) : new(path, Weight: weight * Math.Min(limit, counts[resource]));
         }

@@ -110,6 +110,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
         (await node.ReadAsync(path, 2 * length, length, Token)).ShouldBe(large[(2 * length)..]);
         (await node.ReadAsync(path, large.Length, length, Token)).ShouldBeEmpty();
         (await Should.ThrowAsync<NodeException>(() => node.ReadAsync("/not/there", 0, 1, Token))).IsTransient.ShouldBeTrue();
+        (await Should.ThrowAsync<NodeException>(() => node.WriteAsync("/dev/full", 0, new byte[8 * length], Token))).Message.ShouldContain("No space left");
     }
 
     [LabFact]

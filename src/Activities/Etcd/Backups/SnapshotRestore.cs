@@ -1,30 +1,21 @@
+using System.Buffers;
+
 namespace Masterplan.Activities.Etcd.Backups;
 
 /// <summary>The way from a backup to etcd's data. Restores and drills share it, so that a drill proves the restore.</summary>
 internal static class SnapshotRestore
 {
-    /// <summary>Each part leaves about 14 MB of large strings and arrays, which the runtime would let pile up beyond 400 MB.</summary>
-    private const int PartsBetweenCollections = 4;
+    /// <summary>Each write starts a command on the node, so it takes several parts.</summary>
+    private const int WriteLength = 8 * EtcdBackups.PartLength;
 
-    /// <summary>Holds one part in memory at a time.</summary>
     public static async Task CarryAsync(
         EtcdBackup backup, EtcdCluster etcd, Func<int, Task<byte[]>> readPart, INode node, string file, CancellationToken cancellationToken)
     {
         var snapshot = backup.Of(etcd);
         var subject = $"The {etcd.Id}-etcd snapshot of backup '{backup.Id}'";
         var others = $"`masterplan backup {backup.Cluster} --list`";
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         await node.DeleteAsync([file], cancellationToken);
-        for (var (at, part) = (0L, 0); at < snapshot.Size; at += EtcdBackups.PartLength, part++)
-        {
-            var content = await readPart(part);
-            hash.AppendData(content);
-            await node.WriteAsync(file, at, content, cancellationToken);
-            if (part % PartsBetweenCollections == PartsBetweenCollections - 1)
-                GC.Collect();
-        }
-
-        if (Convert.ToHexStringLower(hash.GetHashAndReset()) is var read && read != snapshot.Sha256)
+        if (await SendAsync(snapshot.Size, readPart, node, file, cancellationToken) is var read && read != snapshot.Sha256)
             throw new EtcdException($"{subject} is damaged: expected SHA-256 {snapshot.Sha256}, found {read}. Use another backup: {others}",
                 isTransient: false);
         if ((await node.InspectAsync([file], cancellationToken)).GetValueOrDefault(file)?.Sha256 is var found && found != snapshot.Sha256)
@@ -44,6 +35,36 @@ internal static class SnapshotRestore
     {
         Limit = NodeLimits.Download,
     };
+
+    /// <summary>Returns the SHA-256 of what it has read. Fills one buffer while the other is on its way.</summary>
+    private static async Task<string> SendAsync(
+        long size, Func<int, Task<byte[]>> readPart, INode node, string file, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var (filling, sending) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        var writing = Task.CompletedTask;
+        try
+        {
+            for (var (at, part) = (0L, 0); at < size; at += WriteLength)
+            {
+                filling.ResetWrittenCount();
+                for (; (long)part * EtcdBackups.PartLength < Math.Min(at + WriteLength, size); part++)
+                    filling.Write<byte>(await readPart(part));
+                hash.AppendData(filling.WrittenSpan);
+                await writing;
+                (filling, sending) = (sending, filling);
+                writing = node.WriteAsync(file, at, sending.WrittenMemory, cancellationToken);
+            }
+
+            await writing;
+            return Convert.ToHexStringLower(hash.GetHashAndReset());
+        }
+        finally
+        {
+            // After a part that cannot be read, the node must be free for the cleanup.
+            await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 }
 
 internal sealed record RestoredMember(string Name, string PeerUrl, string InitialCluster, string Token);

@@ -110,7 +110,7 @@ internal sealed class SshConnection(NodeTarget target, Func<CancellationToken, T
         TaskScheduler.Default);
 }
 
-internal sealed record SshCommandLine(string Text, string? Input, string Title, TimeSpan Limit);
+internal sealed record SshCommandLine(string Text, ReadOnlyMemory<byte>? Input, string Title, TimeSpan Limit);
 
 /// <summary>Reaches nodes without a public address through a master. They share one connection to it, because sshd limits their
 /// number.</summary>

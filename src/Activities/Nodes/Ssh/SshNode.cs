@@ -15,8 +15,9 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
     public async Task<CommandResult> RunAsync(NodeCommand command, CancellationToken cancellationToken = default)
     {
         using var span = Begin(command.Argv[0]);
+        var line = new SshCommandLine(AsRoot(Shell.Join(command.Argv), command.Limit), Input: null, $"{command}", command.Limit);
         return await connection.RunAsync(
-            new(AsRoot(Shell.Join(command.Argv), command.Limit), command.StandardInput, $"{command}", command.Limit), cancellationToken);
+            command.StandardInput is { } input ? line with { Input = Encoding.UTF8.GetBytes(input) } : line, cancellationToken);
     }
 
     public async Task<IReadOnlyDictionary<string, FileFact>> InspectAsync(
@@ -62,13 +63,13 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
         return Convert.FromBase64String(await ScriptAsync($"read {path}", NodeLimits.Upload, script, cancellationToken));
     }
 
-    public Task WriteAsync(string path, long offset, ReadOnlyMemory<byte> content,
-        CancellationToken cancellationToken = default) => ScriptAsync(
-        $"write {path}",
-        NodeLimits.Upload,
-        $"set -e\numask 077\nbase64 -d <<'END' | dd of={Shell.Quote(path)} bs=64K oflag=seek_bytes "
-            + $"seek={offset} conv=notrunc iflag=fullblock status=none\n{Base64(content.Span)}\nEND\n",
-        cancellationToken);
+    public Task WriteAsync(string path, long offset, ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default)
+    {
+        // After a failure, the rest is read too: else the sender would wait, and never show dd's error.
+        var script = $"umask 077; dd of={Shell.Quote(path)} bs=64K oflag=seek_bytes seek={offset} conv=notrunc iflag=fullblock status=none "
+            + "|| { cat >/dev/null; exit 1; }";
+        return ShellAsync($"write {path}", NodeLimits.Upload, $"-c {Shell.Quote(script)}", content, cancellationToken);
+    }
 
     public Task DeleteAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) =>
         ScriptAsync($"remove {string.Join(", ", paths)}", NodeLimits.Command,
@@ -131,10 +132,14 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
     private static string AsRoot(string command, TimeSpan limit) =>
         $"sudo -n -- timeout --kill-after=5 {(limit + Grace).TotalSeconds:0} {command}";
 
-    private async Task<string> ScriptAsync(string title, TimeSpan limit, string script, CancellationToken cancellationToken)
+    private Task<string> ScriptAsync(string title, TimeSpan limit, string script, CancellationToken cancellationToken) =>
+        ShellAsync(title, limit, "-s", Encoding.UTF8.GetBytes(script), cancellationToken);
+
+    private async Task<string> ShellAsync(
+        string title, TimeSpan limit, string arguments, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         using var span = Begin("sh");
-        var result = await connection.RunAsync(new(AsRoot("sh -s", limit), script, title, limit), cancellationToken);
+        var result = await connection.RunAsync(new(AsRoot($"sh {arguments}", limit), input, title, limit), cancellationToken);
         return result.Succeeded
             ? result.Output
             : throw new NodeException($"A change on node '{name}' ended with exit code {result.ExitCode}: {result.Error.Trim()}",

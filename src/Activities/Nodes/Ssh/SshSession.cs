@@ -56,16 +56,16 @@ internal sealed class SshSession(SshClient client, ForwardedPortLocal? way) : IS
         }
     }
 
-    public Task<CommandResult> RunAsync(string commandLine, string? input) => Task.Run(async () =>
+    public Task<CommandResult> RunAsync(string commandLine, ReadOnlyMemory<byte>? input) => Task.Run(async () =>
     {
         try
         {
             using var command = client.CreateCommand(commandLine);
             var running = command.ExecuteAsync();
-            if (input is not null)
+            if (input is { } bytes)
             {
                 await using var stream = command.CreateInputStream();
-                await stream.WriteAsync(Encoding.UTF8.GetBytes(input));
+                await stream.WriteAsync(bytes);
             }
 
             await running;
@@ -117,7 +117,7 @@ internal interface ISshSession : IDisposable
     bool IsConnected { get; }
 
     /// <summary>If the session is disposed, the command continues and its result is lost.</summary>
-    Task<CommandResult> RunAsync(string commandLine, string? input);
+    Task<CommandResult> RunAsync(string commandLine, ReadOnlyMemory<byte>? input);
 
     /// <summary>A refusal is an answer too.</summary>
     Task<bool> AnswersAsync();

@@ -17,7 +17,7 @@ internal sealed class FakeSession : ISshSession
 
     public TaskCompletionSource Disposed { get; } = new();
 
-    public Task<CommandResult> RunAsync(string commandLine, string? input) => Command.Task;
+    public Task<CommandResult> RunAsync(string commandLine, ReadOnlyMemory<byte>? input) => Command.Task;
 
     public Task<bool> AnswersAsync()
     {
