@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Masterplan.Bench.Bootstrap;
-using Masterplan.Bench.Drills;
 using Masterplan.Bench.Hosts;
+using Masterplan.Bench.Labs;
 using Masterplan.Bench.Pki;
 using Masterplan.Bench.Runtime;
 using Masterplan.Bench.Serving;

@@ -25,8 +25,6 @@ internal sealed class MeasuredProgram : IAsyncDisposable
 
     public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", ["--spec", spec], speed, summary => summary.GetProperty("steps").GetArrayLength());
 
-    public Task<Measurement> UpgradeAsync(string version, double speed) => MeasureAsync("upgrade", ["--to", version], speed, ChangesOfRun);
-
     private static int ChangesOfRun(JsonElement summary) => summary.GetProperty("changes").GetInt32();
 
     private async Task<Measurement> MeasureAsync(string command, string[] options, double speed, Func<JsonElement, int> countChanges)

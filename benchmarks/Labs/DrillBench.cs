@@ -1,11 +1,9 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;
 
-namespace Masterplan.Bench.Drills;
+namespace Masterplan.Bench.Labs;
 
 /// <summary><c>drill</c>: a drill on a running lab with real Kubernetes, in turns with the bare programs on its first master.</summary>
 internal static class DrillBench
@@ -35,28 +33,27 @@ internal static class DrillBench
         """;
 
     private static readonly Argument<string> Name = new("lab") { Description = "The name of a running lab." };
-    private static readonly Option<string> Lab = new("--lab") { Description = "The program that drives labs.", Required = true };
     private static readonly Option<int> Rounds = new("--rounds") { Description = "How often to measure both.", DefaultValueFactory = _ => 3 };
 
     public static Command Create()
     {
-        var command = new Command("drill", "A drill beside a bare restore and start of an API server, and the host's memory.") { Name, Lab, Rounds, Report.Json };
+        var command = new Command("drill", "A drill beside a bare restore and start of an API server, and the host's memory.") { Name, LabProgram.Option, Rounds, Report.Json };
         command.SetAction(async parsed =>
-            Report.Write(await MeasureAsync(parsed.GetValue(Lab)!, parsed.GetValue(Name)!, parsed.GetValue(Rounds)), parsed.GetValue(Report.Json)));
+            Report.Write(await MeasureAsync(new(parsed.GetValue(LabProgram.Option)!), parsed.GetValue(Name)!, parsed.GetValue(Rounds)), parsed.GetValue(Report.Json)));
         return command;
     }
 
-    private static async Task<List<Dictionary<string, object>>> MeasureAsync(string lab, string name, int rounds)
+    private static async Task<List<Dictionary<string, object>>> MeasureAsync(LabProgram lab, string name, int rounds)
     {
-        await RunAsync(lab, "run", name, "backup", name);
-        var backup = JsonNode.Parse((await RunAsync(lab, "run", name, "backup", name, "--list", "--json")).Lines[0])!;
-        var range = (await RunAsync(lab, "kubectl", name, "get", "servicecidr", "kubernetes", "-o", "jsonpath={.spec.cidrs[0]}")).Lines[0];
+        await lab.RunAsync("run", name, "backup", name);
+        var backup = JsonNode.Parse((await lab.RunAsync("run", name, "backup", name, "--list", "--json")).Lines[0])!;
+        var range = (await lab.RunAsync("kubectl", name, "get", "servicecidr", "kubernetes", "-o", "jsonpath={.spec.cidrs[0]}")).Lines[0];
         var (bare, drills, peak) = (new List<double>(), new List<double>(), 0.0);
         for (var round = 0; round < rounds; round++)
         {
-            var (printed, _) = await RunAsync(lab, "ssh", $"{name}-master-1", "unshare", "--net", "sh", "-c", Bare, "sh", range);
+            var (printed, _) = await lab.RunAsync("ssh", $"{name}-master-1", "unshare", "--net", "sh", "-c", Bare, "sh", range);
             bare.Add(double.Parse(printed[^1], CultureInfo.InvariantCulture) / 1000);
-            var (lines, memory) = await RunAsync(lab, "run", name, "backup", name, "--verify", "--json");
+            var (lines, memory) = await lab.RunAsync("run", name, "backup", name, "--verify", "--json");
             drills.Add((double)JsonNode.Parse(lines[^1])!["report"]!["seconds"]!);
             peak = Math.Max(peak, memory);
         }
@@ -72,39 +69,4 @@ internal static class DrillBench
     }
 
     private static double Median(List<double> figures) => figures.Order().ElementAt(figures.Count / 2);
-
-    /// <summary>The peak is that of the Masterplan that the lab starts, in MiB.</summary>
-    private static async Task<(string[] Lines, double Peak)> RunAsync(string lab, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(lab, arguments) { RedirectStandardOutput = true })!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var peak = 0.0;
-        while (!output.IsCompleted)
-        {
-            peak = Math.Max(peak, PeakBelow(process.Id));
-            await Task.WhenAny(output, Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System));
-        }
-
-        await process.WaitForExitAsync();
-        return process.ExitCode == 0
-            ? ((await output).Split('\n', StringSplitOptions.RemoveEmptyEntries), peak)
-            : throw new InvalidOperationException($"'lab {string.Join(' ', arguments.Take(4))}' ended with {process.ExitCode}: {await output}");
-    }
-
-    private static double PeakBelow(int id)
-    {
-        try
-        {
-            if (File.ReadAllText($"/proc/{id}/comm").Trim() == "masterplan")
-                return ProcessFacts.PeakMemory(id);
-            var children = Directory.GetDirectories($"/proc/{id}/task")
-                .SelectMany(task => File.ReadAllText($"{task}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries));
-            return children.Select(child => PeakBelow(int.Parse(child, CultureInfo.InvariantCulture))).DefaultIfEmpty().Max();
-        }
-        catch (Exception exception) when (exception is IOException or InvalidOperationException)
-        {
-            // The process has just ended.
-            return 0;
-        }
-    }
 }
