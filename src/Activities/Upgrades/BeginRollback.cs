@@ -101,28 +101,3 @@ public sealed class BeginRollback : ClusterActivity
         return found.GetValueOrDefault(manifest.Path) == manifest.Fact ? recorded : ProgramBuild.Of(earlier.Higher, earlier.Higher);
     }
 }
-
-[Activity("Masterplan", "Upgrades", "Records that the whole cluster has the older version again.", DisplayName = "Record rollback")]
-public sealed class FinishRollback : ClusterActivity
-{
-    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
-    {
-        if (scope.FindUpgrade() is not { Phase: UpgradePhase.RollingBack } record)
-            return Progress.Done;
-        var nodes = await NodeSurvey.BuiltAsync(scope);
-        var left = new List<string>();
-        foreach (var node in nodes)
-        {
-            var version = await scope.VersionAsync(node.Name);
-            var builds = StaticPods.ControlPlane.Select(program => record.BuildOf(node.Name, program, version));
-            if (version != record.Lower || builds.Any(build => build.Version != record.From))
-                left.Add(node.Name);
-        }
-
-        if (left.Count > 0)
-            throw new ConfigurationException($"The rollback of cluster '{scope.Cluster}'", "", "Steps were skipped, so parts of "
-                + $"{string.Join(", ", left)} do not have {record.From}. Cancel this run, and repeat the rollback.");
-        scope.Save(new(UpgradePhase.RolledBack, record.From, record.To, scope.Clock.GetUtcNow()));
-        return Progress.Done;
-    }
-}

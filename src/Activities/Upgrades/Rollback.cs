@@ -15,9 +15,8 @@ public sealed record Rollback(KubernetesVersion Newest, KubernetesVersion Target
         var subject = $"The rollback of cluster '{cluster.Name}'";
         var current = KubernetesVersion.Parse(cluster.Version);
         var ofNodes = nodes.Select(node => KubernetesVersion.Parse(node.Version ?? cluster.Version)).Append(current).Max();
-        // Records from a backup, or a later upgrade by an earlier release, leave a record that no longer fits.
-        record = record is not null && current == (record.Phase == UpgradePhase.Upgraded ? record.Higher : record.Lower) ? record
-            : record is { Phase: UpgradePhase.RollingBack } ? record : null;
+        if (record is not null && !Fits(record, current))
+            record = null;
         var newest = record is { IsUnfinished: true } && record.Higher > ofNodes ? record.Higher : ofNodes;
         if (version.Length == 0)
         {
@@ -38,8 +37,16 @@ public sealed record Rollback(KubernetesVersion Newest, KubernetesVersion Target
         };
     }
 
-    private static string? Earlier(UpgradeRecord? record, KubernetesVersion current, KubernetesVersion newest) =>
-        record is { Phase: not UpgradePhase.RolledBack } ? record.From : newest > current ? $"{current}" : null;
+    /// <summary>Records from a backup, or a later upgrade by an earlier release, leave a record that no longer fits.</summary>
+    private static bool Fits(UpgradeRecord record, KubernetesVersion current) =>
+        record.Phase == UpgradePhase.RollingBack || current == (record.Phase == UpgradePhase.Upgraded ? record.Higher : record.Lower);
+
+    private static string? Earlier(UpgradeRecord? record, KubernetesVersion current, KubernetesVersion newest)
+    {
+        if (record is { Phase: not UpgradePhase.RolledBack })
+            return record.From;
+        return newest > current ? $"{current}" : null;
+    }
 
     private static IEnumerable<ConfigurationFault> Faults(
         ClusterSpec spec, KubernetesVersion current, KubernetesVersion newest, KubernetesVersion target)

@@ -12,6 +12,22 @@ internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISh
 
     public Task<long> BeginAsync(AuditEntry entry) => AddAsync(entry with { Outcome = "no outcome was recorded" });
 
+    /// <summary>For runs that no request to the API starts. Returns the run.</summary>
+    public async Task<string> AroundStartAsync(string who, string what, string cluster, Func<Task<string>> start)
+    {
+        var entry = new AuditEntry { At = Now, Who = who, What = what, Cluster = cluster, Outcome = "failed" };
+        var intent = await BeginAsync(entry);
+        try
+        {
+            entry = entry with { Run = await start(), Outcome = "done" };
+            return entry.Run;
+        }
+        finally
+        {
+            await AddAsync(entry, intent);
+        }
+    }
+
     public Task AddLoginAsync(string who, bool isLetIn, HttpContext context) =>
         AddAsync(new() { At = Now, Who = who, What = "Log in", From = AddressOf(context), Outcome = isLetIn ? "done" : "refused" });
 

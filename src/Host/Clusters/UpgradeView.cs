@@ -29,18 +29,24 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
     {
         if (record is null || cluster.Version != (record.Phase == UpgradePhase.Upgraded ? record.To : record.From))
             return null;
-        var isChecked = record.HasLeftSoak && record.Lower.Minor != record.Higher.Minor;
         var view = new UpgradeView(Word(record.Phase), record.From, record.To, record.Since)
         {
             SoakEnds = record.SoakEnds,
             NeedsApproval = record.NeedsApproval,
             Run = work.Soaking,
             NeedsPerson = work.NeedsPerson,
-            WayBack = record.Phase == UpgradePhase.RolledBack ? "none" : isChecked ? "checked" : "open",
+            WayBack = WayBackOf(record),
             IsAbandoned = record.IsUnfinished && work is { Soaking: null, IsActive: false },
         };
         return view with { Text = $"{view.State(record, now)} {view.Advice(record, cluster.Name)}".TrimEnd() };
     }
+
+    private static string WayBackOf(UpgradeRecord record) => record switch
+    {
+        { Phase: UpgradePhase.RolledBack } => "none",
+        { HasLeftSoak: true } when record.Lower.Minor != record.Higher.Minor => "checked",
+        _ => "open",
+    };
 
     private static string Word(UpgradePhase phase) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{phase}").Replace('-', ' ');
 

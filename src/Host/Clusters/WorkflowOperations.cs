@@ -35,7 +35,7 @@ internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowIns
 
         var history = services.GetRequiredService<IRunHistory>();
         var detail = RunDetail.Of(await RunDetail.ReadTreeAsync(history, run, cancellationToken), changes: []);
-        var incident = detail.Open.FirstOrDefault() ?? (detail.Incidents.Count > 0 ? detail.Incidents[^1] : null);
+        var incident = detail.Open.FirstOrDefault() ?? detail.Incidents.Reverse().FirstOrDefault();
         var failure = incident is null ? $"Run '{run}' has ended as {detail.Run.Status}."
             : $"Step '{incident.DisplayName}' failed: {incident.Message}";
         return new(isOver, !isOver, detail.Run.Status == "succeeded" ? "" : detail.Missed ?? failure);
@@ -45,20 +45,8 @@ internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowIns
     {
         var runs = services.GetRequiredService<ClusterRuns>();
         await runs.CheckAsync(request.Operation, input, isAdmin: false, cancellationToken);
-        var entry = new AuditEntry
-        {
-            At = audit.Now, Who = request.Caller, What = $"Start '{request.Operation}'", Cluster = request.Cluster, Outcome = "failed",
-        };
-        var intent = await audit.BeginAsync(entry);
-        try
-        {
-            var start = new StartRequest(request.Operation) { Input = input.Values, IdempotencyKey = request.Key };
-            entry = entry with { Run = await runs.StartAsync(start, cancellationToken), Outcome = "done" };
-            return entry.Run;
-        }
-        finally
-        {
-            await audit.AddAsync(entry, intent);
-        }
+        var start = new StartRequest(request.Operation) { Input = input.Values, IdempotencyKey = request.Key };
+        return await audit.AroundStartAsync(
+            request.Caller, $"Start '{request.Operation}'", request.Cluster, () => runs.StartAsync(start, cancellationToken));
     }
 }

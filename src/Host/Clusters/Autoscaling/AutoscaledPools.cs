@@ -109,18 +109,8 @@ internal sealed class AutoscaledPools(
         if (await runs.SameAsync(definitionId, input, cancellationToken) is not null)
             return;
         await runs.CheckAsync(definitionId, input, isAdmin: false, cancellationToken);
-        var who = $"cluster-autoscaler of {cluster}";
-        var entry = new AuditEntry { At = audit.Now, Who = who, What = what, Cluster = cluster, Outcome = "failed" };
-        var intent = await audit.BeginAsync(entry);
-        try
-        {
-            var run = await runs.StartAsync(new StartRequest(definitionId) { Input = input.Values }, cancellationToken);
-            entry = entry with { Run = run, Outcome = "done" };
-        }
-        finally
-        {
-            await audit.AddAsync(entry, intent);
-        }
+        var start = new StartRequest(definitionId) { Input = input.Values };
+        await audit.AroundStartAsync($"cluster-autoscaler of {cluster}", what, cluster, () => runs.StartAsync(start, cancellationToken));
     }
 }
 
