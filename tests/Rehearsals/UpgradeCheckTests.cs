@@ -80,5 +80,6 @@ public sealed class UpgradeCheckTests
         findings.ShouldContain("infra-etcd is not healthy");
         (await stage.RunAsync("runs")).Lines.Count.ShouldBe(runs);
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.39.0", "--check")).ShouldExitWith(2).Errors.ShouldContain("v1.39.0");
+        (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1", "--check", "--soak", "31d")).ShouldExitWith(2).Errors.ShouldContain("soak: '31d' is not a time");
     }
 }

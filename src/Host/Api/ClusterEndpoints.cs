@@ -167,10 +167,11 @@ internal static class ClusterEndpoints
 
     private static async Task<IResult> CheckUpgradeAsync(string name, [Description("The version to reach, as v1.37.1.")] string? version,
         UpgradeCheck check, CancellationToken cancellationToken) =>
-        Results.Ok((await check.ReadAsync(name, version ?? "", cancellationToken)).Findings);
+        Results.Ok((await check.ReadAsync(name, version ?? "", soak: null, cancellationToken)).Findings);
 
     private static Task<UpgradeOutlook> UpgradeOutlookAsync(string name, [Description("The version to reach, as v1.37.1.")] string? version,
-        UpgradeCheck check, CancellationToken cancellationToken) => check.ReadAsync(name, version ?? "", cancellationToken);
+        [Description("The time of a soak, as 2d. It is checked too.")] string? soak, UpgradeCheck check,
+        CancellationToken cancellationToken) => check.ReadAsync(name, version ?? "", soak, cancellationToken);
 
     private static async Task<IResult> CertificatesAsync(string name, ClusterRegistry registry, CertificateInventory certificates,
         CancellationToken cancellationToken) =>

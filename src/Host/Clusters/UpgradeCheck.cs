@@ -7,9 +7,9 @@ namespace Masterplan.Host.Clusters;
 /// <summary>Shows what the run's preflight would see.</summary>
 internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry registry, DisruptionLock disruptionLock)
 {
-    public async Task<UpgradeOutlook> ReadAsync(string cluster, string version, CancellationToken cancellationToken)
+    public async Task<UpgradeOutlook> ReadAsync(string cluster, string version, string? soak, CancellationToken cancellationToken)
     {
-        var input = RunInput.Of(cluster, (UpgradeOperation.Version, version));
+        var input = RunInput.Of(cluster, (UpgradeOperation.Version, version), (UpgradeOperation.Soak, soak));
         await Operation.Of<UpgradeOperation>().CheckAsync(new(services, input, cancellationToken));
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         // Resolved on use, because a host that only reads has no connections to nodes.

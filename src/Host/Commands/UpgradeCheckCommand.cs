@@ -14,7 +14,8 @@ internal static class UpgradeCheckCommand
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
         var version = parsed.GetValue(InputOption.Option<string>(UpgradeOperation.Version))!;
-        var path = parsed.ClusterPath($"/upgrade-outlook?version={Uri.EscapeDataString(version)}");
+        var soak = parsed.GetValue(InputOption.Option<string>(UpgradeOperation.Soak)) ?? "";
+        var path = parsed.ClusterPath($"/upgrade-outlook?version={Uri.EscapeDataString(version)}&soak={Uri.EscapeDataString(soak)}");
         var outlook = await host.GetAsync<UpgradeOutlook>(path, cancellationToken);
         var (findings, losses) = outlook;
         foreach (var workload in outlook.Workloads)

@@ -98,7 +98,7 @@ internal sealed class UpgradeOperation : Operation
     {
         var plan = await base.PlanAsync(scope, form);
         var version = plan.Input.Text(Version);
-        var outlook = await scope.Get<UpgradeCheck>().ReadAsync(scope.Cluster, version, scope.CancellationToken);
+        var outlook = await scope.Get<UpgradeCheck>().ReadAsync(scope.Cluster, version, soak: null, scope.CancellationToken);
         string[] soaking = plan.Input.Text(Soak) is { Length: > 0 } soak
             ? [$"Only the control plane gets {version} now. For {soak}, a rollback loses nothing. The rest follows after that."] : [];
         return plan with
