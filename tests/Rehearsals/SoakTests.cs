@@ -125,6 +125,27 @@ public sealed class SoakTests
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task Reboots_and_a_repair_keep_the_state_in_between()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await stage.SoakAsync(New, "--soak", "2d");
+        using var repairs = new RepairDrill(stage);
+
+        (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
+        (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed().Summary["changes"].ShouldNotBe("0");
+        await stage.ShouldHaveVersionsAsync(Emulating, Old);
+        await repairs.Portal.DeleteAsync("demo-worker-1");
+        await repairs.UntilAsync("demo-worker-1", "Unknown");
+        (await repairs.CheckTwiceAsync()).ShouldSucceed();
+
+        await repairs.UntilAsync("demo-worker-1", "True");
+        await stage.ShouldHaveVersionsAsync(Emulating, Old);
+        (await stage.UpgradeStatusAsync())["phase"].ShouldBe("soaking");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task A_teardown_ends_the_soak()
     {
         await using var stage = new Stage();
