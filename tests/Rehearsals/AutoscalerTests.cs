@@ -52,6 +52,49 @@ public sealed class AutoscalerTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
+    public async Task A_pool_grows_and_shrinks_during_a_soak_with_the_old_version()
+    {
+        await using var stage = new Stage();
+        await BootstrapAsync(stage, out var port);
+        await stage.SoakAsync("v1.37.1", "--soak", "2d");
+        using var server = await ServingHost.StartAsync(stage, Stage.Speed, Token, null, "--autoscaler-port", port);
+        using var autoscaler = await AutoscalerClient.ConnectAsync(stage);
+
+        await GrowAsync(autoscaler, "gpu", 1);
+        (await stage.RunAsync("worker-add", "demo", "--pool", "gpu", "--workers", "1")).ShouldSucceed();
+        (await NodesAsync(stage)).ShouldContain("demo-gpu-1");
+        await stage.ShouldHaveVersionsAsync("v1.37.1 as 1.36", "v1.36.5");
+        await DeleteAsync(autoscaler, new() { ProviderID = await ProviderIdAsync(stage, "demo-gpu-1") });
+        (await stage.RunAsync("worker-remove", "demo", "--node", "demo-gpu-1")).ShouldSucceed();
+
+        (await NodesAsync(stage)).ShouldBe(["demo-master-1", "demo-worker-1"]);
+        (await stage.UpgradeStatusAsync())["phase"].ShouldBe("soaking");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_spare_worker_belongs_to_no_group()
+    {
+        await using var stage = new Stage();
+        var port = $"{ServerProcess.FreePort()}";
+        await BootstrapAsync(stage, $$"""
+            addOns: { {{AddOns}}, autoscaler: 'localhost:{{port}}' }
+            maintenance: { maxSurge: 1 }
+            workerPools: [{ name: gpu, count: 1, autoscale: { min: 0, max: 2 } }]
+            """);
+        await DrainTests.BlockDrainAsync(stage, "demo-gpu-1");
+        using var server = await ServingHost.StartAsync(stage, "20", Token, null, "--autoscaler-port", port);
+        using var autoscaler = await AutoscalerClient.ConnectAsync(stage);
+        using var upgrade = stage.Start("upgrade", "demo", "--to", "v1.37.1");
+        (await upgrade.NextAsync(line => line["message"].Contains("may not leave", StringComparison.Ordinal))).ShouldNotBeNull();
+
+        await GroupShouldBeAsync(autoscaler, await ProviderIdAsync(stage, "demo-gpu-spare1"), "");
+        (await TargetAsync(autoscaler)).ShouldBe(1);
+        (await InstancesAsync(autoscaler)).ShouldBe([State.InstanceRunning]);
+    }
+
+    [Fact]
     public async Task A_worker_that_never_got_an_instance_is_given_up_even_below_the_minimum()
     {
         await using var stage = new Stage();

@@ -26,14 +26,6 @@ public sealed class DrainTests
         spec: { selector: { app: web }, ports: [{ port: 80 }] }
         """;
 
-    /// <summary>The drain of the second worker waits for it.</summary>
-    private const string Endless = """
-        apiVersion: v1
-        kind: Pod
-        metadata: { name: endless, finalizers: [example.org/keep] }
-        spec: { nodeName: demo-worker-2, containers: [{ name: app, image: registry.example/app:1 }] }
-        """;
-
     private const string HostPort = ", ports: [{ containerPort: 80, hostPort: 8080 }]";
 
     [Fact]
@@ -132,9 +124,9 @@ public sealed class DrainTests
     [Trait("Length", "long")]
     public async Task The_only_worker_is_replaced_without_a_gap_as_the_plan_says_unless_the_quota_is_used_up()
     {
-        await using var stage = await StartAsync(workers: 1, "maxSurge: 2, extraReplicaMinutes: 45");
+        await using var stage = await StartAsync(workers: 1, "extraReplicaMinutes: 45");
         await ApplyAsync(stage, Deployment("web"), Budget("web", "minAvailable: 1"));
-        var larger = stage.Write($"masters: {{ count: 1 }}\nworkers: {{ count: 1, diskGib: 200 }}\nmaintenance: {{ maxSurge: 2, extraReplicaMinutes: 45 }}\n{NoAddOns}");
+        var larger = stage.Write($"masters: {{ count: 1 }}\nworkers: {{ count: 1, diskGib: 200 }}\nmaintenance: {{ extraReplicaMinutes: 45 }}\n{NoAddOns}");
 
         var plan = (await stage.RunAsync("plan", "demo", "--spec", larger)).ShouldSucceed().Summary;
         JsonNode.Parse(plan["workloads"])!.AsArray().ShouldHaveSingleItem()!["reason"]!.ToString().ShouldBe("an extra replica starts first");
@@ -145,7 +137,8 @@ public sealed class DrainTests
         changes.ShouldNotContain(change => change.Contains("spare2", StringComparison.Ordinal));
         await ShouldHaveNoSpareAsync(stage);
 
-        (await stage.RunAsync("worker-add", "demo", "--workers", "3")).ShouldSucceed();
+        var surging = stage.Write($"masters: {{ count: 1 }}\nworkers: {{ count: 3, diskGib: 200 }}\nmaintenance: {{ maxSurge: 2, extraReplicaMinutes: 45 }}\n{NoAddOns}");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", surging)).ShouldSucceed();
         await stage.InjectAsync(FaultNames.Quota);
         (await stage.RunAsync("upgrade", "demo", "--to", Target)).ShouldSucceed().Summary["warnings"].ShouldContain("0 of the 2 spare workers");
     }
@@ -157,10 +150,38 @@ public sealed class DrainTests
     [Trait("Length", "long")]
     public Task An_upgrade_cancelled_while_a_spare_worker_boots_leaves_none() => CancelAtAsync("WaitForBoot");
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_spare_worker_that_two_cancels_leave_is_shown_gets_no_repair_and_goes_with_the_teardown()
+    {
+        const string Spare = "demo-worker-spare1";
+        await using var stage = await StartAsync(workers: 2, "maxSurge: 1");
+        await BlockDrainAsync(stage, "demo-worker-2");
+        using var repairs = new RepairDrill(stage);
+        using var upgrade = stage.Start("upgrade", "demo", "--to", Target, "--speed", "20");
+        var draining = await upgrade.NextAsync(line => line["message"].Contains("may not leave", StringComparison.Ordinal));
+        await BlockDrainAsync(stage, Spare);
+
+        using var cancel = stage.Start("runs", "cancel", draining.ShouldNotBeNull()["run"]);
+        (await stage.KubectlAsync("wait", $"node/{Spare}", "--for=jsonpath={.spec.unschedulable}=true", "--timeout=120s")).ShouldSucceed();
+        var cleanup = (await stage.RunAsync("runs", "--cluster", "demo")).ShouldSucceed().Lines.First(line => line.Text.Contains("drain-cleanup", StringComparison.Ordinal));
+        (await stage.RunAsync("runs", "cancel", cleanup["id"])).ShouldSucceed();
+        await Task.WhenAll(cancel.EndAsync(), upgrade.EndAsync());
+
+        (await stage.RunAsync("status", "demo")).Summary["leftovers"].ShouldContain(Spare);
+        await repairs.PowerOffAsync(Spare);
+        await repairs.UntilAsync(Spare, "Unknown");
+        var before = (await stage.MutationsAsync()).Count;
+        (await repairs.CheckTwiceAsync()).ShouldSucceed();
+        (await stage.MutationsAsync()).Count.ShouldBe(before);
+        (await stage.RunAsync("teardown", "demo")).ShouldSucceed();
+        (await repairs.Portal.Cloud.Instances.ListAsync(cancellationToken: TestContext.Current.CancellationToken)).ShouldBeEmpty();
+    }
+
     private static async Task CancelAtAsync(string step)
     {
         await using var stage = await StartAsync(workers: 2, "maxSurge: 1");
-        await ApplyAsync(stage, Deployment("web", replicas: 2), Endless);
+        await BlockDrainAsync(stage, "demo-worker-2");
         using var running = stage.Start("upgrade", "demo", "--to", Target, "--speed", "40");
         await running.NextAsync(line => line["activity"] == "PlanSpares");
         var line = await running.NextAsync(line => line["activity"] == step);
@@ -169,6 +190,14 @@ public sealed class DrainTests
 
         (await running.EndAsync()).ShouldExitWith(14);
         await ShouldHaveNoSpareAsync(stage);
+    }
+
+    /// <summary>The budget lets the preflight pass, and one pod leave. Its successor can start on no other node.</summary>
+    internal static async Task BlockDrainAsync(Stage stage, string node)
+    {
+        var manifests = Deployment(node, replicas: 2, pod: $"nodeSelector: {{ kubernetes.io/hostname: {node} }}") + $"\n---\n{Budget(node, "minAvailable: 1")}";
+        (await stage.KubectlAsync("apply", "--server-side", "-f", stage.Write(manifests))).ShouldSucceed();
+        (await stage.KubectlAsync("wait", $"pdb/{node}", "--for=jsonpath={.status.disruptionsAllowed}=1", "--timeout=120s")).ShouldSucceed();
     }
 
     private static async Task<Stage> StartAsync(int workers, string maintenance)
