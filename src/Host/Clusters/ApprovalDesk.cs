@@ -85,8 +85,7 @@ internal sealed record ApprovalLine(
     public string Outcome() => this switch
     {
         { IsOpen: true } => $"is open until {ExpiresAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC.",
-        { DecidedBy: { } person, Reason: { } reason } => $"was {Status} by {person}. Reason: {reason}",
-        { DecidedBy: { } person } => $"was {Status} by {person}.",
+        { DecidedBy: { } person } => $"was {Status} by {person}. {Reason}".TrimEnd(),
         { Status: Withdrawn } => $"was withdrawn. {Reason}",
         _ => $"has expired. {Reason}",
     };
