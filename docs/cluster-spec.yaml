@@ -269,7 +269,7 @@ maintenance:
   freezes: []
   # How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.
   maxUnavailable: 1
-  # How many spare workers each pool gets while its workers are drained, 0 to 100. A replacement gets at least one.
+  # How many spare workers each pool gets while an upgrade or a replacement drains its workers, 0 to 100.
   maxSurge: 0
   # Whether a drain first adds a replica to a Deployment that would otherwise have a gap, or whose budget allows no
   # eviction. Clusters of earlier releases have it switched off.

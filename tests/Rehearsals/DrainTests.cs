@@ -124,9 +124,9 @@ public sealed class DrainTests
     [Trait("Length", "long")]
     public async Task The_only_worker_is_replaced_without_a_gap_as_the_plan_says_unless_the_quota_is_used_up()
     {
-        await using var stage = await StartAsync(workers: 1, "extraReplicaMinutes: 45");
+        await using var stage = await StartAsync(workers: 1, "maxSurge: 2, extraReplicaMinutes: 45");
         await ApplyAsync(stage, Deployment("web"), Budget("web", "minAvailable: 1"));
-        var larger = stage.Write($"masters: {{ count: 1 }}\nworkers: {{ count: 1, diskGib: 200 }}\nmaintenance: {{ extraReplicaMinutes: 45 }}\n{NoAddOns}");
+        var larger = stage.Write($"masters: {{ count: 1 }}\nworkers: {{ count: 1, diskGib: 200 }}\nmaintenance: {{ maxSurge: 2, extraReplicaMinutes: 45 }}\n{NoAddOns}");
 
         var plan = (await stage.RunAsync("plan", "demo", "--spec", larger)).ShouldSucceed().Summary;
         JsonNode.Parse(plan["workloads"])!.AsArray().ShouldHaveSingleItem()!["reason"]!.ToString().ShouldBe("an extra replica starts first");
@@ -137,8 +137,7 @@ public sealed class DrainTests
         changes.ShouldNotContain(change => change.Contains("spare2", StringComparison.Ordinal));
         await ShouldHaveNoSpareAsync(stage);
 
-        var surging = stage.Write($"masters: {{ count: 1 }}\nworkers: {{ count: 3, diskGib: 200 }}\nmaintenance: {{ maxSurge: 2, extraReplicaMinutes: 45 }}\n{NoAddOns}");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", surging)).ShouldSucceed();
+        (await stage.RunAsync("worker-add", "demo", "--workers", "3")).ShouldSucceed();
         await stage.InjectAsync(FaultNames.Quota);
         (await stage.RunAsync("upgrade", "demo", "--to", Target)).ShouldSucceed().Summary["warnings"].ShouldContain("0 of the 2 spare workers");
     }

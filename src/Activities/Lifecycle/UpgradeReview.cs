@@ -151,9 +151,8 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
         ClusterPlan plan, IReadOnlyList<LedgerEntry> held, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
     {
         var drained = plan.AllNodes.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-        var surge = plan.Spec.Maintenance.MaxSurge;
         var spares = clouds is null ? new([])
-            : await SparePlan.ReadAsync(plan, drained, surge, held, () => clouds.Zone(plan.Spec.Zone), cancellationToken);
+            : await SparePlan.ReadAsync(plan, drained, held, () => clouds.Zone(plan.Spec.Zone), cancellationToken);
         if (spares.Shortage is { } shortage)
             report.Warnings.Add(shortage);
         var workloads = await Workload.ReadAsync(api, null, cancellationToken);

@@ -23,7 +23,7 @@ public sealed record MaintenanceSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int MaxUnavailable { get; init; } = 1;
 
-    [Description("How many spare workers each pool gets while its workers are drained, 0 to 100. A replacement gets at least one.")]
+    [Description("How many spare workers each pool gets while an upgrade or a replacement drains its workers, 0 to 100.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int MaxSurge { get; init; }
 

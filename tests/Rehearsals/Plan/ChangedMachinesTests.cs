@@ -41,7 +41,6 @@ public sealed class ChangedMachinesTests
 
         plan.Texts("losses").Count.ShouldBe(2);
         plan.Texts("losses")[1].ShouldContain("default/notes");
-        plan.Steps("api").ShouldContain(step => step.Contains("Creating instance 'demo-worker-spare1'", StringComparison.Ordinal));
         (await portal.InstanceAsync("demo-worker-1")).Id.ShouldBe(resized.Id);
         (await portal.InstanceAsync("demo-worker-2")).DiskSize.ShouldBe(200);
         await stage.ShouldHaveNothingToDoAsync();

@@ -80,7 +80,7 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyList<V1Node> node
         if ((bool?)spec["paused"] == true)
             return "it is paused";
         if (workload.Id.Namespace == "kube-system" && BackgroundAddOns.Contains(workload.Id.Name))
-            return "no request to your applications waits for this add-on";
+            return "this add-on serves no traffic of your applications";
         return AutoscalerExemption(workload) ?? OptOutOf(workload);
     }
 

@@ -127,8 +127,7 @@ internal sealed class BootstrapWalk(ClusterScope scope)
     /// <summary>With the workflows spares-launch and spares-delete, of which only the machines are listed.</summary>
     private async Task ForecastAsync(List<string> drained)
     {
-        var spares = await SparePlan.ReadAsync(
-            _plan, drained, SparePlan.SurgeOfReplacements(_plan), await scope.HeldAsync(), () => scope.Cloud, scope.CancellationToken);
+        var spares = await SparePlan.ReadAsync(_plan, drained, await scope.HeldAsync(), () => scope.Cloud, scope.CancellationToken);
         if (spares.Shortage is { } shortage)
             scope.Warn(shortage);
         foreach (var spare in spares.Workers.Select(worker => worker.Name))

@@ -1,3 +1,4 @@
+using System.Net;
 using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Lifecycle.Spares;
@@ -12,10 +13,6 @@ public sealed class PlanSpareWorkers : ClusterActivity
     [Input(DisplayName = "Version", Description = "Workers that have this Kubernetes version are not drained. Empty counts all.")]
     public Input<string> TargetVersion { get; set; } = new("");
 
-    [Input(DisplayName = "For replacements", DefaultValue = false,
-        Description = "The workers' machines will be replaced. Each pool then gets a spare worker even if maintenance.maxSurge is 0.")]
-    public Input<bool> ForReplacements { get; set; } = new(false);
-
     [Output(DisplayName = "Spares", Description = "The names of the spare workers; empty if there are none.")]
     public Output<ICollection<string>> Spares { get; set; } = default!;
 
@@ -24,10 +21,8 @@ public sealed class PlanSpareWorkers : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var surge = scope.Context.Get(ForReplacements) ? SparePlan.SurgeOfReplacements(scope.Plan) : scope.Plan.Spec.Maintenance.MaxSurge;
-        var pending = surge == 0 ? [] : await PendingAsync(scope);
-        var spares = await SparePlan.ReadAsync(
-            scope.Plan, pending, surge, await scope.HeldAsync(), () => scope.Cloud, scope.CancellationToken);
+        var pending = scope.Plan.Spec.Maintenance.MaxSurge == 0 ? [] : await PendingAsync(scope);
+        var spares = await SparePlan.ReadAsync(scope.Plan, pending, await scope.HeldAsync(), () => scope.Cloud, scope.CancellationToken);
         if (spares.Shortage is { } shortage)
             scope.Warn(shortage);
         foreach (var spare in spares.Workers)
@@ -43,4 +38,50 @@ public sealed class PlanSpareWorkers : ClusterActivity
         var done = (await scope.NodesAsync()).Where(row => row.Version == version).Select(row => row.Name);
         return [.. (scope.Context.Get(Workers) ?? []).Except(done)];
     }
+}
+
+/// <summary>The spare workers for some drains. The shortage says why there are fewer than the spec asks for.</summary>
+internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Shortage = null)
+{
+    /// <summary>A node's name is also the value of a label.</summary>
+    private const int LongestName = 63;
+
+    public static async Task<SparePlan> ReadAsync(ClusterPlan plan, IReadOnlyCollection<string> drained, IEnumerable<LedgerEntry> held,
+        Func<IExoscaleApi> cloud, CancellationToken cancellationToken)
+    {
+        if (Wanted(plan, drained).Count == 0)
+            return new([]);
+        var quota = (await cloud().Quotas.ListAsync(cancellationToken)).FirstOrDefault(quota => quota.Resource == "instance");
+        var existing = held.Where(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true }).Select(entry => entry.Name).ToList();
+        return Of(plan, drained, existing, quota?.Free ?? long.MaxValue);
+    }
+
+    /// <summary>A spare worker that an earlier run has left needs no more quota.</summary>
+    public static SparePlan Of(ClusterPlan plan, IReadOnlyCollection<string> drained, IReadOnlyCollection<string> existing, long quota)
+    {
+        var wanted = Wanted(plan, drained);
+        var subnets = (1L << Math.Max(0, 24 - IPNetwork.Parse(plan.Spec.Network.PodCidr).PrefixLength)) - plan.AllNodes.Count();
+        var named = wanted.FindAll(spare => spare.Name.Length <= LongestName);
+        var addressed = named.Take((int)Math.Min(subnets, named.Count)).ToList();
+        var refused = addressed.Where(spare => !existing.Contains(spare.Name)).Skip((int)Math.Min(quota, addressed.Count)).ToList();
+        var granted = addressed.Except(refused).ToList();
+        if (granted.Count == wanted.Count)
+            return new(granted);
+
+        var cause = $"a node's name may have {LongestName} characters";
+        if (refused.Count > 0)
+            cause = "the account's quota of instances allows no more";
+        else if (addressed.Count < named.Count)
+            cause = "network.podCidr has no more /24 networks";
+        return new(granted, $"maintenance.maxSurge: Only {granted.Count} of the {wanted.Count} spare workers start, because {cause}.");
+    }
+
+    /// <summary>Every pool gets its first one before any gets a second.</summary>
+    private static List<PlannedNode> Wanted(ClusterPlan plan, IReadOnlyCollection<string> drained) =>
+    [
+        .. from pool in plan.Workers.Where(worker => drained.Contains(worker.Name)).CountBy(worker => worker.PoolName)
+           from number in Enumerable.Range(1, Math.Min(pool.Value, plan.Spec.Maintenance.MaxSurge))
+           orderby number
+           select plan.Spare(pool.Key, number),
+    ];
 }

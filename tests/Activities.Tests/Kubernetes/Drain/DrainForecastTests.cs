@@ -73,7 +73,7 @@ public sealed class DrainForecastTests
     public void Each_pool_gets_a_spare_worker_before_any_gets_a_second(long quota, string existing, string expected)
     {
         var plan = Plan("maintenance: {maxSurge: 2}\nworkerPools: [{name: gpu}]");
-        var spares = SparePlan.Of(plan, [.. plan.AllNodes.Select(node => node.Name)], plan.Spec.Maintenance.MaxSurge, [existing], quota);
+        var spares = SparePlan.Of(plan, [.. plan.AllNodes.Select(node => node.Name)], [existing], quota);
         string.Join(' ', spares.Workers.Select(spare => spare.Name)).ShouldBe(expected);
         (spares.Shortage is null).ShouldBe(spares.Workers.Count == 3);
         plan.AllNodes.ShouldNotContain(node => node.Name.Contains("spare", StringComparison.Ordinal));
@@ -92,7 +92,7 @@ public sealed class DrainForecastTests
         var status = $"{{expectedPods: {pods.Count}, currentHealthy: {pods.Count}}}";
         JsonObject[] budgets = budget.Length == 0 ? [] : [Parse($"{{metadata: {{name: web, namespace: shop}}, spec: {{{budget}, selector: {{}}}}, status: {status}}}")];
         var workloads = Workload.Of(pods, [described], budgets, [], [Claim("disk", "ReadWriteOnce"), Claim("share", "ReadWriteMany")]);
-        var forecast = DrainForecast.WithSpares(plan, [.. names.Select(Node)], names, SparePlan.Of(plan, names, plan.Spec.Maintenance.MaxSurge, [], 9).Workers, plan.Spec.Maintenance.MaxUnavailable);
+        var forecast = DrainForecast.WithSpares(plan, [.. names.Select(Node)], names, SparePlan.Of(plan, names, [], 9).Workers, plan.Spec.Maintenance.MaxUnavailable);
         return forecast.Of(workloads).ShouldHaveSingleItem().ToString().Split("'shop/web' ")[1];
     }
 
