@@ -1,6 +1,7 @@
 using Masterplan.Rehearsal.Cloud.Resources;
 using Masterplan.Rehearsal.ElasticIps;
 using Masterplan.Rehearsal.Formats;
+using Masterplan.Rehearsal.Virtual;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -26,7 +27,7 @@ public sealed class RunningRehearsal : IAsyncDisposable
         try
         {
             StateFormat.Migrate(folder);
-            var registration = await RehearsalRegistration.OfAsync(folder, options, TimeProvider.System, cancellationToken);
+            var registration = await RehearsalRegistration.OfAsync(folder, options, Surroundings.Current.Clock, cancellationToken);
             var app = Build(options, module, folder, registration);
             await ResumeAsync(app, cancellationToken);
             registration.Publish();
@@ -38,6 +39,12 @@ public sealed class RunningRehearsal : IAsyncDisposable
             throw;
         }
     }
+
+    internal IServiceProvider Services => _app.Services;
+
+    /// <summary>Starts a rehearsal in a virtual process. Its time is that of the clock, and all rehearsals have the same addresses.</summary>
+    public static Task<RunningRehearsal> StartAsync(VirtualProcess process, RehearsalOptions options) =>
+        process.RunAsync(() => StartAsync(options with { Speed = 1, Addresses = new(block: 1) }, new SimulatedNodesModule()));
 
     public Task WaitAsync(CancellationToken cancellationToken = default) => _app.WaitForShutdownAsync(cancellationToken);
 
@@ -73,6 +80,7 @@ public sealed class RunningRehearsal : IAsyncDisposable
             kestrel.Limits.MaxRequestBodySize = null;
             kestrel.Listen(IPAddress.Parse(registration.Addresses.Api), RehearsalAddresses.Port, l => l.Protocols = HttpProtocols.Http1);
         });
+        MemoryServer.UseIfVirtual(builder.Services, registration.Addresses.Endpoint);
         builder.Services.AddRoutingCore();
         builder.Services.Configure<HostOptions>(h => h.ShutdownTimeout = TimeSpan.FromSeconds(3));
         RehearsalServices.Add(builder.Services, options, folder, registration);
@@ -102,7 +110,7 @@ internal static class RehearsalServices
 {
     internal static void Add(IServiceCollection services, RehearsalOptions options, StateFolder folder, RehearsalRegistration registration)
     {
-        var (clock, description) = (TimeProvider.System, registration.Description);
+        var (clock, description) = (Surroundings.Current.Clock, registration.Description);
         services.AddSingleton(clock).AddSingleton(options).AddSingleton(folder).AddSingleton(registration);
         services.AddSingleton(new Pace(options.Speed, clock));
         services.AddSingleton(new FaultPlan(options.Faults, options.Seed));

@@ -84,7 +84,7 @@ public sealed class WaitForApproval : NamedClusterActivity
         if (faults.Count > 0)
             throw new ConfigurationException("The approval", faults);
 
-        var id = RandomNumberGenerator.GetHexString(8, lowercase: true);
+        var id = Surroundings.Current.Random.GetHexString(8, lowercase: true);
         context.SetProperty(IdProperty, id);
         context.CreateBookmark(new CreateBookmarkArgs
         {

@@ -49,7 +49,7 @@ public static class ClusterServices
         .AddSingleton<SettingsReview>()
         .AddSingleton<IWaitDiagnosis, StartFailures>()
         .AddSingleton<HostKeys>()
-        .AddSingleton(_ => new CertificateFactory(TimeProvider.System))
+        .AddSingleton(_ => new CertificateFactory(Surroundings.Current.Clock))
         .AddSingleton<ClusterSecrets>()
         .AddSingleton<CertificateInventory>()
         .AddSingleton<IKubernetesClients, KubernetesClients>();
@@ -63,7 +63,7 @@ public static class ClusterServices
 
     public static IServiceCollection AddNodes(this IServiceCollection services, HttpMessageHandler mirrors) => services
         .AddSingleton<INodeConnector, SshConnector>()
-        .AddSingleton<IArtifactSource>(new UpstreamArtifacts(AnswerDeadline.Client("The download server", mirrors, TimeProvider.System)));
+        .AddSingleton<IArtifactSource>(new UpstreamArtifacts(AnswerDeadline.Client("The download server", mirrors)));
 }
 
 /// <summary>Without an address, each zone's own is used. Speed is cloud seconds per real second.</summary>
@@ -93,10 +93,10 @@ internal sealed class Clouds(CloudEndpoint endpoint, Func<DelegatingHandler>? gu
         {
             Zone = zone, ApiKey = endpoint.ApiKey, ApiSecret = endpoint.ApiSecret, Endpoint = address, Speed = endpoint.Speed,
         };
-        var connection = ExoscaleApi.Connection(options);
+        var connection = Surroundings.Current.Transport(ExoscaleApi.Connection(options));
         if (guard?.Invoke() is { } first)
             (first.InnerHandler, connection) = (connection, first);
         // Signatures need the real time.
-        return new(options, TimeProvider.System, connection);
+        return new(options, Surroundings.Current.Clock, connection);
     }
 }

@@ -125,7 +125,7 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
     {
         const string Peer = "http://127.0.0.1:2380";
         await Node.DeleteAsync([$"{Folder}/"], Token);
-        var member = new RestoredMember("copy", Peer, $"copy={Peer}", $"copy-{Guid.NewGuid():N}");
+        var member = new RestoredMember("copy", Peer, $"copy={Peer}", $"copy-{Surroundings.Current.NewId():N}");
         var command = SnapshotRestore.Command(Snapshot, Folder, member, bump: 1);
         // The start of such a unit lasts until its program has ended.
         if (!(await sandbox.StartAsync("restore", 1, ["Type=oneshot"], command.Argv)).Succeeded)

@@ -63,7 +63,7 @@ internal static class CopyFlags
     /// <summary>Only the encryption keys are the cluster's. A restore brings the retired ones back too.</summary>
     public static IReadOnlyList<NodeFile> Files(IReadOnlyList<EncryptionKey> keys)
     {
-        var factory = new CertificateFactory(TimeProvider.System);
+        var factory = new CertificateFactory(Surroundings.Current.Clock);
         var authority = factory.CreateAuthority("masterplan-copy");
         var profile = CertificateProfile.ForClient("copy", CertificateAuthorityName.Kubernetes, "masterplan-copy", "system:masters");
         var client = factory.CreateLeaf(profile, authority);

@@ -13,8 +13,8 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 
     public async Task<bool> IsReadyAsync(CancellationToken cancellationToken = default)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(5));
+        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(5), Surroundings.Current.Clock);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
             using var response = await http.GetAsync("/readyz", limit.Token);

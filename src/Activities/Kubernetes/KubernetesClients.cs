@@ -42,7 +42,7 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
                 RemoteCertificateValidationCallback = (_, presented, _, errors) => Trusts(trusted, presented, errors),
             },
         };
-        var http = AnswerDeadline.Client("The API server", handler, TimeProvider.System);
+        var http = AnswerDeadline.Client("The API server", handler);
         http.BaseAddress = new(server);
         return new(server, http);
     }

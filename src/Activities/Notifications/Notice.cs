@@ -7,7 +7,7 @@ public sealed record Notice(string Subject, string Message)
     private const int LongestMessage = 3_000;
 
     /// <summary>The same for each repetition of a message, so that receivers recognize it.</summary>
-    public string Id { get; init; } = Guid.NewGuid().ToString("N");
+    public string Id { get; init; } = Surroundings.Current.NewId().ToString("N");
 
     public NoticeKind Kind { get; init; }
 

@@ -9,6 +9,7 @@ public static class CertificateTrust
     {
         using var chain = new X509Chain { ChainPolicy = Offline };
         chain.ChainPolicy.CustomTrustStore.Add(authority);
+        chain.ChainPolicy.VerificationTime = Surroundings.Current.Clock.GetUtcNow().UtcDateTime;
         return chain.Build(new X509Certificate2(presented));
     }
 

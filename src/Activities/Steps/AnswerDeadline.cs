@@ -9,6 +9,9 @@ internal sealed class AnswerDeadline(string subject, HttpMessageHandler connecti
     public static HttpClient Client(string subject, HttpMessageHandler connection, TimeProvider clock) =>
         new(new AnswerDeadline(subject, connection, clock)) { Timeout = 1.5 * Limit };
 
+    public static HttpClient Client(string subject, HttpMessageHandler sockets) =>
+        Client(subject, Surroundings.Current.Transport(sockets), Surroundings.Current.Clock);
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(Limit, clock);

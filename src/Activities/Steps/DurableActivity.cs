@@ -109,7 +109,7 @@ public abstract partial class DurableActivity : Activity
             : state with { Failures = state.Failures + 1, Waits = 0, Last = last };
         var delay = progress?.Delay ?? RetryDelay.After(
             context.Get(FirstDelay), context.Get(Factor), context.Get(Ceiling), context.Get(Jitter),
-            Math.Max(state.Failures, state.Waits) - 1, Random.Shared.NextDouble());
+            Math.Max(state.Failures, state.Waits) - 1, Surroundings.Current.Random.NextDouble());
         var deadline = context.Get(Deadline);
         var isExpired = HasDeadline && state.Spent + delay > deadline;
         state = await DiagnoseAsync(context, state, isExpired);

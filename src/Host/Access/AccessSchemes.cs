@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text.Encodings.Web;
+using Masterplan.Rehearsal.Virtual;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.BearerToken;
 using Microsoft.AspNetCore.Authentication.Cookies;
@@ -128,6 +129,7 @@ internal sealed class SocketHandler(IOptionsMonitor<AuthenticationSchemeOptions>
 {
     public static bool IsLocal(HttpContext context) =>
         context.Features.Get<IConnectionSocketFeature>()?.Socket.AddressFamily == AddressFamily.Unix
+            || context.Features.Get<MemoryListener>() is { IsSocketFile: true }
             || context.Features.Get<OwnServer>() is not null;
 
     protected override Task<AuthenticateResult> HandleAuthenticateAsync() =>

@@ -172,7 +172,8 @@ internal static class RunMarks
         }
     }
 
-    private static HttpClient Client(CloudEndpoint cloud) => new() { BaseAddress = new Uri(cloud.Address!, "/") };
+    private static HttpClient Client(CloudEndpoint cloud) =>
+        new(Surroundings.Current.Transport(new SocketsHttpHandler())) { BaseAddress = new Uri(cloud.Address!, "/") };
 
     private static string PathOf(DataFolder folder, string run) => Path.Combine(folder.Root, "rehearsal", "marks", run);
 }

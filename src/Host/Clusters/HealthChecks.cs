@@ -14,7 +14,7 @@ internal sealed class HealthRequests : IHealthRequests, IDisposable
         var handler = _connections.CreateHandler();
         // A redirect to a login page would count as a success.
         handler.AllowAutoRedirect = false;
-        _client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _client = new HttpClient(Surroundings.Current.Transport(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     /// <summary>Refuses new checks with a literal address that this host does not allow. Names are checked when they are used.</summary>

@@ -31,7 +31,8 @@ internal static class DataCommands
         await place.RefuseEmptyAsync(cancellationToken);
         var entry = place.Audit.Command($"export {file.FullName}");
         var intent = await place.Audit.BeginAsync(entry);
-        var (rows, underWay) = await new DataExport(place, TimeProvider.System).WriteAsync(file, passphrase, force, cancellationToken);
+        var (rows, underWay) = await new DataExport(place, Surroundings.Current.Clock)
+                .WriteAsync(file, passphrase, force, cancellationToken);
         await place.Audit.AddAsync(entry, intent);
         var bytes = new FileInfo(file.FullName).Length;
         parsed.Print(
@@ -46,7 +47,7 @@ internal static class DataCommands
         var folder = parsed.Folder();
         var settings = StoreSettings.Read(folder);
         var file = parsed.GetValue(File)!;
-        using var hold = settings.IsShared ? null : folder.Take("import", TimeProvider.System);
+        using var hold = settings.IsShared ? null : folder.Take("import", Surroundings.Current.Clock);
         await using var place = await DataPlace.OpenAsync(folder, settings, cancellationToken);
         var (rows, header) = await new DataImport(place)
             .ReadAsync(file, () => Passphrase.Ask(parsed.GetValue(PassphraseFile), isNew: false), cancellationToken);
@@ -64,7 +65,7 @@ internal static class DataCommands
         var folder = parsed.Folder();
         var postgres = StoreSettings.Read(folder).Postgres ?? throw new ConfigurationException("The setting MASTERPLAN_POSTGRES",
             "", "It is not set. It names the database to copy the folder to, as 'Host=db;Database=masterplan;Username=masterplan'.");
-        using var hold = folder.Take("migrate", TimeProvider.System);
+        using var hold = folder.Take("migrate", Surroundings.Current.Clock);
         await using var from = await DataPlace.OpenAsync(folder, StoreSettings.Embedded, cancellationToken);
         await using var to = await DataPlace.OpenAsync(folder, new StoreSettings(postgres, null), cancellationToken);
         var copied = await to.FillAsync(from.Schema, (await from.SnapshotAsync(cancellationToken)).Tables, cancellationToken);

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Commands;
 
@@ -25,6 +26,16 @@ internal sealed class FolderConnection(
     /// <summary>Connects, or becomes the host.</summary>
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
+        if (VirtualProcess.Running is { } process)
+        {
+            var memory = new MemoryHandler(process) { Connect = token => ReachAsync(FindAsync, token) };
+            InnerHandler = memory;
+            await memory.Connect(cancellationToken);
+            return;
+
+            Task<MemoryListener?> FindAsync(string path, CancellationToken _) => Task.FromResult(process.Network.Find(path));
+        }
+
         InnerHandler = new SocketsHttpHandler { ConnectCallback = (_, token) => ConnectAsync(token) };
         await (await ConnectAsync(cancellationToken)).DisposeAsync();
     }
@@ -32,23 +43,28 @@ internal sealed class FolderConnection(
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
         _own?.Own is { } own ? own.SendAsync(request, cancellationToken) : base.SendAsync(request, cancellationToken);
 
-    private async ValueTask<Stream> ConnectAsync(CancellationToken cancellationToken)
+    private async ValueTask<Stream> ConnectAsync(CancellationToken cancellationToken) =>
+        await ReachAsync(TryConnectAsync, cancellationToken) ?? Stream.Null;
+
+    /// <summary>Null if this process answers without a socket.</summary>
+    private async ValueTask<T?> ReachAsync<T>(Func<string, CancellationToken, Task<T?>> tryConnect, CancellationToken cancellationToken)
+        where T : class
     {
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            var began = TimeProvider.System.GetTimestamp();
+            var began = Surroundings.Current.Clock.GetTimestamp();
             while (true)
             {
                 if (_own?.Own is not null)
-                    return Stream.Null;
-                if ((_hold?.Socket ?? folder.Holder?.Socket) is { } path && await TryConnectAsync(path, cancellationToken) is { } stream)
-                    return stream;
+                    return null;
+                if ((_hold?.Socket ?? folder.Holder?.Socket) is { } path && await tryConnect(path, cancellationToken) is { } host)
+                    return host;
                 if (_own is null && await TryHostAsync(cancellationToken))
                     continue;
-                if (TimeProvider.System.GetElapsedTime(began) > Patience)
+                if (Surroundings.Current.Clock.GetElapsedTime(began) > Patience)
                     throw folder.InUse();
-                await Task.Delay(Pause, TimeProvider.System, cancellationToken);
+                await Task.Delay(Pause, Surroundings.Current.Clock, cancellationToken);
             }
         }
         finally
@@ -114,7 +130,7 @@ internal sealed class FolderConnection(
 
     private async Task<bool> TryHostAsync(CancellationToken cancellationToken)
     {
-        if (folder.TryTake(command, TimeProvider.System) is not { } taken)
+        if (folder.TryTake(command, Surroundings.Current.Clock) is not { } taken)
             return false;
         // Other commands may take the folder while this one only reads.
         var isHeld = role != HostRole.Answers;

@@ -25,7 +25,7 @@ internal sealed class HostClient : IAsyncDisposable
     private HostClient(Uri server, string key)
     {
         // A redirect must not receive the key.
-        var connection = new SocketsHttpHandler { AllowAutoRedirect = false };
+        var connection = Surroundings.Current.Transport(new SocketsHttpHandler { AllowAutoRedirect = false });
         _http = new HttpClient(connection) { BaseAddress = server, Timeout = Timeout.InfiniteTimeSpan };
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(IdentityProvider.IsToken(key) ? "Bearer" : "ApiKey", key);
         Server = server;
@@ -164,14 +164,14 @@ internal sealed class HostClient : IAsyncDisposable
             await Console.Error.WriteLineAsync("masterplan: another process works on this data folder. It uses its own credentials.");
         var rehearsal = parsed.Rehearsal();
         if (rehearsal != new RehearsalStart())
-            await new RehearsalProcess(data.Root, TimeProvider.System).StartAsync(rehearsal, cancellationToken);
+            await new RehearsalProcess(data.Root, Surroundings.Current.Clock).StartAsync(rehearsal, cancellationToken);
     }
 
     private async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string path, HttpContent? content, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(method, path) { Content = content };
-        using var limit = new CancellationTokenSource(Patience, TimeProvider.System);
+        using var limit = new CancellationTokenSource(Patience, Surroundings.Current.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {

@@ -69,7 +69,7 @@ internal static class RehearsalCommand
         string name, string description, Func<RehearsalProcess, ParseResult, CancellationToken, Task<(object Json, string Text)>> act) =>
         new Command(name, description).Running(async (parsed, cancellationToken) =>
         {
-            var (json, text) = await act(new(parsed.Folder().Root, TimeProvider.System), parsed, cancellationToken);
+            var (json, text) = await act(new(parsed.Folder().Root, Surroundings.Current.Clock), parsed, cancellationToken);
             parsed.Print(json, text);
             return ExitCodes.Success;
         });

@@ -6,7 +6,7 @@ namespace Masterplan.Host.Commands;
 
 internal sealed class RunSession(HostClient host, ParseResult parsed)
 {
-    private readonly long _started = TimeProvider.System.GetTimestamp();
+    private readonly long _started = Surroundings.Current.Clock.GetTimestamp();
 
     private bool IsJson => parsed.GetValue(CommonOptions.Json);
 
@@ -40,16 +40,17 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
     public async Task<int> FollowAsync(string run, bool resumed, CancellationToken cancellationToken)
     {
         host.Begin();
-        var reader = new RunEventReader(host, run, fromNow: resumed, TimeProvider.System);
+        var reader = new RunEventReader(host, run, fromNow: resumed, Surroundings.Current.Clock);
         var events = reader.Start(cancellationToken);
-        var view = ProgressView.Create(new StepTracker(reader.NodeOf, run, TimeProvider.System), IsJson,
+        var view = ProgressView.Create(new StepTracker(reader.NodeOf, run, Surroundings.Current.Clock), IsJson,
             await ExpectedAsync(run, cancellationToken));
         var cloud = CloudName.Of((await host.GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal);
         view.Begin(resumed, cloud);
         await view.ShowAsync(events);
         cancellationToken.ThrowIfCancellationRequested();
         var summary = await host.GetAsync<RunSummary>($"api/runs/{run}/summary", cancellationToken);
-        summary = summary with { Server = host.Server, Seconds = Math.Round(TimeProvider.System.GetElapsedTime(_started).TotalSeconds, 3) };
+        var took = Surroundings.Current.Clock.GetElapsedTime(_started);
+        summary = summary with { Server = host.Server, Seconds = Math.Round(took.TotalSeconds, 3) };
         view.End(summary with { Cloud = summary.Cloud ?? cloud });
         await host.FinishAsync(cancellationToken);
         return summary.ExitCode;

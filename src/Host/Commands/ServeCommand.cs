@@ -25,8 +25,8 @@ internal static class ServeCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var serving = Task.Run(() => ServeAsync(parsed, cancellationToken), CancellationToken.None);
-        await Task.WhenAny(serving, Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken));
-        if (await Task.WhenAny(serving, Task.Delay(StopPatience, TimeProvider.System, CancellationToken.None)) == serving)
+        await Task.WhenAny(serving, Task.Delay(Timeout.InfiniteTimeSpan, Surroundings.Current.Clock, cancellationToken));
+        if (await Task.WhenAny(serving, Task.Delay(StopPatience, Surroundings.Current.Clock, CancellationToken.None)) == serving)
             return await serving;
         await Console.Error.WriteLineAsync($"Not everything had stopped after {StopPatience.TotalSeconds:0} s, "
             + "perhaps because the database does not answer. Active runs continue from their last checkpoint when their lease has ended.");
@@ -36,7 +36,7 @@ internal static class ServeCommand
     private static async Task<int> ServeAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var folder = parsed.Folder();
-        var certificate = ServerCertificate.Read(parsed.GetValue(Certificate), parsed.GetValue(Key), TimeProvider.System);
+        var certificate = ServerCertificate.Read(parsed.GetValue(Certificate), parsed.GetValue(Key), Surroundings.Current.Clock);
         var urls = ListenAddress.Check(parsed.GetValue(Urls)!, certificate is not null, parsed.GetValue(InsecureHttp));
         var autoscalerPort = parsed.GetValue(AutoscalerPort);
         if (autoscalerPort is < 1 or > 65535)
@@ -69,13 +69,13 @@ internal static class ServeCommand
     {
         for (var isFirst = true; ; isFirst = false)
         {
-            if (folder.TryTake("serve", TimeProvider.System) is { } hold)
+            if (folder.TryTake("serve", Surroundings.Current.Clock) is { } hold)
                 return hold;
             if (store.IsShared)
                 return null;
             if (isFirst)
                 await Console.Error.WriteLineAsync($"Waiting until the data folder is free. {folder.InUse().Message}");
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancellationToken);
+            await Task.Delay(TimeSpan.FromMilliseconds(100), Surroundings.Current.Clock, cancellationToken);
         }
     }
 }

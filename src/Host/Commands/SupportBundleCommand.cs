@@ -13,7 +13,7 @@ internal static class SupportBundleCommand
 
     private static async Task<int> WriteAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var name = $"{parsed.GetValue(CommonOptions.Cluster)}-support-{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss}.zip";
+        var name = $"{parsed.GetValue(CommonOptions.Cluster)}-support-{Surroundings.Current.Clock.GetUtcNow():yyyyMMdd-HHmmss}.zip";
         var file = parsed.GetValue(File) ?? new(name);
         if (Path.Exists(file.FullName))
             throw new ConfigurationException("The option --output", "", $"'{file.FullName}' exists. Name a new file.");

@@ -55,6 +55,7 @@ internal static class HostServices
             FiresSchedules = firesSchedules,
             Begin = begin ?? Task.CompletedTask,
             AllowPrivateAddresses = Settings.Read("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES") == "true",
+            Transport = Surroundings.Current.Transport,
         })
         .AddActivities(typeof(LaunchCoreOsNode).Assembly)
         .AddTables<ClusterDatabase>()

@@ -1,5 +1,6 @@
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Formats;
+using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.EntityFrameworkCore;
@@ -111,10 +112,12 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
                         https => (https.ServerCertificate, https.ServerCertificateChain) = (certificate.Leaf, certificate.Chain)));
         builder.AddTelemetry();
         builder.Services.AddMasterplan(setup).AddWeb(setup);
+        VirtualHost.Adapt(builder.Services, setup);
         replace?.Invoke(builder.Services);
         if (setup.Role == HostRole.Answers)
             builder.Services.RemoveAll<IHostedService>().AddSingleton<IServer, OwnServer>();
         var app = builder.Build();
+        VirtualProcess.Running?.AfterKill(() => _ = app.DisposeAsync().AsTask());
         app.MapWeb(setup);
         return app;
     }

@@ -69,7 +69,7 @@ internal static class DatabaseOutage
             if (inner is DbException error && status.Explain(error) is { } outage)
                 return outage;
         return exception is StoreException { Fault: StoreFault.Away or StoreFault.Full }
-            ? status.Outage ?? new(TimeProvider.System.GetUtcNow(), exception.Message) : null;
+            ? status.Outage ?? new(Surroundings.Current.Clock.GetUtcNow(), exception.Message) : null;
     }
 
     private static IResult Answer(HttpContext context, StoreOutage outage)

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Virtual;
+
 namespace Masterplan.Host.Setup;
 
 /// <summary>One process at a time works on the folder, and answers the others on a socket.</summary>
@@ -63,6 +65,7 @@ public sealed class DataFolder
             return null;
         }
 
+        VirtualProcess.Running?.AfterKill(file.Dispose);
         // A path that is too long has no room for a socket.
         var socket = Path.Combine(Root, "masterplan.sock");
         if (Encoding.UTF8.GetByteCount(socket) > LongestSocket)

@@ -106,7 +106,7 @@ internal static class CloudConnector
     /// <summary>Starts no rehearsal.</summary>
     public static async Task<CloudLink?> FindAsync(DataFolder folder, CancellationToken cancellationToken)
     {
-        var rehearsal = new RehearsalProcess(folder.Root, TimeProvider.System);
+        var rehearsal = new RehearsalProcess(folder.Root, Surroundings.Current.Clock);
         if (await rehearsal.StatusAsync(cancellationToken) is not null && rehearsal.Describe() is { } running)
             return new(true, Task.FromResult(running.AsCloud()));
         return CloudChoice.FromEnvironment() is { IsRehearsal: false } choice ? Exoscale(choice) : null;
@@ -116,7 +116,7 @@ internal static class CloudConnector
         new(false, Task.FromResult(new CloudEndpoint(choice.Endpoint, choice.ApiKey, choice.ApiSecret)));
 
     private static async Task<CloudEndpoint> StartAsync(DataFolder folder, RehearsalStart rehearsal, CancellationToken cancellationToken) =>
-        (await new RehearsalProcess(folder.Root, TimeProvider.System).StartAsync(rehearsal, cancellationToken)).AsCloud();
+        (await new RehearsalProcess(folder.Root, Surroundings.Current.Clock).StartAsync(rehearsal, cancellationToken)).AsCloud();
 }
 
 /// <summary>A rehearsal may still be starting.</summary>

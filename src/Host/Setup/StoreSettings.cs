@@ -92,12 +92,21 @@ internal sealed class HostClock(TimeSpan ahead) : TimeProvider
     /// <summary>As [days.]hours:minutes:seconds.</summary>
     public const string Setting = "MASTERPLAN_CLOCK_SHIFT";
 
-    public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + ahead;
+    private readonly TimeProvider _machine = Surroundings.Current.Clock;
+
+    public override long TimestampFrequency => _machine.TimestampFrequency;
+
+    public override DateTimeOffset GetUtcNow() => _machine.GetUtcNow() + ahead;
+
+    public override long GetTimestamp() => _machine.GetTimestamp();
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        _machine.CreateTimer(callback, state, dueTime, period);
 
     public static TimeProvider Choose(string? shift, bool isShared, CloudChoice? cloud)
     {
         if (shift is null)
-            return System;
+            return Surroundings.Current.Clock;
         var faults = new List<string>();
         if (!TimeSpan.TryParseExact(shift, "c", CultureInfo.InvariantCulture, out var time) || time < TimeSpan.Zero)
             faults.Add($"'{shift}' is no time such as 1.06:30:00 (a day, six hours and a half).");

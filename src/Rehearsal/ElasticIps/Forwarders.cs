@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Virtual;
+
 namespace Masterplan.Rehearsal.ElasticIps;
 
 internal sealed class Forwarders(CloudState state, OperationQueue queue, Pace pace, ILogger<Forwarders> log) : IDisposable
@@ -7,9 +9,23 @@ internal sealed class Forwarders(CloudState state, OperationQueue queue, Pace pa
 
     internal void Start()
     {
+        if (VirtualProcess.Running is { } process)
+        {
+            process.Network.Forwards = TargetsOf;
+            return;
+        }
+
         queue.Changed += Refresh;
         Refresh();
     }
+
+    /// <summary>On a virtual clock, health checks would never let the rehearsal rest. The network tries each target instead.</summary>
+    private IEnumerable<string> TargetsOf(string address) =>
+        from spec in Specs()
+        where address == $"{spec.Address}:{spec.Check.Port}"
+        from target in spec.Targets
+        where target.IsOpen
+        select $"{target.Address}:{spec.Check.Port}";
 
     private void Refresh()
     {

@@ -212,7 +212,7 @@ public sealed class SimulatedMachine : IDisposable
         Disk.WriteText("/run/systemd/resolve/resolv.conf", "nameserver 127.0.0.53\n");
         State.Change(s =>
         {
-            s.BootId = Guid.NewGuid().ToString();
+            s.BootId = Surroundings.Current.NewId().ToString();
             s.Units.Clear();
             s.Containers.Clear();
         });

@@ -43,7 +43,7 @@ public sealed class RehearsalProcess(string dataFolder, TimeProvider clock)
     public static async Task SwitchFaultsAsync(
         RehearsalDescription description, FaultSwitch faults, CancellationToken cancellationToken = default)
     {
-        using var http = new HttpClient { BaseAddress = description.BaseAddress };
+        using var http = ClientOf(description);
         using var response = await http.PostAsJsonAsync("rehearsal/faults", faults, cancellationToken);
         response.EnsureSuccessStatusCode();
     }
@@ -51,7 +51,7 @@ public sealed class RehearsalProcess(string dataFolder, TimeProvider clock)
     public static async Task<IReadOnlyList<string>> UpdateOperatingSystemAsync(
         RehearsalDescription description, CancellationToken cancellationToken = default)
     {
-        using var http = new HttpClient { BaseAddress = description.BaseAddress };
+        using var http = ClientOf(description);
         using var response = await http.PostAsync("rehearsal/os-update", null, cancellationToken);
         response.EnsureSuccessStatusCode();
         return await response.Content.ReadFromJsonAsync<string[]>(cancellationToken) ?? [];
@@ -97,9 +97,13 @@ public sealed class RehearsalProcess(string dataFolder, TimeProvider clock)
         throw new TimeoutException($"The rehearsal did not answer within {StartTimeout}. Read '{_folder.Log}'.");
     }
 
+    private static HttpClient ClientOf(RehearsalDescription description) =>
+        new(Surroundings.Current.Transport(new SocketsHttpHandler())) { BaseAddress = description.BaseAddress };
+
     private static async Task<RehearsalStatus?> AskAsync(RehearsalDescription description, CancellationToken cancellationToken)
     {
-        using var http = new HttpClient { BaseAddress = description.BaseAddress, Timeout = TimeSpan.FromSeconds(10) };
+        using var http = ClientOf(description);
+        http.Timeout = TimeSpan.FromSeconds(10);
         try
         {
             var status = await http.GetFromJsonAsync<RehearsalStatus>("rehearsal/status", cancellationToken);

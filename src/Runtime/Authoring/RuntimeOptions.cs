@@ -46,6 +46,15 @@ public sealed record RuntimeOptions
 
     public bool AllowPrivateAddresses { get; init; }
 
+    /// <summary>Returns the handler that carries the HTTP requests of workflows.</summary>
+    public Func<HttpMessageHandler, HttpMessageHandler> Transport { get; init; } = sockets => sockets;
+
+    /// <summary>How often the host polls for work that other processes have stored.</summary>
+    public TimeSpan WatchPeriod { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>For a virtual clock and SQLite: a checkpoint waits this long on the clock, instead of waiting for the disk.</summary>
+    public TimeSpan? WriteTime { get; init; }
+
     public TimeSpan ScriptTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>In bytes, for one expression.</summary>

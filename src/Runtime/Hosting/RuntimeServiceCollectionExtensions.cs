@@ -43,7 +43,8 @@ public static class RuntimeServiceCollectionExtensions
         .AddSingleton<RuntimeStore>()
         .AddSingleton<ISharedStore>(provider => provider.GetRequiredService<RuntimeStore>())
         .AddSingleton<StoreEngine>(_ =>
-            options.PostgresConnection is { } connection ? new PostgresEngine(connection) : new SqliteEngine(options.DatabasePath))
+            options.PostgresConnection is { } connection ? new PostgresEngine(connection)
+                : new SqliteEngine(options.DatabasePath, flushes: options.WriteTime is null))
         .AddTables<RuntimeDbContext>();
 
     private static void AddEngine(IServiceCollection services)

@@ -145,5 +145,5 @@ internal sealed partial class WorkflowRuntime
     }
 
     private WorkItemRow Item(string instanceId, WorkItemKind kind, string? target = null, string? payload = null) =>
-        new(Guid.NewGuid().ToString("N"), instanceId, kind, target, payload, time.GetUtcNow());
+        new(IdentityGenerator.LongId(), instanceId, kind, target, payload, time.GetUtcNow());
 }

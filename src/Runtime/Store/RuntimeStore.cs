@@ -21,7 +21,7 @@ internal sealed class RuntimeStore(
         {
             if (_isClosed)
                 throw new StoreException(StoreFault.Other, $"The database '{engine.Name}' is closed.");
-            return _writer ??= new StoreWriter(engine, () => engine.Open(schema), availability, time);
+            return _writer ??= new StoreWriter(engine, () => engine.Open(schema), availability, time, options.WriteTime);
         }
     }
 

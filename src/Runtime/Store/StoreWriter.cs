@@ -18,11 +18,12 @@ internal sealed class StoreWriter : IAsyncDisposable
     private readonly Task _loop;
     private WriteSession _session;
 
-    public StoreWriter(StoreEngine engine, Func<DbConnection> open, StoreAvailability availability, TimeProvider time)
+    public StoreWriter(StoreEngine engine, Func<DbConnection> open, StoreAvailability availability, TimeProvider time, TimeSpan? writeTime)
     {
         (_engine, _open, _availability, _time) = (engine, open, availability, time);
         _session = new WriteSession(open(), engine);
-        _loop = Task.Factory.StartNew(Loop, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        _loop = writeTime is { } wait ? LoopAsync(wait)
+            : Task.Factory.StartNew(Loop, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     public Task<T> WriteAsync<T>(Func<WriteSession, T> write)
@@ -48,13 +49,27 @@ internal sealed class StoreWriter : IAsyncDisposable
     {
         var batch = new List<WriteRequest>(MaxBatch);
         while (WaitForRequest())
+            WriteWaiting(batch);
+    }
+
+    /// <summary>A virtual clock cannot see a thread of the writer's own.</summary>
+    private async Task LoopAsync(TimeSpan writeTime)
+    {
+        var batch = new List<WriteRequest>(MaxBatch);
+        while (await _requests.Reader.WaitToReadAsync())
         {
-            while (batch.Count < MaxBatch && _requests.Reader.TryRead(out var request))
-                batch.Add(request);
-            if (!TryWrite(batch, out var error))
-                WriteEach(batch, error!);
-            batch.Clear();
+            await Task.Delay(writeTime, _time);
+            WriteWaiting(batch);
         }
+    }
+
+    private void WriteWaiting(List<WriteRequest> batch)
+    {
+        while (batch.Count < MaxBatch && _requests.Reader.TryRead(out var request))
+            batch.Add(request);
+        if (!TryWrite(batch, out var error))
+            WriteEach(batch, error!);
+        batch.Clear();
     }
 
     private bool WaitForRequest() => _requests.Reader.WaitToReadAsync().AsTask().GetAwaiter().GetResult();

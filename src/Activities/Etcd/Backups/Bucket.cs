@@ -30,7 +30,7 @@ public sealed class Bucket : IDisposable
         });
     }
 
-    internal TimeProvider Clock { get; init; } = TimeProvider.System;
+    internal TimeProvider Clock { get; init; } = Surroundings.Current.Clock;
 
     public async Task<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken)
     {

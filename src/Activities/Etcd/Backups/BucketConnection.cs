@@ -15,7 +15,8 @@ internal sealed class BucketConnection(BucketAddress address) : HttpClientFactor
 
     public void Dispose() => _http.Dispose();
 
-    private sealed class PageFilter(BucketAddress address) : DelegatingHandler(new SocketsHttpHandler { AllowAutoRedirect = false })
+    private sealed class PageFilter(BucketAddress address)
+        : DelegatingHandler(Surroundings.Current.Transport(new SocketsHttpHandler { AllowAutoRedirect = false }))
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {

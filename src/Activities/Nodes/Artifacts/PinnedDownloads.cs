@@ -28,7 +28,7 @@ public sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
 
     private static HttpClient Client(HttpMessageHandler connection)
     {
-        var http = AnswerDeadline.Client("The download server", connection, TimeProvider.System);
+        var http = AnswerDeadline.Client("The download server", connection);
         http.MaxResponseContentBufferSize = MostBytes;
         return http;
     }

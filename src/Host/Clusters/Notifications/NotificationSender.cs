@@ -16,7 +16,7 @@ internal sealed class NotificationSender(TimeProvider clock) : INotificationSend
         handler.AllowAutoRedirect = false;
         // Traces would contain the address.
         handler.ActivityHeadersPropagator = null;
-        return new(handler);
+        return new(Surroundings.Current.Transport(handler));
     });
 
     public async Task SendAsync(NotificationChannel channel, Notice notice, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ internal sealed class WebhookSender : IWebhookSender, IDisposable
         var handler = _connections.CreateHandler();
         // Some redirects turn a POST into a GET, which would count as a success.
         handler.AllowAutoRedirect = false;
-        _client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _client = new HttpClient(Surroundings.Current.Transport(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     public async Task SendAsync(Uri url, string key, string body, CancellationToken cancellationToken)

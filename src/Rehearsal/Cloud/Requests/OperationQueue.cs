@@ -19,7 +19,8 @@ internal sealed class OperationQueue(CloudState state, Pace pace, FaultPlan faul
         if (command.StartsWith("delete-", StringComparison.Ordinal) && Pending(command, target, other) is { } same)
             return OperationShape.Of(same);
         var doomed = faults.Strikes(FaultNames.OperationFailure, $"{command} {subject}", 0.25, atMost: 1);
-        var operation = new OperationRecord(Guid.NewGuid(), command, target, subject, pace.Clock.GetUtcNow() + pace.ToReal(simulated))
+        var due = pace.Clock.GetUtcNow() + pace.ToReal(simulated);
+        var operation = new OperationRecord(Surroundings.Current.NewId(), command, target, subject, due)
         {
             ReferenceKind = reference,
             Other = other,
@@ -142,7 +143,7 @@ internal static class OperationShape
         ("reason", operation.Reason),
         ("message", operation.Message));
 
-    internal static JsonObject Done() => Json.Of(("id", Guid.NewGuid()), ("state", OperationRecord.Success));
+    internal static JsonObject Done() => Json.Of(("id", Surroundings.Current.NewId()), ("state", OperationRecord.Success));
 
     // A finished delete of an anti-affinity group was observed without a reference.
     private static bool HasReference(OperationRecord operation) =>

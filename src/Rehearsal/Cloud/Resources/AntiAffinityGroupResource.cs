@@ -33,7 +33,7 @@ internal sealed class AntiAffinityGroupResource(CloudState state, OperationQueue
         var name = call.Body.RequiredText("name");
         if (state.AntiAffinityGroups.All.Any(g => g.Name == name))
             throw Refusal.Conflict($"Anti-affinity group '{name}' already exists");
-        var group = new AntiAffinityGroupRecord(Guid.NewGuid(), name, call.Body.Text("description"));
+        var group = new AntiAffinityGroupRecord(Surroundings.Current.NewId(), name, call.Body.Text("description"));
         state.AntiAffinityGroups.Put(group.Id, group);
         return queue.Start("create-anti-affinity-group", group.Id, name, Durations.Group, Kind);
     }

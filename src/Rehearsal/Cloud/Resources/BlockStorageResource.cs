@@ -53,7 +53,7 @@ internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResou
         var source = call.Body.Has("block-storage-snapshot")
             ? snapshots.Find(call.Body.RequiredId("block-storage-snapshot"), call.Zone) : null;
         var size = call.Body.Number("size", source?.Size ?? 1, MostGib) ?? source?.Size ?? DefaultSize;
-        var volume = new VolumeRecord(Guid.NewGuid(), call.Zone, call.Body.Text("name") ?? "", size, VolumeRecord.Creating,
+        var volume = new VolumeRecord(Surroundings.Current.NewId(), call.Zone, call.Body.Text("name") ?? "", size, VolumeRecord.Creating,
             Reply.Now(clock));
         state.Volumes.Put(volume.Id, volume);
         return Start("create-block-storage-volume", volume, source?.Id);
@@ -161,7 +161,8 @@ internal sealed class VolumeSnapshotResource(CloudState state, OperationQueue qu
         var volume = state.Volumes.Find(call.Id) is { } found && found.Zone == call.Zone ? found
             : throw Refusal.NotFound("Block storage volume");
         return Start("create-block-storage-snapshot",
-            new(Guid.NewGuid(), call.Zone, call.Body.Text("name") ?? "", volume.Id, volume.Size, "creating", Reply.Now(clock)));
+            new(Surroundings.Current.NewId(), call.Zone, call.Body.Text("name") ?? "", volume.Id, volume.Size, "creating",
+                Reply.Now(clock)));
     }
 
     private JsonObject Start(string command, VolumeSnapshotRecord snapshot)

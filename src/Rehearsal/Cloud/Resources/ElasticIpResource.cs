@@ -41,7 +41,7 @@ internal sealed class ElasticIpResource(
             throw Refusal.Bad("The rehearsal has IPv4 only");
         var healthCheck = HealthCheckBody.Read(call.Body);
         quota.Demand(QuotaLimits.ElasticIps);
-        var elasticIp = new ElasticIpRecord(Guid.NewGuid(), addresses.ElasticIp(), call.Zone)
+        var elasticIp = new ElasticIpRecord(Surroundings.Current.NewId(), addresses.ElasticIp(), call.Zone)
         {
             Description = call.Body.Text("description"),
             HealthCheck = healthCheck,

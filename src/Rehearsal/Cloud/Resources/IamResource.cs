@@ -39,7 +39,7 @@ internal sealed class IamResource(CloudState state, OperationQueue queue, Signat
     private JsonObject Create(Call call)
     {
         var policy = call.Body.Nested("policy") ?? throw Refusal.Bad("'policy' is required");
-        return Put(new(Guid.NewGuid(), call.Body.RequiredText("name", 191), call.Body.Text("description"), policy.Json,
+        return Put(new(Surroundings.Current.NewId(), call.Body.RequiredText("name", 191), call.Body.Text("description"), policy.Json,
             call.Body.Labels() ?? new Dictionary<string, string>()), "create-iam-role");
     }
 

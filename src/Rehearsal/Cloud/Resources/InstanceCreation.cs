@@ -20,7 +20,7 @@ internal sealed partial class InstanceCreation(
     private JsonObject Create(Call call)
     {
         var body = call.Body;
-        var id = Guid.NewGuid();
+        var id = Surroundings.Current.NewId();
         var name = body.Text("name") ?? $"vm-{id}";
         if (!NamePattern().IsMatch(name))
             throw Refusal.Bad("bad request");

@@ -38,7 +38,7 @@ internal sealed class SecurityGroupResource(CloudState state, OperationQueue que
         var name = call.Body.RequiredText("name");
         if (state.SecurityGroups.All.Any(g => g.Name == name))
             throw Refusal.Conflict($"Security group '{name}' already exists");
-        var group = new SecurityGroupRecord(Guid.NewGuid(), name, call.Body.Text("description"));
+        var group = new SecurityGroupRecord(Surroundings.Current.NewId(), name, call.Body.Text("description"));
         state.SecurityGroups.Put(group.Id, group);
         return queue.Start("create-security-group", group.Id, name, Durations.Group, Kind);
     }
@@ -123,7 +123,7 @@ internal sealed class SecurityGroupRuleResource(CloudState state, OperationQueue
         var protocol = body.OneOf("protocol", "tcp", "udp", "icmp", "icmpv6", "esp", "gre", "ah", "ipip")
             ?? throw Refusal.Bad("'protocol' is required");
         var icmp = body.Nested("icmp");
-        var rule = new RuleRecord(Guid.NewGuid(), direction, protocol)
+        var rule = new RuleRecord(Surroundings.Current.NewId(), direction, protocol)
         {
             Description = body.Text("description"),
             StartPort = body.Number("start-port", 1, 65535),

@@ -46,7 +46,7 @@ internal sealed partial class TemplateResource(CloudState state, OperationQueue 
         if (!Md5Pattern().IsMatch(checksum))
             throw Refusal.Bad("'checksum' is not an MD5 in hexadecimal");
         quota.Demand(QuotaLimits.Templates);
-        var template = new TemplateRecord(Guid.NewGuid(), name, Private, Reply.Now(clock))
+        var template = new TemplateRecord(Surroundings.Current.NewId(), name, Private, Reply.Now(clock))
         {
             Zone = call.Zone,
             Url = url,

@@ -26,7 +26,7 @@ internal sealed class CloudState : IDisposable
         // A new organisation has one security group, without rules.
         if (!SecurityGroups.All.Any(g => g.Name == SecurityGroupResource.Default))
         {
-            var group = new SecurityGroupRecord(Guid.NewGuid(), SecurityGroupResource.Default, "Default Security Group");
+            var group = new SecurityGroupRecord(Surroundings.Current.NewId(), SecurityGroupResource.Default, "Default Security Group");
             SecurityGroups.Put(group.Id, group);
         }
 

@@ -37,7 +37,7 @@ public sealed class Registry(ApiCluster cluster)
         CheckIdentity(type, scope, value);
         var metadata = value.Make("metadata");
         if (value.Name().Length == 0 && value.Text("metadata", "generateName") is { } start)
-            metadata["name"] = start + RandomNumberGenerator.GetString("bcdfghjklmnpqrstvwxz2456789", 5);
+            metadata["name"] = start + Surroundings.Current.Random.GetString("bcdfghjklmnpqrstvwxz2456789", 5);
         var name = value.Name();
         Checks.Name(type, name);
         if (type.IsNamespaced)
@@ -46,7 +46,7 @@ public sealed class Registry(ApiCluster cluster)
             throw ApiException.Exists(type.GroupResource, name);
         foreach (var owned in OwnedByServer)
             metadata.Remove(owned);
-        metadata["uid"] = Guid.NewGuid().ToString();
+        metadata["uid"] = Surroundings.Current.NewId().ToString();
         metadata["creationTimestamp"] = Json.Stamp(cluster.World.Now);
         metadata["generation"] = 1;
         if (type.HasStatus && options.Manager is not null && type.Plural != "customresourcedefinitions")

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Virtual;
+
 namespace Masterplan.Rehearsal.Kubernetes.Components;
 
 public static class ApiServerProgram
@@ -19,7 +21,9 @@ public static class ApiServerProgram
             IsStorageFull = () => etcd.Cluster!.Space.IsFull,
         };
         context.Listen("0.0.0.0", options.Port, server);
-        await using var listener = await ApiListener.OpenAsync(server, context.Machine.Address, options.Port, stop);
+        var (address, network) = (context.Machine.Address, VirtualProcess.Running?.Network);
+        using var inMemory = network?.Listen($"{address}:{options.Port}", new RequestHandler(server).Handle, server.Certificate);
+        await using var listener = network is null ? await ApiListener.OpenAsync(server, address, options.Port, stop) : null;
         context.Log.Add($"Serving securely on [::]:{options.Port}");
         context.Ready();
         context.World.Network.Changed.Raise();

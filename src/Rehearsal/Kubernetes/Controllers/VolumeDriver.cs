@@ -57,11 +57,12 @@ public sealed class VolumeDriver(ApiCluster cluster)
             || cluster.Objects.List("nodes").Select(n => n.Text("metadata", "labels", "topology.kubernetes.io/zone"))
                 .FirstOrDefault(z => z is not null) is not { } zone)
             return null;
-        return new(new()
+        var options = new ExoscaleOptions
         {
             Zone = zone, Endpoint = new(cloud.EndpointOf(zone)), ApiKey = Decode("EXOSCALE_API_KEY"),
             ApiSecret = Decode("EXOSCALE_API_SECRET"), Speed = cluster.World.Pace.Speed,
-        });
+        };
+        return new(options, cluster.World.Pace.Clock, Surroundings.Current.Transport(ExoscaleApi.Connection(options)));
 
         string Decode(string name) => System.Text.Encoding.UTF8.GetString(Convert.FromBase64String(secret.Text("data", name) ?? ""));
     }

@@ -15,8 +15,8 @@ public sealed class Watches(ApiServer server)
         var from = query["resourceVersion"].ToString();
         var sendsInitial = query["sendInitialEvents"].ToString() is "true" or "1" || from is "" or "0";
         var timeout = TimeSpan.FromSeconds(int.TryParse(query["timeoutSeconds"], out var seconds) && seconds > 0 ? seconds : 1800);
-        using var until = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, server.Stopping);
-        until.CancelAfter(timeout);
+        using var late = new CancellationTokenSource(timeout, Cluster.World.Pace.Clock);
+        using var until = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, server.Stopping, late.Token);
         var revision = Cluster.Store.Revision;
         var changes = Cluster.Store.Watch(type.KeyPrefix(scope), sendsInitial ? revision : long.Parse(from), until.Token);
         var writer = new Line(context, type, Cluster.World.Now);

@@ -107,7 +107,8 @@ public static class RehearsalCloud
 /// <summary>As over SSH, one step at a time uses a node. A step that opens it twice deadlocks.</summary>
 internal sealed class RehearsalConnector(CloudEndpoint cloud, HostKeys hostKeys) : INodeConnector, IDisposable
 {
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, ActivityHeadersPropagator = null })
+    private readonly HttpClient _http = new(
+        Surroundings.Current.Transport(new SocketsHttpHandler { AllowAutoRedirect = false, ActivityHeadersPropagator = null }))
     { BaseAddress = new Uri(cloud.Address!, "/"), Timeout = TimeSpan.FromMinutes(2) };
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new(StringComparer.Ordinal);
 

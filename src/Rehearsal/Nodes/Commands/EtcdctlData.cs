@@ -115,7 +115,8 @@ public sealed class EtcdctlMembers(EtcdMember member, Dictionary<string, string>
             return Fail(1, "Error: etcdserver: Peer URLs already exists");
         if (Cluster.Register.Members.Any(m => m.IsLearner))
             return Fail(1, "Error: etcdserver: too many learner members in cluster");
-        var slot = new EtcdCluster.Slot { Id = EtcdNetwork.IdOf(url, Guid.NewGuid().ToString()), PeerUrl = url, IsLearner = true };
+        var id = EtcdNetwork.IdOf(url, Surroundings.Current.NewId().ToString());
+        var slot = new EtcdCluster.Slot { Id = id, PeerUrl = url, IsLearner = true };
         Cluster.Save(r => r.Members.Add(slot));
         Cluster.UpdateLeader();
         return Ok($"Member {slot.Id:x} added to cluster {Cluster.NumericId:x}\n\nETCD_NAME=\"{name}\"\n");

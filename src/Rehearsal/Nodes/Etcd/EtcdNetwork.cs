@@ -90,7 +90,7 @@ public sealed class EtcdNetwork(World world)
         var waiting = peers.Where(p => p.Options.Token == member.Options.Token && SameMembers(p, member)).Append(member).ToList();
         if (waiting.Count < (member.Options.InitialCluster.Count / 2) + 1)
             return;
-        var id = Guid.NewGuid();
+        var id = Surroundings.Current.NewId();
         var made = Open(id);
         made.Save(
             r => r.Members = [.. member.Options.InitialCluster.Select(

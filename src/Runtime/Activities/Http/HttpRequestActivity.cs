@@ -71,7 +71,7 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
         var attempt = context.UpdateProperty<int>(AttemptKey, last => last + 1);
         if (reply.IsTransient && strategy.Retries(attempt))
         {
-            var wait = strategy.WaitAfter(attempt, reply.RetryAfter, Random.Shared.NextDouble());
+            var wait = strategy.WaitAfter(attempt, reply.RetryAfter, IdentityGenerator.Random.NextDouble());
             context.AddExecutionLogEntry(
                 "Retry", $"Attempt {attempt} of {strategy.MaxRetryAttempts + 1}: {reply.Summary}; next try in {wait.TotalSeconds:0.#} s.",
                 null, new { attempt, delay = wait, reply.StatusCode });

@@ -12,7 +12,7 @@ internal sealed class HttpSender : IDisposable
     {
         (_options, _time, _connections) = (options, time, new OutboundConnections(options.AllowPrivateAddresses));
         _client = new HttpClient(
-            _connections.CreateHandler())
+            options.Transport(_connections.CreateHandler()))
         { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = LargestAnswer };
     }
 

@@ -63,7 +63,7 @@ internal sealed record NewInstance(InstanceRow Row, IReadOnlyDictionary<string, 
 internal sealed record PublishedEvent(string BookmarkName, string Hash, string? CorrelationId, string? InstanceId, string Input)
 {
     /// <summary>The ids of work items and runs derive from this one, so that a repeated write creates no duplicates.</summary>
-    public string Id { get; } = Guid.NewGuid().ToString("N");
+    public string Id { get; } = IdentityGenerator.LongId();
 }
 
 /// <summary>UTC ticks sort correctly in both databases.</summary>

@@ -8,8 +8,6 @@ internal sealed class WorkWatch(
     RuntimeStore store, RunQueue queue, WorkflowGraphs graphs, DefinitionChanges changes, StoreHealth health,
     StoreAvailability availability, RuntimeOptions options, TimeProvider time) : IAsyncDisposable
 {
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
-
     // Leaves time for the host that stored the work to start it.
     private static readonly TimeSpan Overdue = TimeSpan.FromMilliseconds(250);
     private readonly CancellationTokenSource _stopping = new();
@@ -36,7 +34,7 @@ internal sealed class WorkWatch(
         {
             while (true)
             {
-                await Task.Delay(Period, time, _stopping.Token);
+                await Task.Delay(options.WatchPeriod, time, _stopping.Token);
                 await TrySignalAsync();
             }
         }
@@ -108,7 +106,7 @@ internal sealed class WorkWatch(
             _after = found.Count < room ? "" : found[^1];
             if (found.Count < room)
                 return;
-            await Task.Delay(Period / 10, time, _stopping.Token);
+            await Task.Delay(options.WatchPeriod / 10, time, _stopping.Token);
         }
     }
 

@@ -7,8 +7,9 @@ namespace Masterplan.Runtime.Store.Engines;
 /// Keeps its file and its prepared statements between the uses of a pooled context. SQLite needs longer to parse a small query than to
 /// run it, and a connection that returns to the library's own pool loses its statements.
 /// </summary>
-internal sealed class KeptConnection(string connectionString, IdleConnections idle) : SqliteConnection(connectionString)
+internal sealed class KeptConnection(string connectionString, IdleConnections idle, bool flushes) : SqliteConnection(connectionString)
 {
+    public const string NoFlush = "PRAGMA synchronous=OFF";
     private const int MostStatements = 128;
     private readonly Dictionary<string, SqliteCommand> _prepared = [];
     private SqliteDataReader? _reader;
@@ -26,6 +27,8 @@ internal sealed class KeptConnection(string connectionString, IdleConnections id
         base.Open();
         SetBusyTimeout(this);
         SQLitePCL.raw.sqlite3_wal_autocheckpoint(Handle!, SqliteEngine.WalPages);
+        if (!flushes)
+            SQLitePCL.raw.sqlite3_exec(Handle!, NoFlush);
     }
 
     /// <summary>An open reader or transaction would show the next user an old state.</summary>

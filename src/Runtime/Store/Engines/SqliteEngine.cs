@@ -8,7 +8,7 @@ using SQLitePCL;
 
 namespace Masterplan.Runtime.Store.Engines;
 
-internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
+internal sealed class SqliteEngine(string path, bool flushes = true) : StoreEngine, IDisposable
 {
     /// <summary>The size at which a connection that commits copies the log into the database. Each connection has its own.</summary>
     public const int WalPages = 8000;
@@ -51,6 +51,8 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
     /// <summary>Each checkpoint writes whole pages for a few index entries, so smaller pages mean less to flush.</summary>
     protected override string BeginMigration => "PRAGMA page_size=2048; PRAGMA journal_mode=WAL; BEGIN IMMEDIATE";
 
+    private string Synchronous => flushes ? "PRAGMA synchronous=FULL" : KeptConnection.NoFlush;
+
     private string ConnectionString => new SqliteConnectionStringBuilder
     {
         DataSource = path,
@@ -60,7 +62,7 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
     }.ToString();
 
     public override void Configure(DbContextOptionsBuilder options) =>
-        options.UseSqlite(ConnectionString).AddInterceptors(new ConnectionSetup(_idle));
+        options.UseSqlite(ConnectionString).AddInterceptors(new ConnectionSetup(_idle, flushes));
 
     /// <summary>Uses WAL mode and synchronous writes. Leaves a database that it cannot use unchanged.</summary>
     public override DbConnection Open(Schema schema)
@@ -79,7 +81,7 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
             if (!isNew && new FileInfo(path).Length <= LargestChecked && Execute(connection, "PRAGMA quick_check(1)") is not "ok")
                 throw new SqliteException("database disk image is malformed", 11);
             Migrate(connection, schema);
-            Execute(connection, "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16000; "
+            Execute(connection, $"PRAGMA journal_mode=WAL; {Synchronous}; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16000; "
                 + $"PRAGMA wal_autocheckpoint={WalPages};");
             return connection;
         }
@@ -136,12 +138,12 @@ internal sealed class SqliteEngine(string path) : StoreEngine, IDisposable
         return connection;
     }
 
-    private sealed class ConnectionSetup(IdleConnections idle) : DbConnectionInterceptor
+    private sealed class ConnectionSetup(IdleConnections idle, bool flushes) : DbConnectionInterceptor
     {
         public override DbConnection ConnectionCreated(ConnectionCreatedEventData eventData, DbConnection result)
         {
             using (result)
-                return new KeptConnection(result.ConnectionString, idle);
+                return new KeptConnection(result.ConnectionString, idle, flushes);
         }
     }
 }

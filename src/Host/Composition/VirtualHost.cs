@@ -1,0 +1,18 @@
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Composition;
+
+/// <summary>The settings of a host in a virtual process. Its clock and its clients come from <see cref="Surroundings"/>.</summary>
+internal static class VirtualHost
+{
+    /// <summary>Does nothing in a real process.</summary>
+    public static void Adapt(IServiceCollection services, HostSetup setup)
+    {
+        if (VirtualProcess.Running is null)
+            return;
+        MemoryServer.UseIfVirtual(services, setup.Urls);
+        var options = (RuntimeOptions)services.Last(service => service.ServiceType == typeof(RuntimeOptions)).ImplementationInstance!;
+        // No other process writes to the database, so polls would find nothing.
+        services.AddSingleton(options with { WriteTime = TimeSpan.FromMilliseconds(1), WatchPeriod = TimeSpan.FromHours(1) });
+    }
+}
