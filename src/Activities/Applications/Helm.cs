@@ -40,12 +40,13 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
     /// <summary>Returns once no helm can be working on the revision. Somebody else's helm cannot be seen, so it gets its time.</summary>
     public async Task WaitForEndAsync(HelmRelease release, bool isOwn)
     {
-        if (scope.Clock.GetUtcNow() - release.CreatedAt > Abandoned && release.Status != "uninstalling")
+        var age = scope.Tempo.ToCloud(scope.Clock.GetUnshiftedNow() - release.CreatedAt);
+        if (age > Abandoned && release.Status != "uninstalling")
             return;
         if (!isOwn && release.Status != "uninstalling")
         {
             throw new NotYetException($"Revision {release.Revision} is {release.Status}, and Masterplan did not start it. "
-                + $"It counts as abandoned {Abandoned.TotalMinutes:0} minutes after its start");
+                + $"It counts as abandoned {scope.Tempo.Limit(Abandoned)} after its start");
         }
 
         foreach (var master in scope.Plan.Masters)

@@ -24,7 +24,7 @@ public sealed class PublishServices : CloudActivity
                 return step;
         var workers = ExposedServices.WorkerAddresses(await scope.HeldAsync(), scope.Plan);
         var elasticIps = (await ElasticIpsAsync(scope)).ToDictionary(ip => ServiceOf(scope, ip), ip => ip.Ip!, StringComparer.Ordinal);
-        foreach (var change in ExposedServices.Changes(services, decided, elasticIps, workers, scope.Clock.GetUtcNow()).ToList())
+        foreach (var change in ExposedServices.Changes(services, decided, elasticIps, workers, scope.Clock.GetUnshiftedNow()).ToList())
             await scope.ChangeAsync([new(ChangeKind.Api, $"{(change.Content is null ? "Deleting" : "Applying")} {change.Path}")],
                 () => change.ApplyAsync(api, scope.CancellationToken));
         return CloudStep.Settled;

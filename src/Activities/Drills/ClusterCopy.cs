@@ -168,18 +168,19 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
     /// <summary>False if it serves, but its informers may never get ready: one object that it cannot read is enough for that.</summary>
     private async Task<bool> WaitAsync(CopyApi api, string version, bool needsInformers = false)
     {
-        var began = scope.Clock.GetTimestamp();
-        while (true)
+        for (var spent = TimeSpan.Zero; ; spent += Poll)
         {
+            var began = scope.Clock.GetTimestamp();
             var failing = await api.FailingChecksAsync();
             if (failing is [] || (failing is ["informer-sync"] && !needsInformers))
                 return failing is [];
             if (failing is null && !await sandbox.IsRunningAsync(ApiServer))
                 throw new CopyEndedException();
-            if (scope.Clock.GetElapsedTime(began) > LongestStart)
-                throw new DrillException($"The API server {version} was not ready after {LongestStart.TotalMinutes} min. "
+            spent += scope.Tempo.CostOf(scope.Clock.GetElapsedTime(began));
+            if (spent > LongestStart)
+                throw new DrillException($"The API server {version} was not ready after {scope.Tempo.Limit(LongestStart)}. "
                     + $"Failing checks: {string.Join(", ", failing ?? ["all"])}. Its last line: {await sandbox.LastWordsAsync(ApiServer)}");
-            await Task.Delay(Poll, scope.Clock, Token);
+            await Task.Delay(scope.Tempo.ToReal(Poll), scope.Clock, Token);
         }
     }
 

@@ -122,10 +122,11 @@ public sealed class GiveRebootLockBack : NodeActivity
         var release = new Change(ChangeKind.Api, $"infra-etcd: reboot lock released for '{name}'");
         await scope.ChangeAsync([release],
             () => scope.Context.GetRequiredService<RebootLock>().ReleaseAsync(scope.Cluster, memory.MachineId, scope.CancellationToken));
-        var minutes = scope.Tempo.ToCloud(scope.Clock.GetUtcNow() - began).TotalMinutes;
+        var took = scope.Clock.GetUtcNow() - began;
+        var minutes = scope.Tempo.ToCloud(took).TotalMinutes;
         await scope.Registry.RememberAsync(scope.Cluster, name,
             row => (row.RebootRun, row.RebootBegan, row.RebootMinutes) = (null, null, minutes), scope.CancellationToken);
-        scope.Context.JournalData["Minutes"] = Math.Round(minutes, 1);
+        scope.Context.JournalData["Minutes"] = Math.Round(took.TotalMinutes, 1);
         return Progress.Done;
     }
 }

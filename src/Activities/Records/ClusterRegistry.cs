@@ -45,7 +45,9 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         var row = await database.Clusters.FindAsync([next.Spec.Name], cancellationToken);
         if (row is null)
         {
-            row = new() { Name = next.Spec.Name, SpecYaml = "", Version = next.Spec.Kubernetes.Version, CreatedAt = clock.GetUtcNow() };
+            // Volumes that the cloud created before this date belong to an earlier cluster.
+            var now = clock.GetUnshiftedNow();
+            row = new() { Name = next.Spec.Name, SpecYaml = "", Version = next.Spec.Kubernetes.Version, CreatedAt = now };
             database.Clusters.Add(row);
         }
         else if (row.Resolved != next.Resolved && row.ReadSpec().LastKnown is { } current)

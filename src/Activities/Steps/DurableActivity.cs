@@ -45,7 +45,7 @@ public abstract partial class DurableActivity : Activity
     protected virtual Task<Progress> ExpireAsync(ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause,
         CancellationToken cancellationToken)
     {
-        var why = $"Not done after {Words(deadline)}: {last}";
+        var why = $"Not done after {Tempo.Of(context).Limit(deadline)}: {last}";
         if (!context.Get(MayFail))
             throw new NotInTimeException(why, cause);
         context.AddExecutionLogEntry("Warning", why);
@@ -88,7 +88,7 @@ public abstract partial class DurableActivity : Activity
         catch (OperationCanceledException exception) when (limit.IsCancellationRequested
             && !context.CancellationToken.IsCancellationRequested)
         {
-            return (null, new TimeoutException($"The attempt took longer than {Words(timeout)}.", exception));
+            return (null, new TimeoutException($"The attempt took longer than {Tempo.Of(context).Limit(timeout)}.", exception));
         }
         catch (NotYetException waiting)
         {
@@ -141,9 +141,10 @@ public abstract partial class DurableActivity : Activity
         var changed = Read(context)?.Shown != state.Shown;
         context.JournalData.Remove(failed ? "Waiting" : "Error");
         context.JournalData[failed ? "Error" : "Waiting"] = state.Shown;
-        context.JournalData["NextIn"] = Words(delay);
+        var wait = Tempo.Of(context).Wait(delay);
+        context.JournalData["NextIn"] = wait;
         if (failed)
-            context.AddExecutionLogEntry("Attempt failed", $"Attempt {state.Attempt}: {state.Shown} Next attempt in {Words(delay)}.",
+            context.AddExecutionLogEntry("Attempt failed", $"Attempt {state.Attempt}: {state.Shown} Next attempt in {wait}.",
                 payload: context.JournalData.ToDictionary());
         else if (changed)
             context.AddExecutionLogEntry("Waiting", state.Shown, payload: context.JournalData.ToDictionary());
@@ -154,12 +155,6 @@ public abstract partial class DurableActivity : Activity
 
     private static AttemptState? Read(ActivityExecutionContext context) =>
         context.GetProperty<string>(StateProperty) is { } json ? JsonSerializer.Deserialize<AttemptState>(json) : null;
-
-    private static string Words(TimeSpan time) => time switch
-    {
-        { TotalMinutes: >= 2 } => $"{time.TotalMinutes:0.#} min",
-        _ => $"{time.TotalSeconds:0.#} s",
-    };
 }
 
 /// <summary>Makes the step wait, from code that cannot return <see cref="Progress"/>.</summary>

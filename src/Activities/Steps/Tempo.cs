@@ -14,4 +14,18 @@ public sealed record Tempo(double Speed = 1)
     public TimeSpan ToReal(TimeSpan cloudTime) => cloudTime / Speed;
 
     public TimeSpan ToCloud(TimeSpan real) => real * Speed;
+
+    /// <summary>A wait as the user sees it pass.</summary>
+    internal string Wait(TimeSpan cloudTime) => Words(ToReal(cloudTime));
+
+    /// <summary>A limit as it was set. A rehearsal adds how long it lasts there.</summary>
+    internal string Limit(TimeSpan cloudTime) =>
+        Speed == 1 ? Words(cloudTime) : $"{Words(cloudTime)} ({Wait(cloudTime)} at speed {Speed})";
+
+    private static string Words(TimeSpan time) => time switch
+    {
+        { TotalMinutes: >= 2 } => $"{time.TotalMinutes:0.#} min",
+        { TotalSeconds: >= 0.1 } => $"{time.TotalSeconds:0.#} s",
+        _ => $"{time.TotalSeconds:0.###} s",
+    };
 }

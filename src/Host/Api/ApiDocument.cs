@@ -95,8 +95,8 @@ internal static class ApiEndpoints
         api.MapNotifications();
         api.MapShippedWorkflows();
         api.MapAccess();
-        api.MapGet("/host", (HostSetup setup) => Results.Ok(new HostView(setup.Cloud?.IsRehearsal)))
-            .Answers<HostView>("The cloud that this host works on.");
+        api.MapGet("/host", (HostSetup setup, TimeProvider clock) => Results.Ok(new HostView(setup.Cloud?.IsRehearsal, clock.GetUtcNow())))
+            .Answers<HostView>("The cloud that this host works on, and the time on its clock.");
     }
 
     public static RouteHandlerBuilder Audited(this RouteHandlerBuilder endpoint, string what, AccessRole role = AccessRole.Admin) =>
@@ -115,5 +115,5 @@ internal static class ApiEndpoints
         statuses.Aggregate(endpoint, (refusing, status) => refusing.ProducesProblem(status));
 }
 
-/// <summary>Null for a host without a cloud.</summary>
-internal sealed record HostView(bool? IsRehearsal);
+/// <summary>IsRehearsal is null for a host without a cloud. Earlier releases do not send Now.</summary>
+internal sealed record HostView(bool? IsRehearsal, DateTimeOffset? Now);

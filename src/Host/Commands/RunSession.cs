@@ -42,9 +42,10 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         host.Begin();
         var reader = new RunEventReader(host, run, fromNow: resumed, Surroundings.Current.Clock);
         var events = reader.Start(cancellationToken);
-        var view = ProgressView.Create(new StepTracker(reader.NodeOf, run, Surroundings.Current.Clock), IsJson,
+        var about = await host.GetAsync<HostView>("api/host", cancellationToken);
+        var view = ProgressView.Create(new StepTracker(reader.NodeOf, run, Surroundings.Current.Clock, about.Now), IsJson,
             await ExpectedAsync(run, cancellationToken));
-        var cloud = CloudName.Of((await host.GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal);
+        var cloud = CloudName.Of(about.IsRehearsal);
         view.Begin(resumed, cloud);
         await view.ShowAsync(events);
         cancellationToken.ThrowIfCancellationRequested();

@@ -1,13 +1,15 @@
 namespace Masterplan.Host.Commands;
 
-internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeProvider clock)
+internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeProvider clock, DateTimeOffset? hostNow = null)
 {
+    private readonly TimeSpan _hostAhead = hostNow - clock.GetUtcNow() ?? TimeSpan.Zero;
     private readonly Lock _lock = new();
     private readonly Dictionary<string, StepState> _steps = new(StringComparer.Ordinal);
 
     public string Run { get; } = run;
 
-    public DateTimeOffset Now => clock.GetUtcNow();
+    /// <summary>On the clock of the host, which dates the events. It may be shifted, or run on another machine.</summary>
+    public DateTimeOffset Now => clock.GetUtcNow() + _hostAhead;
 
     public IReadOnlyList<(string Node, IReadOnlyList<StepState> Steps)> ByNode
     {
@@ -120,5 +122,5 @@ internal sealed class StepState
 
     public DateTimeOffset? EndedAt { get; set; }
 
-    public string Elapsed(DateTimeOffset now) => $"{((EndedAt ?? now) - StartedAt).TotalSeconds:0.0} s";
+    public string Elapsed(DateTimeOffset now) => $"{Math.Max(0, ((EndedAt ?? now) - StartedAt).TotalSeconds):0.0} s";
 }

@@ -87,12 +87,14 @@ internal sealed record HostSetup(DataFolder Folder, HostRole Role, string Urls)
 
 /// <summary>A calendar that is ahead of the machine's clock, so that nobody waits for a maintenance window of a simulated cloud. Timers,
 /// signatures of requests and certificates use the real time.</summary>
-internal sealed class HostClock(TimeSpan ahead) : TimeProvider
+internal sealed class HostClock(TimeSpan ahead) : TimeProvider, IShiftedClock
 {
     /// <summary>As [days.]hours:minutes:seconds.</summary>
     public const string Setting = "MASTERPLAN_CLOCK_SHIFT";
 
     private readonly TimeProvider _machine = Surroundings.Current.Clock;
+
+    public TimeSpan Shift => ahead;
 
     public override long TimestampFrequency => _machine.TimestampFrequency;
 

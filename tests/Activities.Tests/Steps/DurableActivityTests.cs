@@ -125,7 +125,11 @@ public sealed class DurableActivityTests
         var run = await host.RunAsync("Test.Probe", ("firstDelay", "00:00:10"), ("factor", "1"), ("deadline", "00:00:25"));
         await host.EndAsync(run);
         host.Script.Gaps.ShouldBe([1, 1]);
-        (await host.Instances.IncidentsAsync(run, cancellationToken: Token)).Single().Message.ShouldBe("Not done after 25 s: c");
+        (await host.Instances.IncidentsAsync(run, cancellationToken: Token)).Single().Message
+            .ShouldBe("Not done after 25 s (2.5 s at speed 10): c");
+        var journal = (await host.Instances.JournalAsync(run, cancellationToken: Token)).Items;
+        journal.Where(entry => entry.EventName == "Attempt failed").Select(entry => entry.Message)
+            .ShouldBe(["Attempt 1: a Next attempt in 1 s.", "Attempt 2: b Next attempt in 1 s."]);
     }
 
     private static Func<Progress> Fail(string why) => () => throw new NodeException(why, isTransient: true);

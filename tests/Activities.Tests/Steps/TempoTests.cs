@@ -16,6 +16,16 @@ public sealed class TempoTests
     }
 
     [Theory]
+    [InlineData(1, 1200, "20 min", "20 min")]
+    [InlineData(60, 1200, "20 s", "20 min (20 s at speed 60)")]
+    [InlineData(60, 1, "0.017 s", "1 s (0.017 s at speed 60)")]
+    public void A_wait_is_shown_as_it_passes_and_a_limit_also_as_it_was_set(double speed, int seconds, string wait, string limit)
+    {
+        var (tempo, time) = (new Tempo(speed), TimeSpan.FromSeconds(seconds));
+        (tempo.Wait(time), tempo.Limit(time)).ShouldBe((wait, limit));
+    }
+
+    [Theory]
     [InlineData(1, 40, 40)]
     [InlineData(1, 12_000, 12_000)]
     [InlineData(60, 40, 2_400)]

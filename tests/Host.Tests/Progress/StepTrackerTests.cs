@@ -96,6 +96,21 @@ public sealed class StepTrackerTests
         view.Take(Event("Completed") with { Timestamp = clock.GetUtcNow() }).ShouldBe(["demo-worker-1  Launch node  done (120.0 s)"]);
     }
 
+    [Theory]
+    [InlineData(7)]
+    [InlineData(-7)]
+    public void A_step_is_timed_on_the_clock_of_its_host(int daysAhead)
+    {
+        var clock = new FakeTimeProvider(Start.AddDays(-daysAhead));
+        var view = new PlainView(new StepTracker(_ => "demo-worker-1", "run", clock, hostNow: Start));
+        view.Take(Event("Started"));
+
+        clock.Advance(TimeSpan.FromSeconds(3));
+
+        view.Take(Event("Attempt failed") with { Data = new Dictionary<string, object?> { ["Error"] = "held" } })
+            .ShouldBe(["demo-worker-1  Launch node  retrying (3.0 s): held"]);
+    }
+
     [Fact]
     public void Attempts_that_fail_alike_are_counted() =>
         RunDetailText.Condense(["Attempt 1: full. Next attempt in 1 s.", "Attempt 2: full. Next attempt in 1.5 s.", "Attempt 3: away. Next attempt in 2 min."])
