@@ -11,7 +11,7 @@ internal static partial class PackageSurface
 
     public static IEnumerable<string> Lines(Assembly package)
     {
-        var api = package.GeneratePublicApi(new() { IncludeAssemblyAttributes = false, TreatRecordsAsClasses = false });
+        var api = ApiOf(package);
         var owners = new List<string>();
         foreach (var line in Attribute().Replace(api, "").Split('\n').Where(line => line.Trim() is not ("" or "{" or "}")))
         {
@@ -27,6 +27,15 @@ internal static partial class PackageSurface
                 foreach (var fact in declared.Groups["base"].Captures.Select(type => $"is {type}").Prepend(declared.Groups["kind"].Value))
                     yield return $"{owner}: {fact}";
         }
+    }
+
+    /// <summary>Reads a copy, because the generator fails if the symbols beside an assembly are those of another build.</summary>
+    private static string ApiOf(Assembly package)
+    {
+        using var folder = new TemporaryFolder();
+        var copy = Path.Combine(folder.Path, Path.GetFileName(package.Location));
+        File.Copy(package.Location, copy);
+        return Assembly.LoadFile(copy).GeneratePublicApi(new() { IncludeAssemblyAttributes = false, TreatRecordsAsClasses = false });
     }
 
     /// <summary>Descriptions may be reworded. Long ones span several lines.</summary>
