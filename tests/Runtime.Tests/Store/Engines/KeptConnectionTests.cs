@@ -14,7 +14,7 @@ public sealed class KeptConnectionTests : IDisposable
 
     public KeptConnectionTests()
     {
-        (_kept, _other) = (new($"Data Source={_folder}/db;Pooling=false", _idle), new($"Data Source={_folder}/db;Pooling=false"));
+        (_kept, _other) = (new($"Data Source={_folder}/db;Pooling=false", _idle, flushes: true), new($"Data Source={_folder}/db;Pooling=false"));
         _kept.Open();
         _kept.Handle!.enable_sqlite3_next_stmt(true);
         _other.Open();
