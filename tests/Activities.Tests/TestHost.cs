@@ -108,7 +108,7 @@ internal sealed class TestHost : IAsyncDisposable
     public async Task<WorkflowInstance> EndAsync(string run)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        limit.CancelAfter(TimeSpan.FromSeconds(60));
+        limit.CancelAfter(TimeSpan.FromMinutes(3));
         var ended = Runtime.WaitAsync(run, limit.Token);
         while (!ended.IsCompleted)
         {

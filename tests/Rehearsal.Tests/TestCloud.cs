@@ -2,14 +2,19 @@ using System.Text;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.Operations;
+using Masterplan.Rehearsal.Latencies;
 using Masterplan.Rehearsal.Processes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Masterplan.Rehearsal.Tests;
 
 /// <summary>A rehearsal in this process, on a data folder of its own, with the real client.</summary>
 internal sealed class TestCloud : IAsyncDisposable
 {
+    private static readonly TimeSpan Guard = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
     private readonly DirectoryInfo data = Directory.CreateTempSubdirectory("masterplan-test-");
+    private FakeTimeProvider? held;
     private RunningRehearsal? rehearsal;
     private ExoscaleApi? api;
 
@@ -30,6 +35,14 @@ internal sealed class TestCloud : IAsyncDisposable
     public static async Task<TestCloud> StartAsync(double speed = 1000, int seed = 1, params string[] faults)
     {
         var cloud = new TestCloud { Speed = speed, Faults = faults, Seed = seed };
+        await cloud.StartAsync();
+        return cloud;
+    }
+
+    /// <summary>A cloud whose time passes only while the test waits for an operation.</summary>
+    public static async Task<TestCloud> StartHeldAsync()
+    {
+        var cloud = new TestCloud { held = new(TimeProvider.System.GetUtcNow()) };
         await cloud.StartAsync();
         return cloud;
     }
@@ -63,8 +76,12 @@ internal sealed class TestCloud : IAsyncDisposable
         return operation.Reference?.Id ?? default;
     }
 
-    public Task<Operation> WaitAsync(Operation operation) =>
-        new OperationWaiter(Api.Operations, TimeProvider.System, Speed).WaitAsync(operation, "The operation", TimeSpan.FromHours(2), TestContext.Current.CancellationToken);
+    public async Task<Operation> WaitAsync(Operation operation)
+    {
+        await using var ticks = TimeProvider.System.CreateTimer(_ => held?.Advance(Tick), null, Tick, Tick);
+        return await new OperationWaiter(Api.Operations, TimeProvider.System, Speed)
+            .WaitAsync(operation, "The operation", Guard * Speed, TestContext.Current.CancellationToken);
+    }
 
     public async Task<NewInstance> NewInstanceAsync(string name = "demo-master-1")
     {
@@ -88,7 +105,8 @@ internal sealed class TestCloud : IAsyncDisposable
     private async Task StartAsync()
     {
         var options = new RehearsalOptions { DataFolder = DataFolder, Speed = Speed, Faults = Faults, Seed = Seed };
-        rehearsal = await RunningRehearsal.StartAsync(options, new TestModule(Machines), TestContext.Current.CancellationToken);
+        var module = new TestModule(Machines, held is null ? null : new Pace(Speed, held));
+        rehearsal = await RunningRehearsal.StartAsync(options, module, TestContext.Current.CancellationToken);
         api = Client();
     }
 

@@ -8,12 +8,16 @@ using Masterplan.Runtime.Hosting;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Masterplan.Runtime.Tests;
 
 /// <summary>A runtime on a folder of its own, that can be stopped and started again.</summary>
 public sealed class TestRuntime : IAsyncDisposable, IStandardOutStreamProvider
 {
+    /// <summary>Ends a test that hangs. No test that passes comes near it, even on a busy machine.</summary>
+    public static readonly TimeSpan Guard = TimeSpan.FromMinutes(3);
+
     private readonly StringWriter _written = new();
     private readonly TextWriter _output;
     private readonly bool _ownsFolder;
@@ -86,7 +90,7 @@ public sealed class TestRuntime : IAsyncDisposable, IStandardOutStreamProvider
     public async Task<WorkflowInstance> WaitAsync(string id)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(30));
+        limit.CancelAfter(Guard);
         await Runtime.WaitAsync(id, limit.Token);
         return await Instances.GetAsync(id, TestContext.Current.CancellationToken);
     }
@@ -96,7 +100,7 @@ public sealed class TestRuntime : IAsyncDisposable, IStandardOutStreamProvider
     {
         using var events = Services.GetRequiredService<IRunEvents>().Subscribe();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(30));
+        limit.CancelAfter(Guard);
         if (await condition())
             return;
         await foreach (var _ in events.ReadAllAsync(limit.Token))
@@ -112,9 +116,16 @@ public sealed class TestRuntime : IAsyncDisposable, IStandardOutStreamProvider
     public async Task IdleAsync(string id)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(30));
+        limit.CancelAfter(Guard);
         while (Services.GetRequiredService<Masterplan.Runtime.Execution.RunQueue>().Contains(id))
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, limit.Token);
+    }
+
+    /// <summary>Moves the runtime's fake clock. The check covers a timer that was being set at that moment.</summary>
+    public Task PassAsync(TimeSpan time)
+    {
+        ((FakeTimeProvider)Services.GetRequiredService<TimeProvider>()).Advance(time);
+        return Services.GetRequiredService<DueTimer>().CheckAsync();
     }
 
     public async Task StopAsync()

@@ -9,8 +9,8 @@ internal static class TestStore
     public const string PostgresVariable = "RUNTIME_TESTS_POSTGRES";
 
     public static RuntimeOptions Options(string folder) => Environment.GetEnvironmentVariable(PostgresVariable) is { Length: > 0 } server
-        ? new RuntimeOptions { PostgresConnection = Database(server, Path.GetFileName(folder)), AllowPrivateAddresses = true }
-        : new RuntimeOptions { DatabasePath = Path.Combine(folder, "runs.db"), AllowPrivateAddresses = true };
+        ? new RuntimeOptions { PostgresConnection = Database(server, Path.GetFileName(folder)), AllowPrivateAddresses = true, ScriptTimeout = TestRuntime.Guard }
+        : new RuntimeOptions { DatabasePath = Path.Combine(folder, "runs.db"), AllowPrivateAddresses = true, ScriptTimeout = TestRuntime.Guard };
 
     /// <summary>The connection string of a database that is made if need be.</summary>
     public static string Database(string server, string name)

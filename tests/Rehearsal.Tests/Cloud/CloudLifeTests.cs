@@ -52,7 +52,7 @@ public sealed class CloudLifeTests
     [Fact]
     public async Task A_new_instance_is_known_at_once_without_an_address()
     {
-        await using var cloud = await TestCloud.StartAsync(speed: 1);
+        await using var cloud = await TestCloud.StartHeldAsync();
 
         var operation = await cloud.Api.Instances.CreateAsync(await cloud.NewInstanceAsync(), Cancellation);
 
@@ -79,8 +79,7 @@ public sealed class CloudLifeTests
     [Fact]
     public async Task An_instance_deleted_while_it_is_created_never_runs()
     {
-        // Slow enough that the deletion arrives first on a busy machine.
-        await using var cloud = await TestCloud.StartAsync(speed: 10);
+        await using var cloud = await TestCloud.StartHeldAsync();
         var created = await cloud.Api.Instances.CreateAsync(await cloud.NewInstanceAsync(), Cancellation);
 
         await cloud.DoneAsync(cloud.Api.Instances.DeleteAsync(created.ReferenceId, Cancellation));

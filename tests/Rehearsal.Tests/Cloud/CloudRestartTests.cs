@@ -33,7 +33,7 @@ public sealed class CloudRestartTests
     [Fact]
     public async Task Operations_under_way_go_on_after_a_restart()
     {
-        await using var cloud = await TestCloud.StartAsync(speed: 20);
+        await using var cloud = await TestCloud.StartHeldAsync();
         var operation = await cloud.Api.Instances.CreateAsync(await cloud.NewInstanceAsync(), Cancellation);
 
         await cloud.RestartAsync();

@@ -5,7 +5,7 @@ namespace Masterplan.Rehearsal.Tests.Kubernetes;
 
 public sealed class ReconcileLoopTests
 {
-    private static readonly TimeSpan Guard = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Guard = TimeSpan.FromMinutes(3);
 
     [Fact]
     public async Task Pass_that_fails_because_the_store_is_away_is_tried_again_though_nothing_changes()

@@ -102,11 +102,11 @@ public sealed class ClusterTests
         await using var cluster = new TestCluster(masters: 1, workers: 2);
         var kubectl = await Ready(cluster);
         await Apply(cluster, kubectl, App);
-        await kubectl.Run("rollout", "status", "deployment/web", "--timeout=20s");
+        await kubectl.Run("rollout", "status", "deployment/web", "--timeout=3m");
         var node = (await kubectl.Run("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].spec.nodeName}")).Trim();
-        (await kubectl.Try("drain", node, "--ignore-daemonsets", "--dry-run=server", "--timeout=1s")).Error.ShouldContain("would violate the pod's disruption budget");
+        (await kubectl.Try("drain", node, "--ignore-daemonsets", "--dry-run=server", "--timeout=4s")).Error.ShouldContain("would violate the pod's disruption budget");
         await kubectl.Run("patch", "pdb", "web", "--type=merge", "-p", """{"spec":{"minAvailable":1}}""");
-        await kubectl.Run("drain", node, "--ignore-daemonsets", "--timeout=20s");
+        await kubectl.Run("drain", node, "--ignore-daemonsets", "--timeout=3m");
         (await kubectl.Run("get", "node", node)).ShouldContain("SchedulingDisabled");
         await kubectl.Run("uncordon", node);
         (await kubectl.Run("get", "node", node)).ShouldNotContain("SchedulingDisabled");
@@ -118,7 +118,7 @@ public sealed class ClusterTests
         await using var cluster = new TestCluster(masters: 1, workers: 1);
         var kubectl = await Ready(cluster);
         await Apply(cluster, kubectl, Database);
-        await kubectl.Run("wait", "pod/database-0", "--for=jsonpath={.status.conditions[0].reason}=Unschedulable", "--timeout=20s");
+        await kubectl.Run("wait", "pod/database-0", "--for=jsonpath={.status.conditions[0].reason}=Unschedulable", "--timeout=3m");
         (await kubectl.Run("get", "pod", "database-0", "-o", "jsonpath={.status.phase} {.status.conditions[0].message}")).ShouldBe("Pending 0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims.");
         (await kubectl.Run("get", "pvc", "data-database-0", "-o", "jsonpath={.status.phase}")).ShouldBe("Pending");
     }

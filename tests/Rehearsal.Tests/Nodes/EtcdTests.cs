@@ -65,10 +65,14 @@ public sealed class EtcdTests
     [Fact]
     public async Task Busy_port_is_refused_until_the_old_process_is_gone()
     {
-        await using var cluster = new TestCluster(masters: 1, workers: 0, faultNames: ["etcd-port-busy"]);
+        const double Speed = 300;
+        await using var cluster = new TestCluster(masters: 1, workers: 0, Speed, faultNames: ["etcd-port-busy"]);
         await cluster.StartAsync();
+        // The port stays busy for 20 s or more.
+        cluster.Clock.Hold(TimeSpan.FromSeconds(19) / Speed);
         await cluster.Until(() => cluster.Run(cluster.Masters[0], "systemctl", "restart", "infra-etcd").Result.ExitCode == 1, "a restart that finds the port busy");
         (await cluster.Run(cluster.Masters[0], "journalctl", "-u", "infra-etcd", "-n", "50")).Output.ShouldContain("listen tcp 0.0.0.0:2379: bind: address already in use");
+        cluster.Clock.Release();
         await cluster.Until(() => cluster.Etcdctl(cluster.Masters[0], "endpoint", "health").Result.ExitCode == 0, "etcd is back");
     }
 

@@ -38,7 +38,8 @@ public sealed class Kubectl
     public async Task Until(string[] arguments, Func<string, bool> holds, TestCluster cluster)
     {
         var last = string.Empty;
-        for (var n = 0; n < 100; n++)
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        while (!limit.IsCancellationRequested)
         {
             var (_, output, error) = await Try(arguments);
             last = output + error;

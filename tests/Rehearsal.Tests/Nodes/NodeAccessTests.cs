@@ -129,7 +129,7 @@ public sealed class NodeAccessTests : IAsyncLifetime
     [Fact]
     public async Task Ignition_of_another_version_leaves_the_node_in_the_emergency_shell()
     {
-        var machine = cluster.Masters[0] with { Id = Guid.NewGuid(), Address = "127.88.251.9", UserData = TestCluster.Ignition("x", "3.9.0") };
+        var machine = cluster.Masters[0] with { Id = Guid.NewGuid(), Address = "127.89.251.9", UserData = TestCluster.Ignition("x", "3.9.0") };
         await cluster.Nodes.CreateAsync(machine, CancellationToken.None);
         await cluster.Until(() => cluster.Node(machine).State.Phase == Masterplan.Rehearsal.Nodes.MachineState.Phases.Failed, "the machine gave up");
         cluster.Node(machine).Console.Last(5).ShouldContain(l => l.Text.Contains("unsupported config version: 3.9.0", StringComparison.Ordinal));

@@ -25,9 +25,10 @@ public sealed class TestCluster : IAsyncDisposable
         faults = new FaultPlan(faultNames ?? [], 7);
         using var rsa = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         serviceAccountKey = rsa.ExportPkcs8PrivateKeyPem();
+        // Rehearsals of other suites claim their addresses in 127.88.0.0/16.
         var third = network ?? 1 + ((Environment.ProcessId + (Interlocked.Increment(ref lastNetwork) * 7)) % 250);
-        Masters = [.. Enumerable.Range(1, masters).Select(n => Machine($"demo-master-{n}", $"127.88.{third}.{n}"))];
-        Workers = [.. Enumerable.Range(1, workers).Select(n => Machine($"demo-worker-{n}", $"127.88.{third}.{100 + n}"))];
+        Masters = [.. Enumerable.Range(1, masters).Select(n => Machine($"demo-master-{n}", $"127.89.{third}.{n}"))];
+        Workers = [.. Enumerable.Range(1, workers).Select(n => Machine($"demo-worker-{n}", $"127.89.{third}.{100 + n}"))];
         Nodes = Open();
     }
 
@@ -48,6 +49,8 @@ public sealed class TestCluster : IAsyncDisposable
     public SimulatedNodes Nodes { get; private set; }
 
     public LatencyLog Latencies { get; } = new();
+
+    public HoldingClock Clock { get; } = new();
 
     public string Folder => folder;
 
@@ -92,7 +95,7 @@ public sealed class TestCluster : IAsyncDisposable
     public Task<Activities.Nodes.CommandResult> Run(Machine on, params string[] argv) =>
         Task.Run(() => Node(on).Commands.RunAsync(argv, null, CancellationToken.None));
 
-    public async Task Until(Func<bool> condition, string what, int seconds = 30)
+    public async Task Until(Func<bool> condition, string what, int seconds = 180)
     {
         var end = TimeProvider.System.GetTimestamp() + (seconds * TimeProvider.System.TimestampFrequency);
         while (!condition())
@@ -110,7 +113,7 @@ public sealed class TestCluster : IAsyncDisposable
         Directory.Delete(folder, recursive: true);
     }
 
-    private SimulatedNodes Open() => new(folder, new Pace(speed, TimeProvider.System), Latencies, faults);
+    private SimulatedNodes Open() => new(folder, new Pace(speed, Clock), Latencies, faults);
 
     private static Machine Machine(string name, string address) => new(Guid.NewGuid(), name, address, Ignition(name), 4, 8L << 30, 50);
 

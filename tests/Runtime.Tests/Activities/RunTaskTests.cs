@@ -98,7 +98,7 @@ public sealed class RunTaskTests
     private static async Task<RunEvent> FirstAsync(IRunEventSubscription events)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
-        limit.CancelAfter(TimeSpan.FromSeconds(30));
+        limit.CancelAfter(TestRuntime.Guard);
         await foreach (var happened in events.ReadAllAsync(limit.Token))
             return happened;
         throw new InvalidOperationException("The runtime has ended.");

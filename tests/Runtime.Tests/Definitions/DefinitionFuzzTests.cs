@@ -7,7 +7,6 @@ namespace Masterplan.Runtime.Tests.Definitions;
 public sealed class DefinitionFuzzTests
 {
     private const int Share = 1_500;
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(20);
     private static readonly string[] OfVersion = ["id", "version", "isLatest", "isPublished", "createdAt"];
 
     /// <summary>The variable MASTERPLAN_FUZZ asks for another number of definitions, MASTERPLAN_FUZZ_SEED for the same ones again.</summary>
@@ -39,7 +38,7 @@ public sealed class DefinitionFuzzTests
     {
         try
         {
-            var saved = await runtime.Definitions.ImportAsync(text, TestContext.Current.CancellationToken).WaitAsync(Longest, TimeProvider.System, TestContext.Current.CancellationToken);
+            var saved = await runtime.Definitions.ImportAsync(text, TestContext.Current.CancellationToken).WaitAsync(TestRuntime.Guard, TimeProvider.System, TestContext.Current.CancellationToken);
             var stored = (await runtime.Definitions.FindByVersionIdAsync(saved.Id, TestContext.Current.CancellationToken)).ShouldNotBeNull(which).Document;
             JsonNode.DeepEquals(Content(stored), Content((JsonObject)JsonNode.Parse(text, documentOptions: new() { AllowTrailingCommas = true, CommentHandling = System.Text.Json.JsonCommentHandling.Skip })!)).ShouldBeTrue($"{which} came back changed: {text}");
             await runtime.Definitions.DeleteAsync(saved.DefinitionId, cancellationToken: TestContext.Current.CancellationToken);

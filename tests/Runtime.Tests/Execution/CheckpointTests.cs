@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Store;
 using Microsoft.Extensions.DependencyInjection;
@@ -53,10 +52,7 @@ public sealed class CheckpointTests
             return value;
         };
         var run = await runtime.StartRunAsync(Definition("fenced", Sequence(Step("First"), Step("Second"), Step("Third"))));
-        var queue = runtime.Services.GetRequiredService<Masterplan.Runtime.Execution.RunQueue>();
-        var waited = Stopwatch.StartNew();
-        while (queue.Contains(run) && waited.Elapsed < TimeSpan.FromSeconds(20))
-            await Task.Yield();
+        await runtime.IdleAsync(run);
 
         probes.Ran.ShouldBe(["First", "Second"]);
         var journal = await runtime.Instances.JournalAsync(run, cancellationToken: Cancelled);

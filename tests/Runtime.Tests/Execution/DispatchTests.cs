@@ -13,8 +13,13 @@ public sealed class DispatchTests
     [Fact]
     public async Task Children_run_in_parallel_up_to_the_stated_maximum_and_give_their_outputs()
     {
-        _probes.Does = async (_, value, _) =>
+        var (started, full) = (0, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        _probes.Does = async (_, value, context) =>
         {
+            if (Interlocked.Increment(ref started) == 3)
+                full.SetResult();
+            await full.Task.WaitAsync(context.CancellationToken);
+            // A fourth child would overlap with the others now.
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
             return value;
         };
@@ -23,7 +28,7 @@ public sealed class DispatchTests
         var run = await runtime.RunAsync(Definition("parent", Chart([Bulk("[...Array(12).keys()]", 3), WriteJs("W", "getR().map(o => o.Answer).join()")], "Bulk:Done->W"), variables: ["R:Object"]));
 
         run.SubStatus.ShouldBe(WorkflowSubStatus.Finished);
-        _probes.Most.ShouldBeInRange(2, 3);
+        _probes.Most.ShouldBe(3);
         runtime.Lines.ShouldBe(["0,1,2,3,4,5,6,7,8,9,10,11"]);
     }
 

@@ -41,6 +41,15 @@ public sealed class KilledProcessTests
     /// <param name="checkpoints">How many checkpoints the process with a number lives through.</param>
     private static async Task KillAsync(Func<int, int> checkpoints)
     {
+        // On a busy machine, a process gets further before the kill reaches it. Then one run may have too few kills.
+        var kills = 0;
+        for (var runs = 0; kills <= 4 && runs < 5; runs++)
+            kills += await KillOneRunAsync(checkpoints);
+        kills.ShouldBeGreaterThan(4);
+    }
+
+    private static async Task<int> KillOneRunAsync(Func<int, int> checkpoints)
+    {
         var folder = Directory.CreateTempSubdirectory("killed-").FullName;
         await File.WriteAllTextAsync(Path.Combine(folder, "child.json"), Child().ToJsonString(), TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(Path.Combine(folder, "main.json"), Parent().ToJsonString(), TestContext.Current.CancellationToken);
@@ -53,10 +62,10 @@ public sealed class KilledProcessTests
             (++kills).ShouldBeLessThan(100);
         }
 
-        kills.ShouldBeGreaterThan(4);
         TestContext.Current.TestOutputHelper?.WriteLine($"killed {kills} times");
         await CheckEndAsync(folder);
         Directory.Delete(folder, recursive: true);
+        return kills;
     }
 
     private static System.Text.Json.Nodes.JsonObject Child() => Definition("child", Sequence(Step("C1", "getInput('Item')"), Delay("Wait", "00:00:00.010"), Step("C2", "getInput('Item')")));

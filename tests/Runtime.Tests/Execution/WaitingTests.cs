@@ -1,10 +1,9 @@
-using System.Diagnostics;
+using Masterplan.Activities.Tests;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Time.Testing;
 using static Masterplan.Runtime.Tests.Flow;
 
 namespace Masterplan.Runtime.Tests.Execution;
@@ -15,20 +14,21 @@ public sealed class WaitingTests
     public async Task Wait_survives_a_restart_and_ends_when_due()
     {
         var folder = Directory.CreateTempSubdirectory("waiting-").FullName;
-        var time = new FakeTimeProvider(new DateTimeOffset(2026, 11, 22, 12, 0, 0, TimeSpan.Zero));
+        var time = new WatchedClock(new DateTimeOffset(2026, 11, 22, 12, 0, 0, TimeSpan.Zero));
         string run;
         await using (var runtime = await TestRuntime.StartAsync(time, folder))
         {
             run = await runtime.StartRunAsync(Definition("patient", Sequence(Activity("Test.Patient", "P", ("result", To("v-tries")))), variables: ["tries:Int32=0"]));
             await runtime.UntilSuspendedAsync(run);
-            time.Advance(TimeSpan.FromSeconds(10));
+            await time.PassAsync(TimeSpan.FromSeconds(10));
             await runtime.UntilAsync(async () => await RetriesAsync(runtime, run) == 2);
         }
 
+        time.ForgetTimers();
         await using (var runtime = await TestRuntime.StartAsync(time, folder))
         {
             (await runtime.Instances.GetAsync(run, TestContext.Current.CancellationToken)).SubStatus.ShouldBe(WorkflowSubStatus.Suspended);
-            time.Advance(TimeSpan.FromSeconds(10));
+            await time.PassAsync(TimeSpan.FromSeconds(10));
             var ended = await runtime.WaitAsync(run);
             ended.SubStatus.ShouldBe(WorkflowSubStatus.Finished);
             ended.Variables["v-tries"].ShouldBe(3L);
@@ -54,13 +54,14 @@ public sealed class WaitingTests
     [Fact]
     public async Task Due_wait_ends_within_milliseconds()
     {
-        await using var runtime = await TestRuntime.StartAsync();
-        var definition = Definition("waits", Activity("Elsa.For", "For1", ("start", Literal(1)), ("end", Literal(20)), ("body", Delay("D", "00:00:00.010"))));
-        await runtime.RunAsync(definition);
-        var watch = Stopwatch.StartNew();
-        await runtime.RunAsync(definition);
-        TestContext.Current.TestOutputHelper?.WriteLine($"{watch.Elapsed.TotalMilliseconds / 20:N1} ms per wait of 10 ms");
-        watch.Elapsed.ShouldBeLessThan(TimeSpan.FromSeconds(5));
+        var time = new WatchedClock(DateTimeOffset.UnixEpoch);
+        await using var runtime = await TestRuntime.StartAsync(time);
+        var loop = Activity("Elsa.For", "For1", ("start", Literal(1)), ("end", Literal(20)), ("body", Delay("D", "00:00:00.010")));
+        var run = await runtime.StartRunAsync(Definition("waits", loop));
+        for (var wait = 0; wait < 20; wait++)
+            await time.PassAsync(TimeSpan.FromMilliseconds(10));
+
+        (await runtime.WaitAsync(run)).FinishedAt.ShouldBe(DateTimeOffset.UnixEpoch.AddMilliseconds(200));
     }
 
     [Trait("Size", "large")]

@@ -55,17 +55,18 @@ public sealed class ExpressionTests
     }
 
     [Theory]
-    [InlineData("for (;;) {}", "than allowed")]
-    [InlineData("let a = []; for (;;) a.push('x'.repeat(1000))", "than allowed")]
+    [InlineData("for (;;) {}", "more statements than allowed")]
+    [InlineData("for (;;) {}", "ran longer than allowed", true)]
+    [InlineData("let a = []; for (;;) a.push('x'.repeat(1000))", "more memory than allowed")]
     [InlineData("const f = () => f() + 1; f()", "exceeded the recursion limit")]
     [InlineData("let a = []; for (let i = 0; i < 100000; i++) a = [a]; a", "nested deeper than")]
     [InlineData("'x'.repeat(500000000)", "exceeds the memory limit")]
     [InlineData("'x'.padEnd(500000000)", "exceeds the memory limit")]
     [InlineData("bytesToString([256])", "numbers from 0 to 255")]
     [InlineData("nothing.at.all", "nothing is not defined")]
-    public async Task Script_without_bounds_is_stopped_and_becomes_an_incident(string script, string reason)
+    public async Task Script_without_bounds_is_stopped_and_becomes_an_incident(string script, string reason, bool hasNoTime = false)
     {
-        await using var runtime = await TestRuntime.StartAsync(options: options => options with { ScriptTimeout = TimeSpan.FromMilliseconds(500) });
+        await using var runtime = await TestRuntime.StartAsync(options: options => hasNoTime ? options with { ScriptTimeout = TimeSpan.FromTicks(1) } : options);
         var run = await runtime.RunAsync(Definition("bad", Sequence(WriteJs("W", script))));
         var incident = (await runtime.Instances.IncidentsAsync(run.Id, cancellationToken: TestContext.Current.CancellationToken)).ShouldHaveSingleItem();
         incident.Message.ShouldContain(reason);

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution.Hosts;
+using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
 using Microsoft.Extensions.DependencyInjection;
@@ -21,7 +23,8 @@ public sealed class ManyHostsTests(SharedDatabase database) : IClassFixture<Shar
     {
         var connection = database.NewConnection();
         var ran = new ConcurrentDictionary<string, int>();
-        var (first, second) = (Counting(ran), Counting(ran));
+        var shared = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (first, second) = (Counting(ran, () => shared.Task), Counting(ran, () => Task.FromResult(shared.TrySetResult())));
         await using var one = await StartAsync(connection, "one", first);
         await using var two = await StartAsync(connection, "two", second);
         var definition = Definition("shared", Sequence(Probe("First"), Delay("Wait", "00:00:00.100"), Probe("Second"), Delay("Again", "00:00:00.100"), Probe("Third")));
@@ -218,7 +221,7 @@ public sealed class ManyHostsTests(SharedDatabase database) : IClassFixture<Shar
         version["options"] = new JsonObject { ["usableAsActivity"] = true };
         await one.Definitions.ImportAsync(version.ToJsonString(), Cancelled);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
-        limit.CancelAfter(TimeSpan.FromSeconds(20));
+        limit.CancelAfter(TestRuntime.Guard);
         while (two.Definitions.Changes == seen)
             await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, limit.Token);
         (await two.RunAsync(Definition("using", Sequence(Activity("Changing", "Used"))))).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
@@ -236,8 +239,10 @@ public sealed class ManyHostsTests(SharedDatabase database) : IClassFixture<Shar
             Cancelled);
         await one.UntilAsync(async () => (await one.Instances.ListAsync(new InstanceFilter { DefinitionId = "ticking" }, Cancelled)).TotalCount >= 4);
         await one.Definitions.RetractAsync("ticking", Cancelled);
-        var runs = (await one.Instances.ListAsync(new InstanceFilter { DefinitionId = "ticking", Take = 100 }, Cancelled)).Items.OrderBy(run => run.CreatedAt).ToList();
-        runs.Zip(runs.Skip(1), (earlier, later) => later.CreatedAt - earlier.CreatedAt).ShouldAllBe(gap => gap > TimeSpan.FromMilliseconds(500));
+        var runs = (await one.Instances.ListAsync(new InstanceFilter { DefinitionId = "ticking", Take = 100 }, Cancelled)).Items;
+        var whole = await Task.WhenAll(runs.Select(run => one.Instances.GetAsync(run.Id, Cancelled)));
+        var due = whole.Select(run => Values.To<ScheduleFiring>(run.Input[ScheduleFiring.InputKey])!.DueAt).Order().ToList();
+        due.Zip(due.Skip(1), (earlier, later) => later - earlier).ShouldAllBe(gap => gap >= TimeSpan.FromSeconds(1));
     }
 
     [Fact]
@@ -263,12 +268,12 @@ public sealed class ManyHostsTests(SharedDatabase database) : IClassFixture<Shar
 
     private static JsonObject Probe(string id) => Activity("Test.Probe", id);
 
-    private static Probes Counting(ConcurrentDictionary<string, int> ran) => new()
+    private static Probes Counting(ConcurrentDictionary<string, int> ran, Func<Task> work) => new()
     {
         Does = async (id, value, context) =>
         {
             ran.AddOrUpdate($"{context.WorkflowExecutionContext.Id}/{id}", 1, (_, times) => times + 1);
-            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, context.CancellationToken);
+            await work().WaitAsync(context.CancellationToken);
             return value;
         },
     };

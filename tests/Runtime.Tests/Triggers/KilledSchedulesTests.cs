@@ -17,18 +17,18 @@ public sealed class KilledSchedulesTests
         var random = new Random(seed);
         var folder = Directory.CreateTempSubdirectory("killed-schedules-").FullName;
         await using (var runtime = await TestRuntime.StartAsync(folder: folder, works: false))
-            for (var number = 0; number < 20; number++)
+            for (var number = 0; number < ScheduleWorker.Schedules; number++)
                 await runtime.Definitions.ImportAsync(EverySecond($"every-second-{number}").ToJsonString(), TestContext.Current.CancellationToken);
 
         for (var kills = 0; kills < 4; kills++)
-            await WorkAndKillAsync(folder, TimeSpan.FromMilliseconds(700 + random.Next(1_000)));
+            await WorkAndKillAsync(folder, kills == 0 ? "all have run" : "working", TimeSpan.FromMilliseconds(random.Next(1_200)));
 
         await using (var runtime = await TestRuntime.StartAsync(folder: folder, works: false))
         {
             var runs = (await runtime.Instances.ListAsync(new InstanceFilter { Take = 10_000 }, TestContext.Current.CancellationToken)).Items;
             foreach (var schedule in runs.GroupBy(run => run.DefinitionId))
                 await CheckAsync(runtime, schedule);
-            runs.Select(run => run.DefinitionId).Distinct().Count().ShouldBe(20);
+            runs.Select(run => run.DefinitionId).Distinct().Count().ShouldBe(ScheduleWorker.Schedules);
         }
 
         Directory.Delete(folder, recursive: true);
@@ -41,14 +41,15 @@ public sealed class KilledSchedulesTests
         return Definition(id, Chart([cron, Write("W", "tick")], "T->W"));
     }
 
-    private static async Task WorkAndKillAsync(string folder, TimeSpan after)
+    private static async Task WorkAndKillAsync(string folder, string line, TimeSpan after)
     {
         var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardOutput = true };
         if (Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet")
             start.ArgumentList.Add(typeof(KilledSchedulesTests).Assembly.Location);
         start.Environment[ScheduleWorker.FolderVariable] = folder;
         using var process = Process.Start(start)!;
-        (await process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken)).ShouldNotBeNull();
+        while ((await process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken)).ShouldNotBeNull() != line)
+            continue;
         await Task.Delay(after, TimeProvider.System, TestContext.Current.CancellationToken);
         process.Kill();
         await process.WaitForExitAsync(TestContext.Current.CancellationToken);

@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -8,15 +9,22 @@ namespace Masterplan.Runtime.Tests.Triggers;
 internal static class ScheduleWorker
 {
     public const string FolderVariable = "RUNTIME_TESTS_SCHEDULE_FOLDER";
+    public const int Schedules = 20;
 
     public static async Task WorkAsync(string folder)
     {
         var services = new ServiceCollection();
         services.AddWorkflowRuntime(TestStore.Options(folder));
         await using var provider = services.BuildServiceProvider();
+        using var events = provider.GetRequiredService<IRunEvents>().Subscribe();
         foreach (var hosted in provider.GetServices<IHostedService>())
             await hosted.StartAsync(CancellationToken.None);
         Console.WriteLine("working");
-        await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System);
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        await foreach (var happened in events.ReadAllAsync())
+        {
+            if (happened.EventName == "Completed" && seen.Add(happened.DefinitionId) && seen.Count == Schedules)
+                Console.WriteLine("all have run");
+        }
     }
 }

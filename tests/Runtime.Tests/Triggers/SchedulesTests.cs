@@ -204,7 +204,7 @@ public sealed class SchedulesTests
             await runtime.UntilAsync(async () => (await BookmarksAsync(runtime, run)).Any(bookmark => bookmark.Name == name));
             var bookmark = (await BookmarksAsync(runtime, run)).ShouldHaveSingleItem();
             bookmark.DueAt.ShouldBe(Noon.AddMinutes(minutes));
-            time.Advance(bookmark.DueAt!.Value - time.GetUtcNow());
+            await runtime.PassAsync(bookmark.DueAt!.Value - time.GetUtcNow());
         }
 
         (await runtime.WaitAsync(run)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Ssh;
 
@@ -6,12 +7,9 @@ namespace Masterplan.Activities.Tests.Nodes.Ssh;
 /// <summary>A node that does what the test says, when it says so.</summary>
 internal sealed class FakeSession : ISshSession
 {
-    private readonly SemaphoreSlim asked = new(0);
+    private readonly Channel<TaskCompletionSource<bool>> asked = Channel.CreateUnbounded<TaskCompletionSource<bool>>();
 
     public TaskCompletionSource<CommandResult> Command { get; } = new();
-
-    /// <summary>Its answer when it is asked whether it is still there.</summary>
-    public TaskCompletionSource<bool> Answer { get; } = new();
 
     public bool IsConnected => !Disposed.Task.IsCompleted;
 
@@ -21,22 +19,13 @@ internal sealed class FakeSession : ISshSession
 
     public Task<bool> AnswersAsync()
     {
-        asked.Release();
-        return Answer.Task;
+        var answer = new TaskCompletionSource<bool>();
+        asked.Writer.TryWrite(answer);
+        return answer.Task;
     }
 
-    /// <summary>Moves the clock until it is asked once more.</summary>
-    public async Task UntilAskedAsync(Action moveClock)
-    {
-        for (var tries = 0; tries < 1000; tries++)
-        {
-            moveClock();
-            if (await asked.WaitAsync(TimeSpan.FromMilliseconds(20), TestContext.Current.CancellationToken))
-                return;
-        }
-
-        throw new TimeoutException("It was never asked.");
-    }
+    /// <summary>Waits for the next keep-alive, and returns its open answer.</summary>
+    public Task<TaskCompletionSource<bool>> UntilAskedAsync() => asked.Reader.ReadAsync().AsTask();
 
     public void Dispose() => Disposed.TrySetResult();
 }

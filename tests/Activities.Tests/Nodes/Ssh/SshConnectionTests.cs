@@ -1,14 +1,13 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Ssh;
 using Masterplan.Activities.Records;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Masterplan.Activities.Tests.Nodes.Ssh;
 
 public sealed class SshConnectionTests : IDisposable
 {
-    private static readonly TimeSpan Real = TimeSpan.FromSeconds(20);
-    private readonly FakeTimeProvider clock = new();
+    private static readonly TimeSpan Real = TimeSpan.FromMinutes(3);
+    private readonly WatchedClock clock = new(DateTimeOffset.UnixEpoch);
     private readonly List<FakeSession> sessions = [];
     private readonly SshConnection connection;
 
@@ -35,7 +34,8 @@ public sealed class SshConnectionTests : IDisposable
     public async Task Node_that_falls_silent_is_given_up_after_half_a_minute_whatever_the_limit()
     {
         var running = await RunAsync(TimeSpan.FromHours(1), Token);
-        await sessions[0].UntilAskedAsync(() => clock.Advance(TimeSpan.FromSeconds(15)));
+        await clock.PassAsync(TimeSpan.FromSeconds(15));
+        await sessions[0].UntilAskedAsync().WaitAsync(Real, Token);
         running.IsCompleted.ShouldBeFalse();
         clock.Advance(TimeSpan.FromSeconds(15));
         var silent = await Should.ThrowAsync<NodeException>(() => running.WaitAsync(Real, Token));
@@ -47,9 +47,14 @@ public sealed class SshConnectionTests : IDisposable
     public async Task Node_that_answers_is_waited_for()
     {
         var running = await RunAsync(TimeSpan.FromHours(1), Token);
-        sessions[0].Answer.SetResult(true);
         for (var turn = 0; turn < 5; turn++)
-            await sessions[0].UntilAskedAsync(() => clock.Advance(TimeSpan.FromSeconds(1)));
+        {
+            await clock.PassAsync(TimeSpan.FromSeconds(15));
+            var answer = await sessions[0].UntilAskedAsync().WaitAsync(Real, Token);
+            clock.Advance(TimeSpan.FromSeconds(14));
+            answer.SetResult(true);
+        }
+
         sessions[0].Command.SetResult(new(3, "out", "err"));
         (await running.WaitAsync(Real, Token)).ShouldBe(new(3, "out", "err"));
         sessions.Count.ShouldBe(1);

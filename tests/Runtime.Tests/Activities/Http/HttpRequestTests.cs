@@ -76,17 +76,17 @@ public sealed class HttpRequestTests
         {
             run = await runtime.StartRunAsync(Calls(peer, "/", ["200->W"], ("enableResiliency", Literal(true))));
             (await WaitOfAttemptAsync(runtime, run, 1)).ShouldBeInRange(0.8, 1.2);
-            time.Advance(TimeSpan.FromSeconds(2));
+            await runtime.PassAsync(TimeSpan.FromSeconds(2));
             (await WaitOfAttemptAsync(runtime, run, 2)).ShouldBe(120, 0.001);
         }
 
         await using (var runtime = await TestRuntime.StartAsync(time, folder))
         {
-            time.Advance(TimeSpan.FromSeconds(119));
+            await runtime.PassAsync(TimeSpan.FromSeconds(119));
             (await runtime.Instances.GetAsync(run, TestContext.Current.CancellationToken)).SubStatus.ShouldBe(WorkflowSubStatus.Suspended);
-            time.Advance(TimeSpan.FromSeconds(1));
+            await runtime.PassAsync(TimeSpan.FromSeconds(1));
             (await WaitOfAttemptAsync(runtime, run, 3)).ShouldBeInRange(3.2, 4.8);
-            time.Advance(TimeSpan.FromSeconds(5));
+            await runtime.PassAsync(TimeSpan.FromSeconds(5));
             (await runtime.WaitAsync(run)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
             peer.Requests.Length.ShouldBe(4);
             var retries = (await runtime.Instances.JournalAsync(run, cancellationToken: TestContext.Current.CancellationToken)).Items.Where(entry => entry.EventName == "Retry").Select(entry => entry.Message!).ToList();
@@ -113,7 +113,7 @@ public sealed class HttpRequestTests
         for (var attempt = 1; attempt <= 3; attempt++)
         {
             await WaitOfAttemptAsync(runtime, run, attempt);
-            time.Advance(TimeSpan.FromMinutes(1));
+            await runtime.PassAsync(TimeSpan.FromMinutes(1));
         }
 
         (await runtime.WaitAsync(run)).Variables["v-status"].ShouldBe(502L);
@@ -138,10 +138,11 @@ public sealed class HttpRequestTests
     public async Task Nobody_who_listens_and_nobody_who_answers_have_outcomes_of_their_own()
     {
         await using var silent = await WebPeer.StartAsync((context, _) => Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted));
-        await using var runtime = await TestRuntime.StartAsync(options: options => options with { HttpTimeout = TimeSpan.FromMilliseconds(300) });
-        var slow = await runtime.RunAsync(Calls(silent, "/", []));
-        (await OutcomesAsync(runtime, slow.Id)).ShouldBe(["Timeout"]);
+        await using var impatient = await TestRuntime.StartAsync(options: options => options with { HttpTimeout = TimeSpan.FromMilliseconds(300) });
+        var slow = await impatient.RunAsync(Calls(silent, "/", []));
+        (await OutcomesAsync(impatient, slow.Id)).ShouldBe(["Timeout"]);
 
+        await using var runtime = await TestRuntime.StartAsync();
         var gone = await WebPeer.StartAsync((_, _) => Task.CompletedTask);
         var definition = Calls(gone, "/", ["Failed to connect->W"]);
         definition["definitionId"] = "calls-nobody";

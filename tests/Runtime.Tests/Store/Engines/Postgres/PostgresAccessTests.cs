@@ -1,3 +1,4 @@
+using Masterplan.Activities.Tests;
 using Masterplan.Runtime.Store;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Masterplan.Runtime.Tests.Hosts;
@@ -37,10 +38,13 @@ public sealed class PostgresAccessTests(SharedDatabase database) : IClassFixture
         await using var late = await PostgresServer.StartAsync(Cancelled);
         await late.StopAsync();
         var told = new List<string>();
-        var waiting = PostgresAccess.WaitAsync(late.ConnectionString, Timeout.InfiniteTimeSpan, told.Add, TimeProvider.System, Cancelled);
-        var first = await Task.WhenAny(waiting, Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System, Cancelled));
-        first.ShouldNotBe(waiting);
+        var time = new WatchedClock(DateTimeOffset.UnixEpoch);
+        var waiting = PostgresAccess.WaitAsync(late.ConnectionString, Timeout.InfiniteTimeSpan, told.Add, time, Cancelled);
+        for (var attempt = 0; attempt < 2; attempt++)
+            await time.PassAsync(TimeSpan.FromSeconds(1));
+        waiting.IsCompleted.ShouldBeFalse();
         await late.BeginAsync(Cancelled);
+        await Task.WhenAny(waiting, time.PassAsync(TimeSpan.FromSeconds(1)));
         await waiting;
         told.Single().ShouldContain("does not answer");
 
