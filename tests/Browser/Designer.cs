@@ -28,6 +28,12 @@ internal sealed class Designer(Window window)
         }
         """;
 
+    /// <summary>Asks the model, because a line that missed its port is drawn for a moment too.</summary>
+    private const string IsConnected = """
+        ([from, to]) => Object.values(window.designer.graphBindings)
+          .some(({ graph }) => graph.getEdges().some(edge => edge.getSourceCellId() === from && edge.getTargetCellId() === to))
+        """;
+
     private IPage Page => window.Page;
 
     private sealed record DrawnNode(string Id, double X, double Y, string Text, bool HasIcon);
@@ -109,12 +115,18 @@ internal sealed class Designer(Window window)
     /// <summary>Draws a line from an outcome to an activity.</summary>
     public async Task ConnectAsync(string from, string outcome, string to)
     {
-        var lines = await Page.Locator(".x6-edge").CountAsync();
-        await MoveToAsync(Node(from).Locator($"g[port='{outcome}'] circle").First);
-        await Page.Mouse.DownAsync();
-        await MoveToAsync(Node(to).Locator("g[port='In'] circle").First);
-        await Page.Mouse.UpAsync();
-        await Page.Locator(".x6-edge").Nth(lines).WaitForAsync(new() { State = WaitForSelectorState.Attached });
+        await Page.EvaluateAsync("async () => { window.designer = await import('/studio/_content/Elsa.Studio.Workflows.Designer/designer.entry.js'); }");
+        // A new step gets its size late, which moves its ports.
+        await Window.RepeatAsync(async () =>
+        {
+            if (await Page.EvaluateAsync<bool>(IsConnected, new[] { from, to }))
+                return;
+            await MoveToAsync(Node(from).Locator($"g[port='{outcome}'] circle").First);
+            await Page.Mouse.DownAsync();
+            await MoveToAsync(Node(to).Locator("g[port='In'] circle").First);
+            await Page.Mouse.UpAsync();
+            await Page.WaitForFunctionAsync(IsConnected, new[] { from, to }, new() { Timeout = Window.Soon });
+        });
     }
 
     /// <summary>Selects an activity and writes one of its inputs.</summary>

@@ -55,7 +55,7 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         {
             if (!await page.IsVisibleAsync(".mud-dialog"))
                 await page.ClickAsync("button:has-text('Create workflow')", new() { Timeout = Window.Soon });
-            await FillAsync(page, "Name", name);
+            await FillAsync(page, "Name", name, Window.Soon);
             await page.ClickAsync(".mud-dialog-actions button:has-text('OK')", new() { Timeout = Window.Soon });
         });
         await page.WaitForSelectorAsync(".x6-graph");
@@ -95,11 +95,11 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
     private static ILocator Field(IPage page, string label) =>
         page.Locator(".mud-dialog .mud-input-control").Filter(new() { Has = page.Locator($"label:text-is('{label}')") });
 
-    private static async Task FillAsync(IPage page, string label, string value)
+    private static async Task FillAsync(IPage page, string label, string value, float timeout = Window.Patience)
     {
         var field = Field(page, label).Locator("input");
-        await field.FillAsync(value);
-        await field.PressAsync("Tab");
+        await field.FillAsync(value, new() { Timeout = timeout });
+        await field.PressAsync("Tab", new() { Timeout = timeout });
     }
 
     private static async Task TakeAsync(IPage page, string name)

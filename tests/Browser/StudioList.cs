@@ -27,7 +27,7 @@ internal sealed class StudioList(Window window)
     public Task PlaceIsAsync(string text) => Page.Locator($".mud-table-page-number-information:text-is('{text}')").WaitForAsync();
 
     /// <summary>Waits until so many rows are shown; the place is told before them.</summary>
-    public Task RowsAreAsync(int count) => Assertions.Expect(Rows).ToHaveCountAsync(count, new() { Timeout = 30_000 });
+    public Task RowsAreAsync(int count) => Assertions.Expect(Rows).ToHaveCountAsync(count, new() { Timeout = Window.Patience });
 
     /// <summary>Chooses from the menu of a row. The list closes it when it is drawn again: then it is opened again.</summary>
     public Task ChooseAsync(string id, string action, Func<Task> told) => Window.RepeatAsync(async () =>

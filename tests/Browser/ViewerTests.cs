@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes;
 using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Host.Tests.Webhooks;
@@ -54,18 +55,20 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
     [Fact]
     public async Task A_step_that_fails_shows_its_attempts_its_error_and_its_next_retry_and_is_done_in_the_end()
     {
-        await using var slow = await TestServer.StartWithCloudAsync(speed: 6);
+        var nodes = new ClosedNodes();
+        await using var server = await TestServer.StartWithCloudAsync(speed: 60, nodes.Replace);
         await using var receiver = await Receiver.StartAsync();
-        await UseNodesBeforeTheyBootAsync(slow);
-        using var started = await slow.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Small.Replace("URL", receiver.Url, StringComparison.Ordinal), await slow.TokenAsync(AccessRole.Operator));
+        await UseNodesBeforeTheyBootAsync(server);
+        using var started = await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Small.Replace("URL", receiver.Url, StringComparison.Ordinal), await server.TokenAsync(AccessRole.Operator));
         var run = (string)JsonNode.Parse(await started.Content.ReadAsStringAsync(Token))!["run"]!;
-        await using var page = await Window.OpenAsync(chromium, slow, AccessRole.Viewer, 1280, 900);
+        await using var page = await Window.OpenAsync(chromium, server, AccessRole.Viewer, 1280, 900);
         await page.Page.GotoAsync($"/runs/{run}");
         var step = await (await page.Page.WaitForFunctionAsync(Retrying)).JsonValueAsync<string>();
         await page.Page.EvaluateAsync("document.querySelectorAll('.lane details').forEach(details => details.open = true)");
         await page.ShootAsync("run-retrying");
+        nodes.Open();
         step.ShouldContain("Node 'demo-master-1'");
-        await CheckViewerAsync(slow, run);
+        await CheckViewerAsync(server, run);
         await page.Page.WaitForSelectorAsync("#head .state:has-text('succeeded')");
         await page.Page.WaitForSelectorAsync("#webhook .state:has-text('notified')");
         await page.ShootAsync("run-told");
@@ -98,7 +101,7 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         viewer.Errors.ShouldBeEmpty();
     }
 
-    /// <summary>Replaces the wait for a new node with a step that fails until the node has booted.</summary>
+    /// <summary>Replaces the wait for a new node with a step that fails each second until the node answers.</summary>
     private static async Task UseNodesBeforeTheyBootAsync(TestServer server)
     {
         var definitions = server.Services.GetRequiredService<IWorkflowDefinitions>();
@@ -106,16 +109,18 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         var step = launch["root"]!["activities"]!.AsArray().Single(activity => (string?)activity!["id"] == "WaitForBoot")!.AsObject();
         step["type"] = "Masterplan.AttachPrivateNetworks";
         step.Remove("answered");
+        foreach (var (input, time) in new[] { ("deadline", "1.00:00:00"), ("firstDelay", "00:01:00"), ("ceiling", "00:01:00") })
+            step[input]!["expression"]!["value"] = time;
         launch["variables"]!.AsArray().Single(variable => (string?)variable!["id"] == "answered")!["value"] = "true";
         await definitions.ImportAsync(launch.ToJsonString(), Token);
     }
 
     /// <summary>Studio also shows the error, the number of the attempt and the time of the next one.</summary>
-    private async Task CheckViewerAsync(TestServer slow, string run)
+    private async Task CheckViewerAsync(TestServer server, string run)
     {
-        using var told = await slow.SendAsync(HttpMethod.Get, $"/api/runs/{run}", token: await slow.TokenAsync(AccessRole.Viewer));
+        using var told = await server.SendAsync(HttpMethod.Get, $"/api/runs/{run}", token: await server.TokenAsync(AccessRole.Viewer));
         var failing = JsonNode.Parse(await told.Content.ReadAsStringAsync(Token))!["steps"]!.AsArray().First(step => step!["attempts"]!.AsArray().Any(attempt => ((string)attempt!).StartsWith("Attempt 2: Node 'demo-master-1'", StringComparison.Ordinal)))!;
-        await using var viewer = await Window.OpenAsync(chromium, slow, AccessRole.Viewer, 2000, 1400);
+        await using var viewer = await Window.OpenAsync(chromium, server, AccessRole.Viewer, 2000, 1400);
         await viewer.Page.GotoAsync($"/studio/workflows/instances/{failing["instance"]}/view");
         await Window.RepeatAsync(async () =>
         {
@@ -133,5 +138,27 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
     {
         using var http = new HttpClient { BaseAddress = Server.Rehearsal };
         (await http.PostAsJsonAsync("/rehearsal/faults", new { names = faults }, Token)).EnsureSuccessStatusCode();
+    }
+
+    /// <summary>Nodes that refuse connections until the test has seen the retries.</summary>
+    private sealed class ClosedNodes
+    {
+        private volatile bool _isOpen;
+
+        public void Open() => _isOpen = true;
+
+        public void Replace(IServiceCollection services)
+        {
+            var type = services.Last(service => service.ServiceType == typeof(INodeConnector)).ImplementationType!;
+            services.AddSingleton(type);
+            services.AddSingleton<INodeConnector>(provider => new Connector(this, (INodeConnector)provider.GetRequiredService(type)));
+        }
+
+        private sealed class Connector(ClosedNodes nodes, INodeConnector inner) : INodeConnector
+        {
+            public Task<INode> OpenAsync(NodeTarget target, CancellationToken cancellationToken = default) => nodes._isOpen
+                ? inner.OpenAsync(target, cancellationToken)
+                : throw new NodeException($"Node '{target.Name}' refuses the connection.", isTransient: true);
+        }
     }
 }

@@ -9,11 +9,11 @@ namespace Masterplan.Browser;
 internal sealed class Window : IAsyncDisposable
 {
     /// <summary>On a busy machine Studio takes its time; nothing waits this long otherwise.</summary>
-    private const float Patience = 180_000;
+    public const float Patience = 180_000;
 
     /// <summary>How long something may take that a page does not do when it is drawn again at that moment, in milliseconds.</summary>
     public const float Soon = 10_000;
-    private const int Attempts = 6;
+    private const int Attempts = (int)(Patience / Soon);
     private readonly IBrowserContext context;
 
     private Window(IBrowserContext context, IPage page, string server)

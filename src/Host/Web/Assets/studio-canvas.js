@@ -143,20 +143,26 @@ const widen = container => {
 // Steps get their sizes after they are drawn, and the window may change. The view follows until the user has touched it.
 const keepFitted = graph => {
   let isDue = false;
+  let isTouched = false;
   const refit = async () => {
     if (isDue)
       return;
     isDue = true;
     await untilDrawn(graph);
     isDue = false;
-    if (graph.container.isConnected && graph.getNodes().length > 0)
+    if (!isTouched && graph.container.isConnected && graph.getNodes().length > 0)
       fit(graph);
   };
-  const events = ['node:change:size', 'resize'];
-  for (const name of events)
-    graph.on(name, refit);
+  // A busy browser draws a step's new size many frames after the model has it, so the drawing itself is observed.
+  const observer = new ResizeObserver(refit);
+  observer.observe(graph.view.stage);
+  observer.observe(graph.container);
+  const stop = () => {
+    isTouched = true;
+    observer.disconnect();
+  };
   for (const touch of ['pointerdown', 'wheel', 'drop'])
-    graph.container.parentElement.addEventListener(touch, () => events.forEach(name => graph.off(name, refit)), { capture: true, once: true });
+    graph.container.parentElement.addEventListener(touch, stop, { capture: true, once: true });
 };
 
 const stepsOf = cells => cells.filter(cell => cell.isNode()).map(cell => cell.id).sort().join();
