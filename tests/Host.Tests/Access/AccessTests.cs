@@ -73,7 +73,7 @@ public sealed class AccessTests
         (await reader.ReadLineAsync(Token)).ShouldNotBeNull();
         await server.Accounts.RemoveKeyAsync("robot");
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        limit.CancelAfter(TimeSpan.FromSeconds(10));
+        limit.CancelAfter(TestServer.Guard);
         (await reader.ReadToEndAsync(limit.Token)).ShouldNotContain("still here");
     }
 

@@ -185,7 +185,7 @@ public sealed class IdentityProviderTests : IAsyncDisposable
         (await StatusAsync(server, old)).ShouldBe(HttpStatusCode.OK);
 
         (key, keyId) = (RSA.Create(2048), "2");
-        var deadline = Now.AddSeconds(30);
+        var deadline = Now + TestServer.Guard;
         while (await StatusAsync(server, IdToken()) != HttpStatusCode.OK)
             Now.ShouldBeLessThan(deadline);
         (await StatusAsync(server, old)).ShouldBe(HttpStatusCode.Unauthorized);

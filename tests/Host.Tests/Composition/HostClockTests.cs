@@ -16,8 +16,10 @@ public sealed class HostClockTests
     public void Calendar_of_a_simulated_cloud_is_ahead_and_measured_times_are_real(string key, string? endpoint)
     {
         var clock = HostClock.Choose("1.06:30:00", isShared: false, new(key, "s", endpoint is null ? null : new Uri(endpoint)));
-        (clock.GetUtcNow() - TimeProvider.System.GetUtcNow()).ShouldBe(TimeSpan.FromHours(30.5), TimeSpan.FromSeconds(10));
-        clock.GetElapsedTime(TimeProvider.System.GetTimestamp()).ShouldBeLessThan(TimeSpan.FromSeconds(10));
+        var (before, now, after) = (TimeProvider.System.GetUtcNow(), clock.GetUtcNow(), TimeProvider.System.GetUtcNow());
+        now.AddHours(-30.5).ShouldBeInRange(before, after);
+        var (first, stamp, last) = (TimeProvider.System.GetTimestamp(), clock.GetTimestamp(), TimeProvider.System.GetTimestamp());
+        stamp.ShouldBeInRange(first, last);
     }
 
     [Theory]

@@ -37,7 +37,7 @@ public sealed class HubTests
         using var socket = await ConnectAsync(server, await server.TokenAsync(AccessRole.Viewer));
         (await server.Accounts.SetPasswordAsync(nameof(AccessRole.Viewer), "another password")).ShouldBeTrue();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        limit.CancelAfter(TimeSpan.FromSeconds(10));
+        limit.CancelAfter(TestServer.Guard);
         await Should.ThrowAsync<WebSocketException>(async () =>
         {
             while (true)

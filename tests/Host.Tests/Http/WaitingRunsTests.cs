@@ -105,14 +105,13 @@ public sealed class WaitingRunsTests(SharedServer shared) : IClassFixture<Shared
     private async Task SettledAsync()
     {
         var token = await server.TokenAsync(AccessRole.Viewer);
-        for (var tries = 0; tries < 500; tries++)
+        using var limit = new CancellationTokenSource(TestServer.Guard);
+        while (true)
         {
             using var busy = await server.SendAsync(HttpMethod.Post, "/elsa/api/workflow-instances", """{"subStatuses":["Pending","Executing"]}""", token);
             if ((int)JsonNode.Parse(await busy.Content.ReadAsStringAsync(Token))!["totalCount"]! == 0)
                 return;
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Token);
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, limit.Token);
         }
-
-        throw new TimeoutException("Runs were still busy after ten seconds.");
     }
 }

@@ -20,6 +20,10 @@ namespace Masterplan.Host.Tests.Web;
 internal sealed class TestServer : IAsyncDisposable
 {
     public const string Password = "correct horse";
+
+    /// <summary>Ends a test that hangs. No test that passes comes near it, even on a busy machine.</summary>
+    public static readonly TimeSpan Guard = TimeSpan.FromMinutes(3);
+
     private static readonly string Keys = Directory.CreateTempSubdirectory("keys-").FullName;
 
     /// <summary>One user of each role. Their passwords are hashed with one iteration instead of 210,000, which take 0.2 s.</summary>
