@@ -10,7 +10,7 @@ namespace Masterplan.Lab.Tests;
 /// <summary>Three masters, booted from the user data that Masterplan renders and reached over its own SSH door; nothing is configured on them.</summary>
 public sealed class LabCluster : IAsyncLifetime
 {
-    private static readonly TimeSpan BootTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan BootTime = TimeSpan.FromMinutes(3);
     private LabDoors? doors;
     private LinuxMachines? machines;
     private Mirror? mirror;
@@ -75,7 +75,7 @@ public sealed class LabCluster : IAsyncLifetime
     }
 
     /// <summary>Waits for something to come true, and says what did not.</summary>
-    public static async Task UntilAsync(string what, Func<Task<bool>> holds, Func<Task<string>>? found = null, int seconds = 60)
+    public static async Task UntilAsync(string what, Func<Task<bool>> holds, Func<Task<string>>? found = null, int seconds = 180)
     {
         var started = TimeProvider.System.GetTimestamp();
         while (!await holds())

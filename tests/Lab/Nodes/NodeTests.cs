@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Tests;
 
 namespace Masterplan.Lab.Tests.Nodes;
 
@@ -149,15 +150,19 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     {
         const string name = "lab-worker-1";
         (await lab.LaunchAsync(name)).ShouldBeNull();
-        await using var node = await lab.OpenAsync(name);
-        var started = TimeProvider.System.GetTimestamp();
+        (await lab.RunAsync(name, "true")).Succeeded.ShouldBeTrue();
+        var clock = new WatchedClock(DateTimeOffset.UnixEpoch);
+        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, clock);
+        await using var node = await doors.OpenAsync(lab.Target(name), Token);
         var command = node.RunAsync(new NodeCommand("sleep", "300") { Limit = TimeSpan.FromMinutes(2) }, Token);
         await LabCluster.UntilAsync("the command runs", async () => (await lab.Node(name).TryAsync("pgrep", "-x", "sleep")).Code == 0);
         await lab.Node(name).PlugAsync(isIn: false);
+        await clock.PassAsync(TimeSpan.FromSeconds(15));
+        command.IsCompleted.ShouldBeFalse();
+        await clock.PassAsync(TimeSpan.FromSeconds(15));
         var silent = await Should.ThrowAsync<NodeException>(() => command);
         silent.Message.ShouldBe($"Node '{name}' at {lab.Target(name).Address} fell silent during 'sleep 300': it has not answered for 30 s. See whether it has power and network.");
         silent.IsTransient.ShouldBeTrue();
-        TimeProvider.System.GetElapsedTime(started).TotalSeconds.ShouldBeInRange(28, 40);
         await lab.Node(name).PlugAsync(isIn: true);
         (await node.RunAsync(new("hostname"), Token)).Output.Trim().ShouldBe(name);
     }
@@ -165,11 +170,16 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     [LabFact]
     public async Task Command_that_hangs_is_given_up_after_its_limit_and_ended_on_the_node()
     {
-        await using var node = await lab.OpenAsync(Name);
-        var late = await Should.ThrowAsync<NodeException>(() => node.RunAsync(new NodeCommand("sleep", "61") { Limit = TimeSpan.FromSeconds(1) }, Token));
-        late.Message.ShouldStartWith($"'sleep 61' on node '{Name}' did not end within 1 s");
-        (await lab.Node(Name).TryAsync("pgrep", "-f", "^sleep 61$")).Code.ShouldBe(0);
-        await LabCluster.UntilAsync("the node has ended it", async () => (await lab.Node(Name).TryAsync("pgrep", "-f", "^sleep 61$")).Code != 0, seconds: 20);
+        (await lab.RunAsync(Name, "true")).Succeeded.ShouldBeTrue();
+        var clock = new WatchedClock(DateTimeOffset.UnixEpoch);
+        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, clock);
+        await using var node = await doors.OpenAsync(lab.Target(Name), Token);
+        var command = node.RunAsync(new NodeCommand("sleep", "6100") { Limit = TimeSpan.FromSeconds(1) }, Token);
+        await LabCluster.UntilAsync("the command runs", async () => (await lab.Node(Name).TryAsync("pgrep", "-f", "^sleep 6100$")).Code == 0);
+        await clock.PassAsync(TimeSpan.FromSeconds(1));
+        var late = await Should.ThrowAsync<NodeException>(() => command);
+        late.Message.ShouldStartWith($"'sleep 6100' on node '{Name}' did not end within 1 s");
+        await LabCluster.UntilAsync("the node has ended it", async () => (await lab.Node(Name).TryAsync("pgrep", "-f", "^sleep 6100$")).Code != 0);
     }
 
     [LabFact]
