@@ -103,10 +103,12 @@ public sealed class RehearsalProcess(string dataFolder, TimeProvider clock)
     private static async Task<RehearsalStatus?> AskAsync(RehearsalDescription description, CancellationToken cancellationToken)
     {
         using var http = ClientOf(description);
-        http.Timeout = TimeSpan.FromSeconds(10);
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(10), Surroundings.Current.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        http.Timeout = Timeout.InfiniteTimeSpan;
         try
         {
-            var status = await http.GetFromJsonAsync<RehearsalStatus>("rehearsal/status", cancellationToken);
+            var status = await http.GetFromJsonAsync<RehearsalStatus>("rehearsal/status", either.Token);
             return status?.Pid == description.Pid ? status : null;
         }
         catch (Exception e) when (e is HttpRequestException or TaskCanceledException && !cancellationToken.IsCancellationRequested)
