@@ -22,7 +22,10 @@ public sealed class ReportDrift : ClusterActivity
         List<string> differences = [.. plan.Obstacles, .. plan.Drift, .. plan.Steps.Select(step => $"To do: {step.What}")];
         if (differences.Count > 0)
         {
-            var notice = new Notice($"Cluster '{scope.Cluster}' differs from its spec", Describe(differences, scope.Cluster));
+            var notice = new Notice($"Cluster '{scope.Cluster}' differs from its spec", Describe(differences, scope.Cluster))
+            {
+                Remedies = [Remedy.Run(Remedy.Always, $"bootstrap {scope.Cluster}")],
+            };
             await notifier.RaiseAsync(notice with { Cause = cause, Cluster = scope.Cluster }, token);
         }
         else if (plan.Unreached.Count == 0)

@@ -20,6 +20,9 @@ public sealed record Notice(string Subject, string Message)
 
     public DateTimeOffset At { get; init; }
 
+    /// <summary>What the message advises, as data.</summary>
+    public IReadOnlyList<Remedy> Remedies { get; init; } = [];
+
     /// <summary>A subject is one line. Slack cuts longer messages.</summary>
     internal Notice Fitted() => this with
     {

@@ -44,7 +44,8 @@ internal sealed class NoticeBook
             return;
         var notice = problem.Notice;
         var since = $"This problem is over. It was reported at {notice.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC.";
-        Post(notice with { Id = $"{notice.Id}-resolved", Kind = NoticeKind.Resolved, Message = since, At = now }, problem.Channels);
+        Post(notice with { Id = $"{notice.Id}-resolved", Kind = NoticeKind.Resolved, Message = since, At = now, Remedies = [] },
+            problem.Channels);
     }
 
     /// <summary>Drops the messages of removed channels, and those that are too old to matter.</summary>

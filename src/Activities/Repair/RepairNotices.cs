@@ -27,7 +27,11 @@ internal sealed class RepairNotices(ClusterPlan plan)
             The repair is tried again every hour, within repair.perDay. Details: `masterplan runs show {failure.Run}`.
             `masterplan bootstrap {Cluster}` restores the worker's files, and launches it if it has no instance.
             """;
-        return Problem($"worker/{node}", $"Worker '{node}' could not be repaired", message) with { Run = failure.Run };
+        return Problem($"worker/{node}", $"Worker '{node}' could not be repaired", message) with
+        {
+            Run = failure.Run,
+            Remedies = [Remedy.Run(Remedy.Always, $"bootstrap {Cluster}")],
+        };
     }
 
     public Notice Silent()
@@ -36,7 +40,10 @@ internal sealed class RepairNotices(ClusterPlan plan)
             No worker is repaired meanwhile. Start masters that are stopped. `masterplan status {Cluster}` shows the etcd members.
             If half of the masters or more are lost, etcd has no quorum. Then run `masterplan restore {Cluster}`.
             """;
-        return Problem("api", $"No API server of cluster '{Cluster}' answers", message);
+        return Problem("api", $"No API server of cluster '{Cluster}' answers", message) with
+        {
+            Remedies = [Remedy.StartMachine, Remedy.Run(Remedy.MostMastersLost, $"restore {Cluster}")],
+        };
     }
 
     /// <summary>All problems of a cluster whose API answers.</summary>
@@ -74,12 +81,16 @@ internal sealed class RepairNotices(ClusterPlan plan)
 
     private Notice LostMaster(UnhealthyNode master)
     {
-        var command = plan.Masters.Count > 1 ? $"masterplan master-replace {Cluster} {master.Name}" : $"masterplan restore {Cluster}";
+        var command = plan.Masters.Count > 1 ? $"master-replace {Cluster} {master.Name}" : $"restore {Cluster}";
+        var lost = plan.Masters.Count > 1 ? Remedy.MasterLost : Remedy.MostMastersLost;
         var message = $"""
             Reason: {master.Why}. Masters are never repaired automatically.
-            Start it if it is stopped. If it is lost, run `{command}`.
+            Start it if it is stopped. If it is lost, run `masterplan {command}`.
             """;
-        return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message);
+        return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message) with
+        {
+            Remedies = [Remedy.StartMachine, Remedy.Run(lost, command)],
+        };
     }
 
     private Notice Problem(string cause, string subject, string message) =>

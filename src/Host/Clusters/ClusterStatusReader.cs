@@ -211,6 +211,9 @@ internal sealed record ClusterStatus
 
     public LockHolding? DisruptionLock { get; init; }
 
+    /// <summary>The remedies that the other members name, as data. Only a fresh look has them.</summary>
+    public IReadOnlyList<StatusAdvice> Advice { get; init; } = [];
+
     /// <summary>All runs under way.</summary>
     public IReadOnlyList<RunLine> Runs { get; init; } = [];
 

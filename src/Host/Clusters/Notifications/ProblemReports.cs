@@ -49,15 +49,19 @@ internal sealed class ProblemReports(
         if (status.Backup.IsLate)
         {
             yield return Of("backup", $"The backup of cluster '{name}' is overdue",
-                $"Backups: {status.Backup.Describe()}. `masterplan backup {name}` takes one, or shows why it cannot.");
+                $"Backups: {status.Backup.Describe()}. `masterplan backup {name}` takes one, or shows why it cannot.", $"backup {name}");
         }
 
         if (status.Backup.DescribeCopyFailure() is { } failure)
             yield return Of("bucket", $"Backups of cluster '{name}' do not reach their bucket", failure);
         if (status.CertificateDays is { } days and < CertificateDays)
-            yield return Of("certificates", $"Certificates of cluster '{name}' expire soon", CertificateLife.Advise(name, days));
+            yield return Of("certificates", $"Certificates of cluster '{name}' expire soon", CertificateLife.Advise(name, days),
+                $"certificates {name} --renew");
 
-        Notice Of(string kind, string subject, string message) => new(subject, message) { Cause = $"{Care}{name}/{kind}", Cluster = name };
+        Notice Of(string kind, string subject, string message, string? command = null) => new(subject, message)
+        {
+            Cause = $"{Care}{name}/{kind}", Cluster = name, Remedies = command is null ? [] : [Remedy.Run(Remedy.Always, command)],
+        };
     }
 
     /// <summary>A user's workflow may have any correlation id, and thousands of them.</summary>
@@ -97,7 +101,8 @@ internal sealed class ProblemReports(
             let run = Responsible(running[incident.InstanceId], running)
             // The check of repairs cancels these runs, and reports their worker.
             where run.DefinitionId != WorkflowIds.WorkerRepair
-            select OfRun(Suspended, run, "is suspended", Describe(incident, run));
+            let remedies = IncidentRemedy.DataOf(incident, ClusterOf(run), run.Id)
+            select OfRun(Suspended, run, "is suspended", Describe(incident, run)) with { Remedies = remedies };
         return problems.DistinctBy(problem => problem.Cause);
     }
 

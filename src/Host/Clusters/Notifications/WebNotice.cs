@@ -45,9 +45,15 @@ internal static class WebNotice
 internal sealed record NoticeLine(
     string Id, string Kind, string Subject, string Message, string? Cause, string? Cluster, string? Run, DateTimeOffset At)
 {
+    /// <summary>Null if the message advises nothing.</summary>
+    public IReadOnlyList<Remedy>? Remedies { get; init; }
+
     public static NoticeLine Of(Notice notice) => new(
         notice.Id, notice.Kind.ToString().ToLowerInvariant(), notice.Subject, notice.Message, notice.Cause, notice.Cluster, notice.Run,
-        notice.At);
+        notice.At)
+    {
+        Remedies = notice.Remedies.Count == 0 ? null : notice.Remedies,
+    };
 
     public static string Title(Notice notice) => notice.Kind == NoticeKind.Resolved ? $"Resolved: {notice.Subject}" : notice.Subject;
 }

@@ -1,0 +1,37 @@
+namespace Masterplan.Activities.Notifications;
+
+/// <summary>
+/// One way out of a problem, as data beside its text. If the case <c>When</c> applies, a person does the work <c>ByHand</c>, or runs the
+/// commands in their order. A command is the arguments of <c>masterplan</c>. Words in capitals, such as MASTER, are the person's to fill.
+/// </summary>
+public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnlyList<string>> Commands)
+{
+    public const string Always = "always";
+    public const string MachineStopped = "machine-stopped";
+    public const string MachineHangs = "machine-hangs";
+    public const string UnitFailed = "unit-failed";
+    public const string DiskFull = "disk-full";
+    public const string WorkerLost = "worker-lost";
+    public const string MasterLost = "master-lost";
+    public const string MostMastersLost = "most-masters-lost";
+    public const string EtcdFull = "etcd-full";
+    public const string BudgetBlocks = "budget-blocks";
+    public const string WebhookDown = "webhook-down";
+    public const string QuotaReached = "quota-reached";
+    public const string SpecIsWrong = "spec-is-wrong";
+    public const string FilesDiffer = "files-differ";
+    public const string VersionIsUnwanted = "version-is-unwanted";
+    public const string LockIsLeft = "lock-is-left";
+
+    public static Remedy StartMachine { get; } = Work(MachineStopped, "Start the instance in Exoscale's portal.");
+
+    public static Remedy Work(string when, string byHand) => new(when, byHand, []);
+
+    /// <summary>Spaces separate the arguments of each command.</summary>
+    public static Remedy Run(string when, params IEnumerable<string> commands) =>
+        new(when, null, [.. commands.Select(command => command.Split(' '))]);
+
+    /// <summary>Fills in a word in capitals.</summary>
+    public Remedy With(string word, string value) =>
+        this with { Commands = [.. Commands.Select(command => command.Select(argument => argument == word ? value : argument).ToList())] };
+}

@@ -1,0 +1,57 @@
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Host.Clusters;
+
+/// <summary>Something that a cluster's status names, with its remedies as data.</summary>
+internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedies)
+{
+    /// <summary>The run that is suspended or paused.</summary>
+    public string? Run { get; init; }
+
+    public static async Task<IReadOnlyList<StatusAdvice>> OfAsync(
+        ClusterStatus status, IWorkflowInstances instances, CancellationToken cancellationToken)
+    {
+        var advice = new List<StatusAdvice>();
+        foreach (var run in status.Runs.Select(run => run.Id).Append(status.Upgrade?.Run).OfType<string>())
+        {
+            var incidents = await instances.IncidentsAsync(run, cancellationToken: cancellationToken);
+            if ((await instances.FindAsync(run, cancellationToken))?.IsPaused == true)
+                advice.Add(Always($"Run {run} is paused.", $"runs resume {run}") with { Run = run });
+            else if (incidents is [var first, ..])
+                advice.Add(new(first.Message, IncidentRemedy.DataOf(first, status.Cluster, run)) { Run = run });
+        }
+
+        return [.. advice, .. OfCluster(status)];
+    }
+
+    private static StatusAdvice Always(string subject, string command) => new(subject, [Remedy.Run(Remedy.Always, command)]);
+
+    private static List<Remedy> OfUpgrade(UpgradeView upgrade, string cluster)
+    {
+        var back = Remedy.Run(Remedy.VersionIsUnwanted, $"rollback {cluster}");
+        return upgrade switch
+        {
+            { Phase: "rolling back" } => upgrade.IsAbandoned ? [back with { When = Remedy.Always }] : [],
+            { IsAbandoned: true } => [back, Remedy.Run(Remedy.Always, $"upgrade {cluster} --to {upgrade.To}")],
+            { WayBack: "none" } => [],
+            _ => [back],
+        };
+    }
+
+    private static IEnumerable<StatusAdvice> OfCluster(ClusterStatus status)
+    {
+        var name = status.Cluster;
+        if (status.Etcd.FirstOrDefault(etcd => etcd.IsNearlyFull) is { } full)
+            yield return Always($"{full.Id}-etcd: {full.Summary}.", $"compact {name}");
+        if (status is { DisruptionLock: { } holding, Runs: [] })
+            yield return Always("The disruption lock is left.", $"maintenance {name} --unlock {holding.Owner.Split('/')[0]}");
+        foreach (var leftover in status.Leftovers)
+            yield return Always(leftover, $"drain-cleanup {name}");
+        if (status.Upgrade is { } upgrade && OfUpgrade(upgrade, name) is [_, ..] remedies)
+            yield return new(upgrade.Text, remedies);
+        if (status.CertificateDays is { } days && CertificateLife.IsShort(days))
+            yield return Always($"Certificates: {CertificateLife.Describe(days)}.", $"certificates {name} --renew");
+        if (status.Backup.IsLate)
+            yield return Always($"Backups: {status.Backup.Describe()}.", $"backup {name}");
+    }
+}
