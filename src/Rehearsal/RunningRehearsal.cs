@@ -42,7 +42,7 @@ public sealed class RunningRehearsal : IAsyncDisposable
 
     internal IServiceProvider Services => _app.Services;
 
-    /// <summary>Starts a rehearsal in a virtual process. Its time is that of the clock, and all rehearsals have the same addresses.</summary>
+    /// <summary>In a virtual process, its time is that of the clock, and all rehearsals have the same addresses.</summary>
     public static Task<RunningRehearsal> StartAsync(VirtualProcess process, RehearsalOptions options) =>
         process.RunAsync(() => StartAsync(options with { Speed = 1, Addresses = new(block: 1) }, new SimulatedNodesModule()));
 

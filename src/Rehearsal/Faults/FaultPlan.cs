@@ -32,6 +32,8 @@ public sealed class FaultPlan
         }
     }
 
+    public void Set(string name, bool isOn) => Switch(isOn ? _names.Append(name) : _names.Except([name]), Seed);
+
     public bool Strikes(string name, string subject, double chance, int atMost = 3)
     {
         if (!IsOn(name))

@@ -70,6 +70,15 @@ public sealed class SimulatedMachine : IDisposable
 
     public CancellationToken Power => _power.Token;
 
+    /// <summary>Its hardware has died, so it never boots again.</summary>
+    public bool IsBroken { get; set; }
+
+    /// <summary>Uploads and downloads fail.</summary>
+    public bool IsDiskFull { get; set; }
+
+    /// <summary>The versions of the kubelet, as v1.36.5, that crash at their start.</summary>
+    public HashSet<string> CrashingKubelets { get; } = new(StringComparer.Ordinal);
+
     public static string FolderOf(World world, Guid id) => Path.Combine(world.StateFolder, "machines", id.ToString());
 
     public int NextPid() => Interlocked.Increment(ref _lastPid);
@@ -85,6 +94,7 @@ public sealed class SimulatedMachine : IDisposable
 
     public void PowerOn(bool isDead)
     {
+        isDead |= IsBroken;
         _power = new CancellationTokenSource();
         State.Change(s => (s.Phase, s.BootBegan) = (isDead ? MachineState.Phases.Dead : MachineState.Phases.Booting, World.Now));
         World.Network.Join(this);
@@ -120,6 +130,13 @@ public sealed class SimulatedMachine : IDisposable
             await Task.WhenAll(Units.StopAll(), Containers.StopAll());
         }
 
+        await PowerOff();
+    }
+
+    /// <summary>Stops at once, while the cloud still calls it running. A reboot helps.</summary>
+    public async Task Hang()
+    {
+        State.Change(s => s.Phase = MachineState.Phases.Failed);
         await PowerOff();
     }
 

@@ -1,6 +1,6 @@
 namespace Masterplan.Rehearsal.Virtual;
 
-/// <summary>A clock that stands still while anything executes, and then jumps to its next timer. It needs <see cref="SingleThread"/>.</summary>
+/// <summary>Stands still while anything executes, and then jumps to its next timer. It needs <see cref="SingleThread"/>.</summary>
 public sealed class VirtualClock : TimeProvider, IDisposable
 {
     private readonly Lock _gate = new();

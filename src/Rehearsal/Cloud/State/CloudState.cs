@@ -35,6 +35,9 @@ internal sealed class CloudState : IDisposable
 
     public Lock Gate { get; } = new();
 
+    /// <summary>How often this process has changed the state.</summary>
+    public long Commits { get; private set; }
+
     public Table<SecurityGroupRecord> SecurityGroups { get; } = new("security-group");
 
     public Table<AntiAffinityGroupRecord> AntiAffinityGroups { get; } = new("anti-affinity-group");
@@ -86,6 +89,7 @@ internal sealed class CloudState : IDisposable
         List<JournalEntry> changes = [.. _tables.Values.SelectMany(t => t.Changes)];
         if (changes.Count == 0)
             return;
+        Commits++;
         _file.Append(JsonSerializer.SerializeToUtf8Bytes(changes, StateJson.Options));
         foreach (var table in _tables.Values)
             table.Changes.Clear();

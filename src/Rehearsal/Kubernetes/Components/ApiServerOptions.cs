@@ -40,7 +40,7 @@ public sealed class ApiServerOptions
         if (_flags["etcd-cafile"] is { } etcdCa)
             EtcdRoots = Trust.Pool(files.Need(etcdCa), etcdCa);
         if (_flags["etcd-certfile"] is { } etcdCertificate)
-            EtcdClient = Trust.Pair(files, etcdCertificate, _flags.Need("etcd-keyfile"));
+            EtcdClient = Trust.SharedPair(files, etcdCertificate, _flags.Need("etcd-keyfile"));
         Pair(files, "kubelet-client-certificate", "kubelet-client-key");
         Pair(files, "proxy-client-cert-file", "proxy-client-key-file");
         foreach (var name in FilesThatMustBe.Where(n => _flags[n] is not null))
@@ -94,7 +94,7 @@ public sealed class ApiServerOptions
     private void Pair(FileView files, string certificate, string key)
     {
         if (_flags[certificate] is { } path)
-            Trust.Pair(files, path, _flags.Need(key)).Dispose();
+            Trust.SharedPair(files, path, _flags.Need(key));
     }
 
     private Func<string, bool> AnonymousRule(FileView files)

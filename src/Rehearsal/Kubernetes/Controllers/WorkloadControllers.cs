@@ -6,12 +6,14 @@ public sealed class WorkloadControllers(ApiCluster cluster)
 {
     private static readonly string[] Dependents = ["pods", "replicasets", "controllerrevisions", "jobs", "endpointslices"];
     private readonly NodeLifecycle _nodes = new(cluster);
+    private readonly TaintEviction _eviction = new(cluster);
     private readonly ReplicaControllers _replicas = new(cluster);
     private readonly EndpointSlices _slices = new(cluster);
 
     public void Reconcile()
     {
         _nodes.Reconcile();
+        _eviction.Reconcile();
         foreach (var scope in cluster.Objects.List("namespaces").ToList())
             Namespace(scope);
         _replicas.Reconcile();

@@ -108,8 +108,15 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
         return files;
     }
 
+    private static void DemandRoom(SimulatedMachine machine)
+    {
+        if (machine.IsDiskFull)
+            throw new IOException("No space left on device");
+    }
+
     private static object Upload(SimulatedMachine machine, NodeFile[] files)
     {
+        DemandRoom(machine);
         foreach (var file in files)
             machine.Disk.Write(file.Path, file.Content.ToArray(), file.Mode, file.Owner);
         return NodeAccessMessages.Done;
@@ -124,6 +131,7 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
 
     private static object Write(SimulatedMachine machine, NodeAccessMessages.Write request)
     {
+        DemandRoom(machine);
         var before = machine.Disk.Read(request.Path) ?? [];
         var after = new byte[Math.Max(before.Length, request.Offset + request.Content.Length)];
         before.CopyTo(after, 0);
@@ -140,7 +148,7 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
     }
 
     private static object Fetch(SimulatedMachine machine, NodeAccessMessages.Fetch request) =>
-        machine.Artifacts.Fetch(request.Url, request.Sha512, request.Path, request.Mode, request.Authorization);
+        machine.Artifacts.Fetch(request.Url, request.Sha512, request.Path, request.Mode, request.Authorization, !machine.IsDiskFull);
 }
 
 public static class NodeAccessMessages

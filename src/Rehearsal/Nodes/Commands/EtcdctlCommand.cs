@@ -113,7 +113,7 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
         var roots = _options.GetValueOrDefault("cacert") is { } ca ? Trust.Pool(files.Need(ca), ca) : null;
         X509Certificate2? client = null;
         if (_options.TryGetValue("cert", out var certificate))
-            client = Trust.Pair(files, certificate,
+            client = Trust.SharedPair(files, certificate,
                 _options.GetValueOrDefault("key") ?? throw new RefusalException("Error: KeyFile and CertFile must both be present"));
         _user = client?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) ?? "";
         return member.ClientFault(endpoint, roots, client) is { } fault ? (null, $"{Error} authentication handshake failed: {fault}\"")
@@ -155,6 +155,9 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
 
     private CommandResult Snapshot(EtcdMember member, string file)
     {
+        if (machine.IsDiskFull)
+            return new CommandResult(1, "", $"Error: write {file}.part: no space left on device\n");
+        machine.World.Etcds.LastSnapshot = machine.World.Now;
         var secretsKey = SecretsKeys.In(machine.Disk.ReadText("/etc/kubernetes/encryption.yaml") ?? "").FirstOrDefault();
         var text = new StringBuilder($"etcd-snapshot {member.Cluster!.Keys.Revision} {secretsKey}\n");
         foreach (var key in member.Cluster.Keys.WithPrefix(""))

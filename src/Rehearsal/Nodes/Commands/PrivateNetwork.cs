@@ -113,7 +113,7 @@ internal sealed partial class PrivateNetwork(SimulatedMachine machine)
         if (Trust.VerifyServer(options.Certificate, Trust.Pool(files.Need(authority), authority), url.Host, machine.World.Now) is not null)
             return (60, 0, "");
 
-        using var client = Trust.Pair(files, settings["cert"].Single(), settings["key"].Single());
+        var client = Trust.SharedPair(files, settings["cert"].Single(), settings["key"].Single());
         var data = settings["data-binary"].SingleOrDefault();
         using var request = new MemoryStream(data is ['@', .. var file] ? files.Need(file) : Encoding.UTF8.GetBytes(data ?? ""));
         using var response = new MemoryStream();

@@ -17,7 +17,7 @@ public sealed partial class Artifacts(Disk disk)
         ["containerd"] = ["bin/containerd", "bin/ctr"],
     };
 
-    public bool Fetch(string url, string sha512, string path, string mode, string? authorization = null)
+    public bool Fetch(string url, string sha512, string path, string mode, string? authorization = null, bool hasRoom = true)
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https"))
             throw new ArgumentException($"curl: (1) Protocol of '{url}' not supported");
@@ -32,6 +32,8 @@ public sealed partial class Artifacts(Disk disk)
 
         if (!PasswordHosts.Admits(uri.Authority, authorization))
             throw new ArgumentException("curl: (22) The requested URL returned error: 401");
+        if (!hasRoom)
+            throw new IOException("curl: (23) Failure writing output to destination");
         Put(url, path, mode, sha512);
         return true;
     }

@@ -122,6 +122,12 @@ public sealed class Disk : IDisposable
         }
     }
 
+    internal IReadOnlyList<string> FilesBelow(string folder)
+    {
+        lock (_gate)
+            return [.. Tree(folder).Where(path => _entries[path].Content is not null)];
+    }
+
     private static string Clean(string path) => path.StartsWith('/')
         ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))
         : throw new ArgumentException($"The path '{path}' is not absolute.", nameof(path));

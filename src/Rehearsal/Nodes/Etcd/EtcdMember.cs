@@ -160,7 +160,7 @@ public sealed class EtcdOptions
         var key = _flags[prefix + "key-file"]
             ?? throw new RefusalException($"cannot listen on TLS for {urls[0].Authority}: KeyFile and CertFile are not presented");
         var roots = _flags[prefix + "trusted-ca-file"];
-        return (Trust.Pair(_files, certificate, key), roots is null ? null : Trust.Pool(_files.Need(roots), roots));
+        return (Trust.SharedPair(_files, certificate, key), roots is null ? null : Trust.Pool(_files.Need(roots), roots));
     }
 
     private IReadOnlyList<Uri> Urls(string flag, string fallback) =>

@@ -6,6 +6,9 @@ public sealed class EtcdNetwork(World world)
     private readonly Dictionary<Guid, EtcdCluster> _clusters = [];
     private readonly List<EtcdMember> _members = [];
 
+    /// <summary>When this process last saved a snapshot of any cluster.</summary>
+    public DateTimeOffset? LastSnapshot { get; internal set; }
+
     public EtcdCluster Open(Guid id)
     {
         lock (_gate)

@@ -8,11 +8,14 @@ public static class Trust
 {
     public const string ServerUsage = "1.3.6.1.5.5.7.3.1";
     public const string ClientUsage = "1.3.6.1.5.5.7.3.2";
+    private const int MostPairs = 200;
 
     /// <summary>Caches faults by host name, or by authorities and usage. Null means that there is none.</summary>
     private static readonly ConditionalWeakTable<X509Certificate2, ConcurrentDictionary<string, string?>> Known = [];
 
     private static readonly ConcurrentDictionary<string, X509Certificate2Collection> Pools = new(StringComparer.Ordinal);
+
+    private static readonly ConcurrentDictionary<(string Certificate, string Key), X509Certificate2> Pairs = new();
 
     /// <summary>All nodes of a cluster share the result.</summary>
     public static X509Certificate2Collection Pool(byte[] pem, string path) => Pools.GetOrAdd(Encoding.UTF8.GetString(pem), Import, path);
@@ -32,6 +35,14 @@ public static class Trust
         return pool.Count > 0 ? pool
             : throw new RefusalException(
                 $"unable to load client CA provider: data does not contain any valid RSA or ECDSA certificates: {path}");
+    }
+
+    /// <summary>For clients that start again and again. Loading a key takes longer than their work. Do not dispose of the result.</summary>
+    public static X509Certificate2 SharedPair(FileView files, string certificatePath, string keyPath)
+    {
+        if (Pairs.Count > MostPairs)
+            Pairs.Clear();
+        return Pairs.GetOrAdd((files.NeedText(certificatePath), files.NeedKey(keyPath)), pem => Pair(pem.Certificate, pem.Key));
     }
 
     public static X509Certificate2 Pair(FileView files, string certificatePath, string keyPath) =>

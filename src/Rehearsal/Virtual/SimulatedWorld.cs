@@ -1,0 +1,157 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography.X509Certificates;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Rehearsal.Nodes;
+
+namespace Masterplan.Rehearsal.Virtual;
+
+/// <summary>The true state of a virtual rehearsal with one cluster. Nothing here asks Masterplan.</summary>
+public sealed class SimulatedWorld(RunningRehearsal rehearsal)
+{
+    private static readonly ConditionalWeakTable<byte[], StrongBox<DateTimeOffset>> Expiries = [];
+    private readonly SimulatedNodes _nodes = rehearsal.Services.GetRequiredService<SimulatedNodes>();
+    private readonly CloudState _cloud = rehearsal.Services.GetRequiredService<CloudState>();
+    private (Task Network, long Revision, long Commits)? _seen;
+
+    public World World => _nodes.World;
+
+    public RehearsalDescription Description => rehearsal.Description;
+
+    /// <summary>The objects that an API server served last. Null before the first one.</summary>
+    public ApiCluster? Cluster { get; private set; }
+
+    /// <summary>Null unless an API server would accept a write now.</summary>
+    public Registry? Writable => Servers().FirstOrDefault(server => !server.IsStorageFull())?.Cluster.Objects;
+
+    public bool IsEtcdFull => Servers().Any(server => server.IsStorageFull());
+
+    /// <summary>False if <see cref="Nodes"/> would return the same as at the last call of this.</summary>
+    public bool HasChanged()
+    {
+        var now = (World.Network.Changed.Next, Cluster?.Store.Revision ?? 0, _cloud.Commits);
+        (var before, _seen) = (_seen, now);
+        return before != now;
+    }
+
+    /// <summary>One for each instance that was ever started, by name.</summary>
+    public IReadOnlyList<NodeState> Nodes()
+    {
+        Cluster = Servers().FirstOrDefault()?.Cluster ?? Cluster;
+        return [.. Machines().Select(one => Describe(one.Machine, one.State)).OrderBy(node => node.Name, StringComparer.Ordinal)];
+    }
+
+    public IReadOnlyList<CloudResource> Resources() =>
+    [
+        .. _cloud.Instances.All.Select(one => Resource("instance", one.Id, one.Name, one)),
+        .. _cloud.ElasticIps.All.Select(one => Resource("elastic IP", one.Id, one.Description ?? one.Address, one)),
+        .. _cloud.Volumes.All.Select(one => Resource("volume", one.Id, one.Name, one)),
+        .. _cloud.VolumeSnapshots.All.Select(one => Resource("snapshot", one.Id, one.Name, one)),
+        .. _cloud.SecurityGroups.All.Select(one => Resource(CloudResource.SecurityGroup, one.Id, one.Name, one)),
+    ];
+
+    /// <summary>The certificate on any node's disk that expires first.</summary>
+    public (string Place, DateTimeOffset NotAfter)? FirstExpiry()
+    {
+        var certificates =
+            from instance in Machines()
+            let disk = instance.Machine.Disk
+            from path in disk.FilesBelow("/etc")
+            where path.EndsWith(".crt", StringComparison.Ordinal) && path.Contains("/pki/", StringComparison.Ordinal)
+            select ($"{path} on '{instance.Machine.Name}'", Expiries.GetValue(disk.Read(path)!, ExpiryOf).Value);
+        return certificates.OrderBy(certificate => certificate.Value).Cast<(string, DateTimeOffset)?>().FirstOrDefault();
+    }
+
+    private static StrongBox<DateTimeOffset> ExpiryOf(byte[] pem)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(Encoding.UTF8.GetString(pem));
+        return new(certificate.NotAfter.ToUniversalTime());
+    }
+
+    private static CloudResource Resource<T>(string kind, Guid id, string name, T record) =>
+        new(kind, id, name, new(() => JsonSerializer.Serialize(record)));
+
+    private static IEnumerable<T> Services<T>(SimulatedMachine machine) =>
+        machine.IsUp ? machine.Ports.All.Select(listener => listener.Service).OfType<T>().Distinct() : [];
+
+    private static bool Votes(EtcdMember member) =>
+        member.Cluster is { } etcd && etcd.Running.Contains(member) && etcd.Register.Voters.Any(slot => slot.Id == member.Id);
+
+    private static ApiServer? ServerOn(SimulatedMachine machine) =>
+        Services<ApiServer>(machine).FirstOrDefault(server => server is { IsPrivate: false, Stopping.IsCancellationRequested: false });
+
+    private IEnumerable<(SimulatedMachine Machine, string State)> Machines() =>
+        from instance in _cloud.Instances.All
+        let machine = _nodes.Find(instance.Id)
+        where machine is not null
+        select (machine, instance.State);
+
+    private IEnumerable<ApiServer> Servers() =>
+        Machines().Select(instance => ServerOn(instance.Machine)).OfType<ApiServer>().Where(server => server.HasStorage);
+
+    private NodeState Describe(SimulatedMachine machine, string state)
+    {
+        var node = Cluster?.Objects.Find("nodes", "", machine.Name);
+        if (node.Text("status", "nodeInfo", "systemUUID") != machine.Id.ToString())
+            node = null;
+        var isReported = node.Items("status", "conditions").Any(one => one.Text("type") == "Ready" && one.Text("status") == "True");
+        return new(machine)
+        {
+            IsStopped = state == InstanceStates.Stopped,
+            IsUp = machine.IsUp,
+            IsRegistered = node is not null,
+            IsReady = isReported && machine.IsUp && Cluster!.IsKubeletAlive(machine.Name),
+            IsCordoned = node.Flag("spec", "unschedulable"),
+            HasOurCordon = node.Flag("spec", "unschedulable") && node.Text("metadata", "annotations", Cordon.Annotation) is not null,
+            Taints = [.. node.Items("spec", "taints").Select(taint => taint.Text("key") ?? "")],
+            Kubelet = node.Text("status", "nodeInfo", "kubeletVersion"),
+            ApiServer = ServerOn(machine) is { } server ? $"v{server.Version}" : null,
+            Etcds = [.. Services<EtcdMember>(machine).Where(Votes).Select(member => member.Cluster!)],
+        };
+    }
+}
+
+/// <summary>A machine at one instant.</summary>
+public sealed record NodeState(SimulatedMachine Machine)
+{
+    public Guid Id => Machine.Id;
+
+    public string Name => Machine.Name;
+
+    public bool WaitsForReboot => Machine.Disk.Exists(RebootNode.Flag);
+
+    /// <summary>As the portal shows it. A machine that hangs is neither stopped nor up.</summary>
+    public bool IsStopped { get; init; }
+
+    public bool IsUp { get; init; }
+
+    public bool IsRegistered { get; init; }
+
+    public bool IsReady { get; init; }
+
+    public bool IsCordoned { get; init; }
+
+    /// <summary>A cordon of Masterplan has an annotation on the Node.</summary>
+    public bool HasOurCordon { get; init; }
+
+    public IReadOnlyList<string> Taints { get; init; } = [];
+
+    /// <summary>The version that it reported last.</summary>
+    public string? Kubelet { get; init; }
+
+    /// <summary>The version of the API server that runs on it.</summary>
+    public string? ApiServer { get; init; }
+
+    /// <summary>The etcd clusters in which it has a running member with a vote.</summary>
+    public IReadOnlyList<EtcdCluster> Etcds { get; init; } = [];
+}
+
+/// <summary>The content is all that the cloud stores about it.</summary>
+public sealed record CloudResource(string Kind, Guid Id, string Name, Lazy<string> Content)
+{
+    internal const string SecurityGroup = "security group";
+
+    public bool IsBilled => Kind != SecurityGroup;
+
+    public override string ToString() => $"{Kind} '{Name}'";
+}
