@@ -12,6 +12,9 @@ public static class ClusterSpecReader
         return draft.Spec;
     }
 
+    /// <summary>The name in the text. Empty if it has none.</summary>
+    public static string NameIn(string yaml) => Bind(yaml, "", isStored: false).Spec.Name;
+
     /// <summary>Checks no rule.</summary>
     internal static SpecDraft Bind(string yaml, string name, bool isStored)
     {

@@ -4,7 +4,7 @@ using YamlDotNet.Serialization;
 
 namespace Masterplan.Activities.Specs;
 
-internal static class SpecWriter
+public static class SpecWriter
 {
     private static readonly ISerializer Serializer =
         new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).WithIndentedSequences().DisableAliases().Build();

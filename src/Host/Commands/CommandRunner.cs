@@ -97,7 +97,7 @@ internal static class RootCommandFactory
         NotificationsCommand.Create(),
         SupportBundleCommand.Create(),
         WorkflowsCommand.Create(),
-        RehearsalCommand.Create(),
+        RehearsalCommand.Create(), SimulateCommand.Create(),
         ServeCommand.Create(),
         AccessCommands.Users(),
         AccessCommands.Keys(),

@@ -66,6 +66,7 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
         incidents = summary.Incidents.Select(incident => new
         {
             incident.Id, step = incident.DisplayName, incident.Message, remedy = IncidentRemedy.Of(incident, summary.Cluster),
+            remedies = IncidentRemedy.DataOf(incident, summary.Cluster, summary.Run),
         }),
         warnings = summary.Warnings,
         report = summary.Report,

@@ -19,10 +19,10 @@ internal static class SpecCommand
     public static Command Create() => CommonOptions.Create("spec", "Print a cluster's current spec, ready to apply again.",
         CommonOptions.Cluster, Resolved, CommonOptions.Server).Asking(PrintAsync);
 
-    public static string ReadFile(ParseResult parsed)
+    public static string ReadFile(ParseResult parsed) => parsed.GetValue(File) is { } file ? ReadFile(file) : "";
+
+    public static string ReadFile(FileInfo file)
     {
-        if (parsed.GetValue(File) is not { } file)
-            return "";
         var isInput = file.ToString() == "-";
         var source = isInput ? "Standard input" : $"'{file.FullName}'";
         if (!isInput && !file.Exists)

@@ -17,7 +17,7 @@ internal static class Telemetry
     /// <summary>Exports traces, measures and logs if OpenTelemetry's standard variables name a collector.</summary>
     public static void AddTelemetry(this IHostApplicationBuilder builder)
     {
-        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(Endpoint)))
+        if (string.IsNullOrEmpty(Settings.Variable(Endpoint)))
             return;
         // The exporters read the host's configuration, which does not contain the environment.
         builder.Configuration.AddInMemoryCollection(Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()

@@ -1,0 +1,140 @@
+using Masterplan.Activities.Notifications;
+using Masterplan.Host.Simulation.Checks;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Actors;
+
+/// <summary>Reads `status` and the notifications, and does only what their remedies say.</summary>
+internal sealed class Operator(Scene scene, Pacer pacer)
+{
+    private readonly Random _random = new(scene.History.Seed);
+    private bool _hasVisited;
+
+    public DateTimeOffset? NextVisit { get; private set; }
+
+    /// <summary>The first visit is after 20 minutes to 10 hours, and later ones are 4 to 24 hours apart.</summary>
+    public DateTimeOffset Expect() => NextVisit ??= scene.Now + (_hasVisited ? _random.Minutes(240, 1440) : _random.Minutes(20, 600));
+
+    public void Dismiss() => (NextVisit, _hasVisited) = (null, false);
+
+    public async Task VisitAsync()
+    {
+        (NextVisit, _hasVisited) = (null, true);
+        var status = await scene.Terminal.StatusAsync();
+        foreach (var approval in status?.Approvals ?? [])
+            await TypeAsync(["approvals", _random.Chance(0.7) ? "approve" : "reject", approval.Id]);
+        var advice = status?.Advice ?? [];
+        var notices = scene.Internet.OpenProblems.Where(notice => notice.Run is null || advice.All(one => one.Run != notice.Run))
+            .ToLookup(notice => notice.Cause!.StartsWith("repair/", StringComparison.Ordinal), notice => notice.Remedies ?? []);
+        // The problem of a node comes first, since a run may be suspended because of it.
+        foreach (var remedies in notices[true].Concat(advice.Select(one => one.Remedies)).Concat(notices[false]))
+            await FollowAsync(remedies);
+        // The last line of a cancelled run says that the same command starts a new one.
+        var differences = scene.IsEnding ? Differences.Billed(scene) : Differences.FromSpec(scene);
+        if (scene.Insisted is { } command && scene.Runs.Active.Count == 0 && differences.Any())
+            await TypeAsync(status is null || scene.IsEnding ? command : ["bootstrap", scene.Name]);
+    }
+
+    /// <summary>Does all work by hand that applies, then the commands of the first remedy that applies.</summary>
+    private async Task FollowAsync(IReadOnlyList<Remedy> remedies)
+    {
+        foreach (var remedy in remedies.Where(remedy => remedy.ByHand is not null && Applies(remedy.When)))
+        {
+            scene.Story.Add("operator", $"The operator follows a remedy: {remedy.ByHand}");
+            await FixAsync(remedy.When);
+            await pacer.StayAsync(TimeSpan.FromMinutes(3));
+        }
+
+        foreach (var command in remedies.FirstOrDefault(remedy => remedy.ByHand is null && Applies(remedy.When))?.Commands ?? [])
+            await TypeAsync([.. command.Select(Fill)]);
+    }
+
+    private async Task TypeAsync(IReadOnlyList<string> command)
+    {
+        if (!scene.Host.IsRunning)
+            return;
+        var typed = await scene.Terminal.TypeAsync(command);
+        scene.Story.Add("operator", $"The operator runs {typed}{(typed.ExitCode == 0 ? "" : $": {typed.Refusal}")}.");
+        await pacer.FinishWorkAsync();
+    }
+
+    private IEnumerable<NodeState> Nodes(Func<NodeState, bool> select) => scene.World.Nodes().Where(select);
+
+    /// <summary>They have no machine, or one that runs and does not answer.</summary>
+    private List<string> Lost(IEnumerable<PlannedNode> planned) =>
+        [.. planned.Select(node => node.Name).Except(Nodes(node => node.IsUp || node.IsStopped).Select(node => node.Name))];
+
+    private static bool Hangs(NodeState node) => node is { IsUp: false, IsStopped: false };
+
+    private static bool HasFailedUnit(NodeState node) => node.IsUp && node.Machine.Units.Get("kubelet").ActiveState == "inactive"
+        && node.IsRegistered;
+
+    private bool HasUnwantedVersion() => scene.World.Nodes().SelectMany(node => new[] { node.Kubelet, node.ApiServer })
+        .Intersect(scene.Injuries.BadKubelets.Concat(scene.Internet.VersionsThatBreakShop)).Any();
+
+    private bool Applies(string when) => when switch
+    {
+        Remedy.Always => true,
+        Remedy.MachineStopped => Nodes(node => node.IsStopped).Any(),
+        Remedy.MachineHangs => Nodes(Hangs).Any(),
+        Remedy.UnitFailed => Nodes(HasFailedUnit).Any(),
+        Remedy.DiskFull => Nodes(node => node.Machine.IsDiskFull).Any(),
+        Remedy.WorkerLost => Lost(scene.Plan.Workers).Count > 0,
+        Remedy.MasterLost => Lost(scene.Plan.Masters).Count is > 0 and var lost && lost * 2 < scene.Plan.Masters.Count,
+        Remedy.MostMastersLost => Lost(scene.Plan.Masters).Count * 2 >= scene.Plan.Masters.Count,
+        Remedy.EtcdFull => scene.World.IsEtcdFull,
+        Remedy.BudgetBlocks => scene.Workloads.HasStrictBudget || IsShortOfReplicas(),
+        Remedy.WebhookDown => scene.Workloads.HasDeadWebhook,
+        Remedy.QuotaReached => scene.World.World.Faults.IsOn(FaultNames.Quota),
+        Remedy.SpecIsWrong => true,
+        Remedy.VersionIsUnwanted => HasUnwantedVersion(),
+        _ => false,
+    };
+
+    private bool IsShortOfReplicas() =>
+        scene.Workloads.Find("poddisruptionbudgets", "api")?["status"]?["disruptionsAllowed"]?.ToString() == "0";
+
+    private async Task FixAsync(string when)
+    {
+        switch (when)
+        {
+            case Remedy.MachineStopped:
+                foreach (var node in Nodes(node => node.IsStopped))
+                    await scene.Portal.TryAsync(api => api.Instances.StartAsync(node.Id));
+                break;
+            case Remedy.MachineHangs:
+                foreach (var node in Nodes(Hangs))
+                    await scene.Portal.TryAsync(api => api.Instances.RebootAsync(node.Id));
+                break;
+            case Remedy.UnitFailed:
+                foreach (var node in Nodes(HasFailedUnit))
+                    await node.Machine.Units.Start("kubelet", CancellationToken.None);
+                break;
+            case Remedy.DiskFull:
+                foreach (var node in scene.World.Nodes())
+                    node.Machine.IsDiskFull = false;
+                break;
+            case Remedy.BudgetBlocks:
+                scene.Workloads.Delete("poddisruptionbudgets", scene.Workloads.HasStrictBudget ? Workloads.Budget : "api");
+                break;
+            case Remedy.WebhookDown:
+                scene.Workloads.Delete(Workloads.Webhooks, Workloads.Webhook);
+                break;
+            case Remedy.QuotaReached:
+                scene.World.World.Faults.Set(FaultNames.Quota, isOn: false);
+                break;
+        }
+    }
+
+    private string Fill(string argument) => argument switch
+    {
+        "MASTER" => Lost(scene.Plan.Masters).FirstOrDefault(argument),
+        "WORKER" => Lost(scene.Plan.Workers).FirstOrDefault(argument),
+        "FILE" => scene.Terminal.Write(scene.Plan.Spec with
+        {
+            Kubernetes = scene.Plan.Spec.Kubernetes with { ApiServer = scene.History.Spec.Kubernetes.ApiServer },
+        }, "corrected.yaml"),
+        _ => argument,
+    };
+}

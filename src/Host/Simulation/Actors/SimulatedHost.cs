@@ -1,0 +1,100 @@
+using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Notifications;
+using Masterplan.Rehearsal.Nodes.Client;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Actors;
+
+/// <summary>The server of a history, as `masterplan serve` composes it. It can be killed, and its machine can be lost.</summary>
+internal sealed class SimulatedHost(Scene scene)
+{
+    private static readonly string[] SettingPrefixes = ["MASTERPLAN_", "EXOSCALE_", "EXO_", "OTEL_"];
+    private VirtualProcess? _process;
+    private MasterplanHost? _host;
+    private int _machine = 1;
+
+    public bool IsRunning => _host is not null;
+
+    public IServiceProvider Services => _host!.Services;
+
+    /// <summary>No setting of the real process applies.</summary>
+    public Dictionary<string, string?> Variables()
+    {
+        var variables = Environment.GetEnvironmentVariables().Keys.Cast<string>()
+            .Where(name => SettingPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+            .ToDictionary(name => name, string? (_) => null, StringComparer.Ordinal);
+        variables["MASTERPLAN_DATA"] = Data;
+        variables["MASTERPLAN_KEYS"] = Path.Combine(scene.Folder, "keys");
+        variables["MASTERPLAN_ALLOW_PRIVATE_ADDRESSES"] = "true";
+        variables[BucketKey.IdSetting] = variables[BucketKey.SecretSetting] = "simulated";
+        return variables;
+    }
+
+    private string Data => Path.Combine(scene.Folder, $"host-{_machine}");
+
+    public async Task StartAsync()
+    {
+        _process = scene.NewProcess();
+        _host = await VirtualProgram.RunAsync(_process, new(Variables(), TextWriter.Null, TextWriter.Null), ServeAsync);
+    }
+
+    public async Task KillAsync()
+    {
+        _host = null;
+        await _process!.KillAsync();
+    }
+
+    /// <summary>Continues on a new machine, which has only the key ring.</summary>
+    public async Task MoveAsync()
+    {
+        await KillAsync();
+        _machine++;
+        await StartAsync();
+    }
+
+    /// <summary>Null before the bootstrap has stored the cluster, and after the teardown.</summary>
+    public async Task<ClusterPlan?> FindPlanAsync()
+    {
+        var registry = Services.GetRequiredService<ClusterRegistry>();
+        return await registry.FindAsync(scene.Name) is null ? null : await registry.PlanAsync(scene.Name);
+    }
+
+    private async Task<MasterplanHost> ServeAsync()
+    {
+        var isNew = !Directory.Exists(Data);
+        var folder = new DataFolder(Data);
+        var hold = folder.Take("serve", Surroundings.Current.Clock);
+        var setup = new HostSetup(folder, HostRole.Serves, $"http://unix:{hold.Socket}")
+        {
+            Cloud = new(IsRehearsal: true, Task.FromResult(scene.World.Description.AsCloud())), Store = StoreSettings.Embedded,
+        };
+        var host = await MasterplanHost.CreateAsync(setup, Replace, CancellationToken.None);
+        _ = scene.Runs.FollowAsync(host.Services.GetRequiredService<IRunEvents>().Subscribe());
+        await host.StartAsync(CancellationToken.None);
+        if (isNew)
+            await FurnishAsync(host.Services);
+        return host;
+    }
+
+    private void Replace(IServiceCollection services)
+    {
+        services.AddSingleton<IArtifactSource>(scene.Internet.Releases).AddLogging(logging => logging.ClearProviders());
+        // Nobody reads the metrics.
+        services.Remove(services.Single(service => service.ImplementationType == typeof(HostGauges)));
+    }
+
+    /// <summary>What an admin does on a new server.</summary>
+    private async Task FurnishAsync(IServiceProvider services)
+    {
+        await UserWorkflows.PublishAsync(services.GetRequiredService<IWorkflowDefinitions>(), scene.Setup.Workflows);
+        var channel = new NotificationChannel("operator", NotificationChannel.Webhook, Internet.InboxUrl)
+        {
+            SigningKey = Clusters.Notifications.WebNotice.NewSigningKey(),
+        };
+        services.GetRequiredService<NotificationChannels>().Add(channel);
+        // A new machine gets the secrets from the bucket.
+        var secrets = _machine == 1 ? SecretReferences.Of(scene.History.Spec) : [];
+        foreach (var (_, name) in secrets)
+            services.GetRequiredService<ClusterSecrets>().SaveOwn(scene.Name, name, "simulated");
+    }
+}

@@ -1,0 +1,110 @@
+using Masterplan.Host.Clusters.Operations;
+
+namespace Masterplan.Host.Simulation.Actors;
+
+/// <summary>Where people type commands. They leave with Ctrl-C as soon as a run has started, and the server continues it.</summary>
+internal sealed class Terminal(Scene scene)
+{
+    /// <summary>Raised after a command that has started or steered a run.</summary>
+    public event Action<TypedCommand>? Accepted;
+
+    /// <summary>Spaces separate the arguments.</summary>
+    public Task<TypedCommand> TypeAsync(string command) => TypeAsync(command.Split(' '));
+
+    public async Task<TypedCommand> TypeAsync(IReadOnlyList<string> arguments, ClusterSpec? spec = null)
+    {
+        var losses = await LossesAsync(arguments);
+        var typed = await RunAsync(arguments) with { Losses = losses, Spec = spec };
+        if (typed.Run is not null || (typed.ExitCode == 0 && arguments[0] == "approvals"))
+            Accepted?.Invoke(typed);
+        return typed;
+    }
+
+    /// <summary>Null if the cluster is unknown.</summary>
+    public async Task<ClusterStatus?> StatusAsync()
+    {
+        var typed = await RunAsync(["status", scene.Name]);
+        return typed.ExitCode == 0 ? JsonSerializer.Deserialize<ClusterStatus>(typed.Output, JsonSerializerOptions.Web) : null;
+    }
+
+    public Task<TypedCommand> ApplyAsync(ClusterSpec spec, string file = "changed.yaml") =>
+        TypeAsync(["bootstrap", scene.Name, "--spec", Write(spec, file)], spec);
+
+    public string Write(ClusterSpec spec, string file)
+    {
+        var path = Path.Combine(scene.Folder, file);
+        File.WriteAllText(path, SpecWriter.Write(spec));
+        return path;
+    }
+
+    /// <summary>The question that a terminal would show before a restore.</summary>
+    private async Task<IReadOnlyList<string>> LossesAsync(IReadOnlyList<string> arguments)
+    {
+        if (arguments[0] != "restore")
+            return [];
+        var input = RunInput.Of(scene.Name);
+        input.Values[RestoreOperation.Backup.Name] = EtcdBackups.Latest;
+        try
+        {
+            return await Operation.Of<RestoreOperation>().LossesAsync(new(scene.Host.Services, input, CancellationToken.None));
+        }
+        catch (MasterplanException)
+        {
+            // The command is refused for the same reason.
+            return [];
+        }
+    }
+
+    private async Task<TypedCommand> RunAsync(IReadOnlyList<string> arguments)
+    {
+        using var leave = new CancellationTokenSource();
+        await using var output = new Screen(leave);
+        await using var errors = new StringWriter();
+        var exitCode = await VirtualProgram.RunAsync(scene.NewProcess(), new(scene.Host.Variables(), output, errors),
+            () => scene.Setup.Program([.. arguments, "--json"], leave.Token));
+        var shown = string.Join(' ', arguments.Select(argument => Path.IsPathRooted(argument) ? Path.GetFileName(argument) : argument));
+        return new(arguments, $"`masterplan {shown}`", output.Run is null ? exitCode : ExitCodes.Success)
+        {
+            Run = output.Run, Output = output.ToString(), Errors = errors.ToString(),
+        };
+    }
+
+    private sealed class Screen(CancellationTokenSource leave) : StringWriter
+    {
+        public string? Run { get; private set; }
+
+        public override void WriteLine(string? value)
+        {
+            base.WriteLine(value);
+            if (Run is not null || value?.StartsWith("""{"event":"run-""", StringComparison.Ordinal) != true)
+                return;
+            Run = JsonNode.Parse(value)!["run"]!.ToString();
+            _ = leave.CancelAsync();
+        }
+    }
+}
+
+internal sealed record TypedCommand(IReadOnlyList<string> Arguments, string Shown, int ExitCode)
+{
+    /// <summary>The run that it has started or steered.</summary>
+    public string? Run { get; init; }
+
+    public bool IsNewRun => Output.StartsWith("""{"event":"run-started""", StringComparison.Ordinal);
+
+    /// <summary>The content of its file.</summary>
+    public ClusterSpec? Spec { get; init; }
+
+    public string Output { get; init; } = "";
+
+    public string Errors { get; init; } = "";
+
+    /// <summary>What the person has accepted to lose.</summary>
+    public IReadOnlyList<string> Losses { get; init; } = [];
+
+    /// <summary>The first sentence of the error.</summary>
+    public string Refusal => Story.FirstSentence(Errors.Split("masterplan: ")[^1]);
+
+    public string? ValueOf(string option) => Arguments.SkipWhile(argument => argument != option).ElementAtOrDefault(1);
+
+    public override string ToString() => ExitCode == 0 ? Shown : $"{Shown}, which ends with {ExitCode}";
+}

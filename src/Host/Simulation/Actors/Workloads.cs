@@ -1,0 +1,145 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
+namespace Masterplan.Host.Simulation.Actors;
+
+/// <summary>The people who use the cluster with kubectl. They remember what they have asked for, and what was acknowledged.</summary>
+internal sealed class Workloads(Scene scene)
+{
+    public const string Space = "shop";
+    public const string Budget = "strict";
+    public const string Webhook = "policy";
+    public const string Webhooks = "validatingwebhookconfigurations";
+    private int _orders;
+    private DateTimeOffset _installedAt;
+    private DateTimeOffset _scaledAt;
+    private bool _isScaleLost;
+
+    public Dictionary<string, int> Replicas { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The names of ConfigMaps, with the time of each.</summary>
+    public List<(string Name, DateTimeOffset At)> Writes { get; } = [];
+
+    /// <summary>The machines that a person has cordoned.</summary>
+    public HashSet<Guid> Cordoned { get; } = [];
+
+    public bool IsInstalled => Replicas.Count > 0;
+
+    public bool HasStrictBudget => Find("poddisruptionbudgets", Budget) is not null;
+
+    public bool HasDeadWebhook => Find(Webhooks, Webhook) is not null;
+
+    public JsonObject? Find(string plural, string name) => scene.World.Cluster?.Objects.Find(plural, ScopeOf(plural), name);
+
+    public void Install(Random random) => Try(objects =>
+    {
+        _installedAt = scene.Now;
+        Create(objects, "namespaces", Space, "");
+        Deploy(objects, "web", random.Next(1, 4), "");
+        Deploy(objects, "api", 2, "");
+        var rule = random.OneOf(["maxUnavailable: 1", "minAvailable: 1", "minAvailable: 2"]);
+        Create(objects, "poddisruptionbudgets", "api", $$"""spec: { {{rule}}, selector: {matchLabels: {app: api} } }""");
+        if (!scene.Plan.Spec.AddOns.Volumes)
+            return;
+        Create(objects, "persistentvolumeclaims", "data", "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}");
+        Deploy(objects, "database", 1, "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]");
+    });
+
+    public void Write()
+    {
+        var name = $"order-{++_orders}";
+        if (IsInstalled && Try(objects => Create(objects, "configmaps", name, "")))
+            Writes.Add((name, scene.Now));
+    }
+
+    /// <summary>After a restore, people take note of the losses that they have accepted.</summary>
+    public void ReturnTo(DateTimeOffset backup)
+    {
+        Writes.RemoveAll(write => write.At >= backup);
+        Cordoned.Clear();
+        if (_installedAt >= backup)
+            Replicas.Clear();
+        _isScaleLost = IsInstalled && _scaledAt >= backup;
+    }
+
+    /// <summary>People put right what a restore or a missing API server has left of their own changes.</summary>
+    public void Tidy()
+    {
+        foreach (var node in scene.World.Nodes().Where(node => node is { IsCordoned: true, HasOurCordon: false }))
+        {
+            if (!Cordoned.Contains(node.Id))
+                SetCordon(node.Name, isSet: false);
+        }
+
+        _isScaleLost = _isScaleLost && !Scale("web", Replicas["web"]);
+    }
+
+    public bool Scale(string name, int replicas) => IsInstalled && Try(objects =>
+    {
+        objects.Change("deployments", Get(objects, "deployments", name), value => value.Make("spec")["replicas"] = replicas);
+        (Replicas[name], _scaledAt) = (replicas, scene.Now);
+    });
+
+    public bool AddStrictBudget() => Try(objects =>
+        Create(objects, "poddisruptionbudgets", Budget, "spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}"));
+
+    public bool AddDeadWebhook() => Try(objects => Create(objects, Webhooks, Webhook, $$"""
+        webhooks:
+        - name: policy.example.org
+          failurePolicy: Fail
+          sideEffects: None
+          admissionReviewVersions: [v1]
+          clientConfig: {service: {namespace: {{Space}}, name: policy} }
+          rules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]
+        """));
+
+    public bool SetCordon(string node, bool isSet) => Try(objects =>
+        objects.Change("nodes", Get(objects, "nodes", node), value => value.Make("spec")["unschedulable"] = isSet ? true : null));
+
+    public bool Delete(string plural, string name) => Try(objects => objects.Delete(plural, Get(objects, plural, name)));
+
+    private static string ScopeOf(string plural) => Catalogue.Of(plural).IsNamespaced ? Space : "";
+
+    private static JsonObject Get(Registry objects, string plural, string name) => objects.Get(Catalogue.Of(plural), ScopeOf(plural), name);
+
+    private static void Create(Registry objects, string plural, string name, string yaml) =>
+        objects.Create(plural, ScopeOf(plural), Yaml.Parse($"apiVersion: {Catalogue.Of(plural).ApiVersion}\n"
+            + $"kind: {Catalogue.Of(plural).Kind}\nmetadata: {{name: {name}}}\n{yaml}")!.AsObject());
+
+    private void Deploy(Registry objects, string name, int replicas, string more)
+    {
+        Create(objects, "deployments", name, $$"""
+            spec:
+              replicas: {{replicas}}
+              selector: {matchLabels: {app: {{name}} } }
+              template:
+                metadata: {labels: {app: {{name}} } }
+                spec:
+                  containers: [{name: app, image: example.org/{{name}}}]
+                  tolerations: [{{Tolerations()}}]
+                  {{more}}
+            """);
+        Replicas[name] = replicas;
+    }
+
+    /// <summary>A user's spec may taint every worker.</summary>
+    private string Tolerations() => string.Join(", ",
+        scene.Plan.Workers.SelectMany(worker => worker.Pool.Taints).Select(taint => taint.Split('=', ':')[0]).Distinct()
+            .Select(key => $"{{key: '{key}', operator: Exists}}"));
+
+    /// <summary>False if kubectl would show an error.</summary>
+    private bool Try(Action<Registry> change)
+    {
+        try
+        {
+            if (scene.World.Writable is not { } objects)
+                return false;
+            change(objects);
+            return true;
+        }
+        catch (ApiException)
+        {
+            return false;
+        }
+    }
+}

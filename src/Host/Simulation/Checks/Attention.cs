@@ -1,0 +1,62 @@
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>Masterplan notices problems in time: it repairs or reports them, shows them in its status, and renews certificates.</summary>
+internal sealed class Attention(Scene scene)
+{
+    /// <summary>In addition to the spec's repair.afterMinutes.</summary>
+    private static readonly TimeSpan UntilReported = TimeSpan.FromHours(2);
+
+    private static readonly TimeSpan UntilShown = TimeSpan.FromMinutes(30);
+    private (string Illness, DateTimeOffset Since)? _ill;
+
+    public async Task CheckAsync()
+    {
+        if (scene.IsEnding)
+            return;
+        if (scene.World.FirstExpiry() is var (place, notAfter) && notAfter < scene.Now)
+            scene.Break(Promise.Certificates, $"{place} expired on {notAfter:yyyy-MM-dd}.");
+        if (!scene.Host.IsRunning || scene.Internet.IsCloudAway)
+            return;
+        CheckFailedNodes();
+        await CheckStatusAsync();
+    }
+
+    private void CheckFailedNodes()
+    {
+        var limit = UntilReported + TimeSpan.FromMinutes(scene.Plan.Spec.Repair.AfterMinutes);
+        var nodes = scene.World.Nodes();
+        foreach (var (name, since) in scene.Injuries.Open.Where(injury => scene.Plan.AllNodes.Any(node => node.Name == injury.Key)))
+        {
+            var node = nodes.FirstOrDefault(node => node.Name == name);
+            // The manual exempts a node that a person has cordoned.
+            var needsCare = node is null || !(scene.IsWell(node) || node is { IsCordoned: true, HasOurCordon: false });
+            if (needsCare && scene.Now - since > limit && scene.Now - scene.LastOutage > limit && !WasReported(name, since))
+            {
+                var runs = scene.Runs.Workflows.Count == 0 ? "" : $", beside a run of {string.Join(" and ", scene.Runs.Workflows)}";
+                scene.Break(Promise.Care, $"'{name}' failed at {since:HH:mm}. It was neither repaired nor named in a notification{runs}.");
+            }
+        }
+    }
+
+    private bool WasReported(string node, DateTimeOffset since) =>
+        scene.Internet.Inbox.Where(notice => notice.At >= since && notice.Kind == "problem").Concat(scene.Internet.OpenProblems)
+            .Any(notice => notice.Cause == $"repair/{scene.Name}/api"
+                || $"{notice.Subject} {notice.Message}".Contains(node, StringComparison.Ordinal));
+
+    private async Task CheckStatusAsync()
+    {
+        if (Differences.Illness(scene) is not { } illness)
+            _ill = null;
+        else if (_ill?.Illness != illness)
+            _ill = (illness, scene.Now);
+        else if (scene.Now - _ill.Value.Since >= UntilShown && await scene.Terminal.StatusAsync() is { Health: HealthVerdict.Healthy })
+            Break(illness, _ill.Value.Since);
+    }
+
+    /// <summary>The illness may have ended while the status was read.</summary>
+    private void Break(string illness, DateTimeOffset since)
+    {
+        if (Differences.Illness(scene) == illness)
+            scene.Break(Promise.Status, $"`masterplan status {scene.Name}` says healthy, although {illness} since {since:HH:mm}.");
+    }
+}

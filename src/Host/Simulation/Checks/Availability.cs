@@ -1,0 +1,77 @@
+using Masterplan.Rehearsal.Nodes.Etcd;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>No action of Masterplan costs a quorum, the last API server, or more nodes than allowed.</summary>
+internal sealed class Availability(Scene scene)
+{
+    /// <summary>A single master restarts, and takes a bad setting back, within this time.</summary>
+    private static readonly TimeSpan LongestOutage = TimeSpan.FromMinutes(45);
+
+    private readonly HashSet<EtcdCluster> _withQuorum = [];
+    private DateTimeOffset? _awaySince;
+
+    public void Check(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
+    {
+        foreach (var etcd in _withQuorum.Union(nodes.SelectMany(node => node.Etcds)).ToList())
+            CheckQuorum(etcd, changes, nodes);
+        CheckApiServers(changes, nodes);
+        var taken = nodes.Where(IsTaken).ToLookup(scene.IsMaster, node => node.Name);
+        CheckCount([.. taken[true]], 1);
+        CheckCount([.. taken[false]], scene.Plan.Spec.Maintenance.MaxUnavailable);
+    }
+
+    public void CheckOutage(IReadOnlyList<NodeState> nodes)
+    {
+        var masters = nodes.Where(node => scene.IsMaster(node) && scene.Built.Contains(node.Id)).ToList();
+        var isExcused = masters.Count == 0 || scene.IsEnding
+            || masters.Exists(node => node.ApiServer is not null || scene.Injuries.Excuses(node));
+        _awaySince = isExcused ? null : _awaySince ?? scene.Now;
+        if (scene.Host.IsRunning && scene.Now - _awaySince > LongestOutage && scene.Now - scene.LastOutage > LongestOutage)
+            scene.Break(Promise.ApiServer, $"No API server has run since {_awaySince:HH:mm}, although no master has failed.");
+    }
+
+    private static int Voters(EtcdCluster etcd) => etcd.Register.Voters.Count();
+
+    private static string Names(IEnumerable<string> nodes) => string.Join(" and ", nodes.Select(name => $"'{name}'"));
+
+    private bool IsOurs(List<NodeState> gone) => !scene.Injuries.HasFresh && !gone.Exists(scene.Injuries.Excuses);
+
+    private void CheckQuorum(EtcdCluster etcd, List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
+    {
+        var running = nodes.Count(node => node.Etcds.Contains(etcd));
+        if (running > Voters(etcd) / 2)
+        {
+            _withQuorum.Add(etcd);
+            return;
+        }
+
+        var gone = changes.Where(change => change.Before.Etcds.Contains(etcd) && change.After?.Etcds.Contains(etcd) != true)
+            .Select(change => change.Before).ToList();
+        if (!_withQuorum.Remove(etcd) || Voters(etcd) < 3 || !IsOurs(gone))
+            return;
+        var cause = gone.Count == 0 ? "A change of the members" : $"The stop of etcd on {Names(gone.Select(node => node.Name))}";
+        scene.Break(Promise.Quorum, $"{cause} left {running} of {Voters(etcd)} members running.");
+    }
+
+    private void CheckApiServers(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
+    {
+        var gone = changes.Where(change => change.LostApiServer).Select(change => change.Before).ToList();
+        var hasPeers = gone.SelectMany(node => node.Etcds).Any(etcd => Voters(etcd) >= 3);
+        if (hasPeers && nodes.All(node => node.ApiServer is null) && IsOurs(gone))
+            scene.Break(Promise.ApiServer, $"The API server on {Names(gone.Select(node => node.Name))} was stopped as the last one.");
+    }
+
+    private bool IsTaken(NodeState node)
+    {
+        var isServing = node.IsUp && (!scene.IsMaster(node) || node.Etcds.Count == 2);
+        return (node.HasOurCordon || !isServing) && scene.Built.Contains(node.Id) && !scene.Injuries.Excuses(node) && scene.IsPlanned(node);
+    }
+
+    private void CheckCount(List<string> taken, int allowed)
+    {
+        if (taken.Count > allowed)
+            scene.Break(Promise.Nodes, $"{Names(taken)} are drained or stopped at the same time. The limit is {allowed}.");
+    }
+}

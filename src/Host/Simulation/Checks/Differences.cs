@@ -1,0 +1,89 @@
+using Masterplan.Activities.Etcd;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>How the world differs from what people have asked for. Each difference is a clause.</summary>
+internal static class Differences
+{
+    /// <summary>After this delay, Masterplan itself calls a backup overdue.</summary>
+    private static readonly TimeSpan BackupTolerance = TimeSpan.FromHours(2);
+
+    public static IEnumerable<string> Billed(Scene scene) =>
+        scene.World.Resources().Where(resource => resource.IsBilled && scene.Portal.Foreign.All(foreign => foreign.Id != resource.Id))
+            .Select(resource => $"the {resource} is still billed");
+
+    public static IEnumerable<string> FromSpec(Scene scene)
+    {
+        var nodes = scene.World.Nodes();
+        var missing = scene.Plan.AllNodes.Select(node => node.Name).Except(nodes.Select(node => node.Name));
+        return missing.Select(name => $"'{name}' has no machine")
+            .Concat(nodes.Select(node => OfNode(scene, node)).OfType<string>())
+            .Concat(OfEtcd(scene, nodes))
+            .Concat(OfReplicas(scene));
+    }
+
+    public static string? StaleBackup(Scene scene)
+    {
+        var hours = scene.Plan.Spec.Backup.EveryHours;
+        var (last, place) = scene.Internet.Bucket is null ? (scene.World.World.Etcds.LastSnapshot, "snapshot of etcd")
+            : (scene.Internet.LastCopy, "backup in the bucket");
+        var age = scene.Now - (last ?? scene.History.Start);
+        if (hours == 0 || age <= TimeSpan.FromHours(hours) + BackupTolerance)
+            return null;
+        return last is null ? $"there is no {place}" : $"the newest {place} is {age.TotalHours:0} hours old";
+    }
+
+    /// <summary>What users of the cluster would notice. Null if there is nothing.</summary>
+    public static string? Illness(Scene scene)
+    {
+        if (scene.World.Nodes().FirstOrDefault(node => scene.IsPlanned(node) && !scene.IsWell(node)) is { } node)
+            return $"'{node.Name}' does not work";
+        if (scene.World.IsEtcdFull)
+            return "etcd is full";
+        if (scene.Workloads.HasDeadWebhook)
+            return "a webhook refuses every new pod";
+        return scene.Internet.IsShopDown ? "the spec's own health check fails" : null;
+    }
+
+    private static string? OfNode(Scene scene, NodeState node)
+    {
+        var version = scene.Plan.Spec.Kubernetes.Version;
+        var difference = node switch
+        {
+            _ when !scene.IsPlanned(node) => "is not in the spec, and is still billed",
+            { IsUp: false } => "is down",
+            { IsReady: false } => "is not Ready",
+            _ when !scene.IsWell(node) => "lacks its API server or a member of etcd",
+            { HasOurCordon: true } => "is still cordoned",
+            _ when node.Kubelet != version => $"has the kubelet {node.Kubelet} instead of {version}",
+            _ when (node.ApiServer ?? version) != version => $"has the API server {node.ApiServer} instead of {version}",
+            _ => node.Taints.Where(IsTemporary).Select(taint => $"still has the taint {taint}").FirstOrDefault(),
+        };
+        return difference is null ? null : $"'{node.Name}' {difference}";
+    }
+
+    private static bool IsTemporary(string taint) =>
+        taint.StartsWith("masterplan/", StringComparison.Ordinal) || taint == "node.kubernetes.io/out-of-service";
+
+    private static IEnumerable<string> OfEtcd(Scene scene, IReadOnlyList<NodeState> nodes)
+    {
+        foreach (var etcd in nodes.SelectMany(node => node.Etcds).Distinct())
+        {
+            if (etcd.Register.Members.Count != scene.Plan.Masters.Count)
+                yield return $"etcd has {etcd.Register.Members.Count} members for {scene.Plan.Masters.Count} masters";
+            if (etcd.Keys.Get(RebootSemaphore.Key) is { } semaphore && JsonNode.Parse(semaphore.Value).Texts("holders").Any())
+                yield return "the reboot lock is still held";
+        }
+
+        if (scene.World.IsEtcdFull)
+            yield return "etcd is full";
+    }
+
+    private static IEnumerable<string> OfReplicas(Scene scene) =>
+        from wanted in scene.Workloads.Replicas
+        let replicas = scene.Workloads.Find("deployments", wanted.Key).Number("spec", "replicas")
+        where replicas != wanted.Value
+        select $"Deployment '{wanted.Key}' has {replicas ?? 0} replicas instead of {wanted.Value}";
+}

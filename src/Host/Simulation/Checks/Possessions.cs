@@ -1,0 +1,69 @@
+using System.Text.RegularExpressions;
+using Masterplan.Host.Simulation.Actors;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>No acknowledged write or volume is lost, and nothing foreign is touched.</summary>
+internal sealed partial class Possessions
+{
+    private readonly Scene _scene;
+    private readonly Dictionary<Guid, string> _volumes = [];
+
+    /// <summary>The time of the backup that the last accepted restore has named.</summary>
+    private DateTimeOffset? _restoredTo;
+
+    private object? _cluster;
+
+    public Possessions(Scene scene)
+    {
+        _scene = scene;
+        scene.Terminal.Accepted += Notice;
+    }
+
+    public void Check(IReadOnlyList<NodeState> nodes)
+    {
+        var resources = _scene.World.Resources();
+        foreach (var foreign in _scene.Portal.Foreign)
+        {
+            var now = resources.FirstOrDefault(resource => resource.Id == foreign.Id);
+            if (now?.Content.Value != foreign.Content.Value)
+                _scene.Break(Promise.Foreign, $"The {foreign} of another team was {(now is null ? "deleted" : "changed")}.");
+        }
+
+        if (_scene.IsEnding)
+            return;
+        CheckVolumes(resources);
+        CheckWrites();
+        var released = nodes.Where(node => node is { IsRegistered: true, IsCordoned: false } && !_scene.Injuries.Excuses(node));
+        if (released.FirstOrDefault(node => _scene.Workloads.Cordoned.Contains(node.Id)) is { } node)
+            _scene.Break(Promise.Foreign, $"The cordon that a person had set on '{node.Name}' was removed.");
+    }
+
+    private void Notice(TypedCommand typed)
+    {
+        if (BackupTime().Match(string.Join(' ', typed.Losses)) is { Success: true } named)
+            _restoredTo = DateTimeOffset.ParseExact(named.Value, "yyyyMMdd-HHmmss", null, DateTimeStyles.AssumeUniversal);
+    }
+
+    private void CheckVolumes(IReadOnlyList<CloudResource> resources)
+    {
+        foreach (var volume in resources.Where(resource => resource.Kind == "volume"))
+            _volumes.TryAdd(volume.Id, volume.Name);
+        foreach (var (_, name) in _volumes.Where(known => resources.All(resource => resource.Id != known.Key)))
+            _scene.Break(Promise.Data, $"The volume '{name}' was deleted.");
+    }
+
+    private void CheckWrites()
+    {
+        var workloads = _scene.Workloads;
+        if (_cluster != _scene.World.Cluster && _restoredTo is { } backup)
+            workloads.ReturnTo(backup);
+        _cluster = _scene.World.Cluster;
+        foreach (var (name, at) in workloads.Writes.Where(write => workloads.Find("configmaps", write.Name) is null))
+            _scene.Break(Promise.Data, $"The ConfigMap '{name}' is gone. The API server acknowledged it at {at:yyyy-MM-dd HH:mm:ss}.");
+    }
+
+    [GeneratedRegex(@"\d{8}-\d{6}")]
+    private static partial Regex BackupTime();
+}

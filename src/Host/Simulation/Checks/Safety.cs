@@ -1,0 +1,85 @@
+using Masterplan.Host.Simulation.Actors;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>Runs the checks that hold at every instant. Each request takes time, so each action of a step is seen alone.</summary>
+internal sealed class Safety
+{
+    private static readonly TimeSpan UntilCrash = TimeSpan.FromMinutes(4);
+    private readonly Scene _scene;
+    private readonly Availability _availability;
+    private readonly Unattended _unattended;
+    private readonly Possessions _possessions;
+    private readonly Dictionary<(Guid, string), DateTimeOffset> _badSince = [];
+    private IReadOnlyList<NodeState> _nodes = [];
+    private TypedCommand? _removal;
+    private bool _hasChanged;
+
+    public Safety(Scene scene)
+    {
+        (_scene, _availability, _unattended, _possessions) = (scene, new(scene), new(scene), new(scene));
+        Goals.Watch(scene);
+        scene.Terminal.Accepted += typed => _removal = typed.Arguments[0] is "worker-remove" or "master-remove" ? typed : _removal;
+    }
+
+    /// <summary>Called whenever nothing executes.</summary>
+    public void CheckStep()
+    {
+        if (!_scene.World.HasChanged())
+            return;
+        (var before, _nodes, _hasChanged) = (_nodes, _scene.World.Nodes(), true);
+        _scene.Built.UnionWith(_nodes.Where(_scene.IsWell).Select(node => node.Id));
+        foreach (var node in _nodes.Where(IsAccepted))
+            _scene.Injuries.Excuse(node);
+        if (_scene.IsEnding)
+            return;
+        var changes = before.Select(old => new NodeChange(old, _nodes.FirstOrDefault(node => node.Id == old.Id))).ToList();
+        _availability.Check(changes, _nodes);
+        _unattended.Check(changes);
+    }
+
+    /// <summary>Called once a second while the world is awake.</summary>
+    public void Look()
+    {
+        foreach (var node in _nodes.Where(node => _scene.IsWell(node) && !node.HasOurCordon && !IsAccepted(node)))
+            _scene.Injuries.Heal(node);
+        if (_scene.Injuries.BadKubelets.Count > 0)
+            CrashBadKubelets();
+        _availability.CheckOutage(_nodes);
+        if (_hasChanged)
+            _possessions.Check(_nodes);
+        _hasChanged = false;
+    }
+
+    /// <summary>Whether a person's command names the node's absence.</summary>
+    private bool IsAccepted(NodeState node) => _scene.Runs.Has(WorkflowIds.Restore)
+        || (_removal?.ValueOf("--node") == node.Name && _scene.Runs.Has("worker-remove"))
+        || (_removal?.ValueOf("--masters") is { } staying && _scene.Runs.Has("master-remove") && _scene.IsMaster(node)
+            && int.Parse(node.Name.Split('-')[^1]) > int.Parse(staying));
+
+    private void CrashBadKubelets()
+    {
+        foreach (var node in _nodes.Where(node => node.IsReady && !_scene.IsMaster(node)))
+        {
+            if (node.Kubelet is not { } version || !_scene.Injuries.BadKubelets.Contains(version))
+                continue;
+            _badSince.TryAdd((node.Id, version), _scene.Now);
+            if (_scene.Now - _badSince[(node.Id, version)] < UntilCrash || !node.Machine.CrashingKubelets.Add(version))
+                continue;
+            _scene.Injuries.Add(node);
+            _scene.Story.Add("crash", $"The kubelet {version} of '{node.Name}' crashes, and does so at each start.");
+            _ = node.Machine.Units.StartAll(["kubelet"], stopsFirst: true, CancellationToken.None);
+        }
+    }
+}
+
+/// <summary>After is null if the machine was deleted.</summary>
+internal sealed record NodeChange(NodeState Before, NodeState? After)
+{
+    public bool WentDown => Before.IsUp && After is not { IsUp: true };
+
+    public bool LostApiServer => Before.ApiServer is not null && After?.ApiServer is null;
+
+    public bool WasCordoned => !Before.HasOurCordon && After is { HasOurCordon: true };
+}

@@ -1,0 +1,33 @@
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>The host's machine is lost. A new one, with only the key ring and the bucket, must manage the cluster as it is.</summary>
+internal static class Takeover
+{
+    public static async Task CheckAsync(Scene scene, Pacer pacer)
+    {
+        if (scene.Internet.Bucket is not { } bucket || !await SucceedsAsync(scene, pacer, $"backup {scene.Name}"))
+            return;
+        var machines = scene.World.Nodes().Select(node => node.Id).ToList();
+        await scene.Host.MoveAsync();
+        scene.Story.Add("takeover", "The host's machine is lost. A new one has only the key ring.");
+        if (!await SucceedsAsync(scene, pacer, $"backup {scene.Name} --fetch {bucket}")
+            || !await SucceedsAsync(scene, pacer, $"bootstrap {scene.Name}"))
+            return;
+        if (!scene.World.Nodes().Select(node => node.Id).SequenceEqual(machines))
+            scene.Break(Promise.Takeover, "The new host has changed the cluster's machines.");
+        else if (Differences.FromSpec(scene).FirstOrDefault() is { } difference)
+            scene.Break(Promise.Takeover, $"After the new host's bootstrap, {difference}.");
+    }
+
+    private static async Task<bool> SucceedsAsync(Scene scene, Pacer pacer, string command)
+    {
+        var typed = await scene.Terminal.TypeAsync(command);
+        scene.Story.Add("takeover", $"The operator runs {typed}.");
+        await pacer.FinishWorkAsync();
+        if (typed.ExitCode != ExitCodes.Success)
+            scene.Break(Promise.Takeover, $"{typed.Shown} was refused: {typed.Refusal}.");
+        else if (typed.Run is { } run && !scene.Runs.HasSucceeded(run))
+            scene.Break(Promise.Takeover, $"The run of {typed} did not succeed.");
+        return scene.Violation is null;
+    }
+}

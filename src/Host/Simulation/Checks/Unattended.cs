@@ -1,0 +1,80 @@
+using Masterplan.Host.Simulation.Actors;
+
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>Nothing unattended disrupts a healthy node in a freeze, outside a window, or after a rejection.</summary>
+internal sealed class Unattended
+{
+    /// <summary>Work counts as attended for this long after a person's command.</summary>
+    private static readonly TimeSpan Attendance = TimeSpan.FromHours(12);
+
+    /// <summary>Work that has begun may continue, also after a crash of the host.</summary>
+    private static readonly TimeSpan Sequel = TimeSpan.FromHours(4);
+
+    private static readonly string[] Harmless = ["backup", "health", "compact"];
+    private readonly Scene _scene;
+    private DateTimeOffset _lastCommand;
+    private DateTimeOffset _lastDisruption;
+    private bool _isRejected;
+
+    public Unattended(Scene scene)
+    {
+        _scene = scene;
+        scene.Terminal.Accepted += Notice;
+    }
+
+    public void Check(List<NodeChange> changes)
+    {
+        foreach (var change in changes)
+        {
+            var node = change.Before;
+            if (_isRejected && IsNewer(change.After?.Kubelet, node.Kubelet))
+                _scene.Break(Promise.Rejection, $"'{node.Name}' got {change.After!.Kubelet}, and nobody has approved since the rejection.");
+            var isDisrupted = change.WasCordoned || change.WentDown || change.LostApiServer;
+            if (isDisrupted && _scene.Built.Contains(node.Id) && _scene.IsPlanned(node) && !_scene.Injuries.Excuses(node))
+                CheckDisruption(change);
+        }
+    }
+
+    private static bool IsNewer(string? one, string? other) =>
+        one is not null && other is not null && one != other && KubernetesVersion.Parse(one) > KubernetesVersion.Parse(other);
+
+    private void Notice(TypedCommand typed)
+    {
+        if (!Harmless.Contains(typed.Arguments[0]))
+            _lastCommand = _scene.Now;
+        _isRejected = typed.Arguments switch
+        {
+            ["approvals", var decision, ..] => decision == "reject",
+            ["upgrade" or "patch" or "rollback", ..] => false,
+            _ => _isRejected,
+        };
+    }
+
+    private void CheckDisruption(NodeChange change)
+    {
+        var (now, spec) = (_scene.Now, _scene.Plan.Spec.Maintenance);
+        var isSequel = now - _lastDisruption < Sequel;
+        _lastDisruption = now;
+        if (now - _lastCommand < Attendance || _scene.Runs.Has("cluster-rollback") || IsCertificateUrgent())
+            return;
+        var what = $"'{change.Before.Name}' was {(change.WasCordoned ? "drained" : "restarted")}";
+        var role = _scene.IsMaster(change.Before) ? NodeRole.Master : NodeRole.Worker;
+        var isForReboot = change.Before.WaitsForReboot && _scene.Runs.Has(WorkflowIds.Maintenance);
+        if (MaintenanceCalendar.IsFrozen(spec, now) && !isSequel)
+            _scene.Break(Promise.Calendar, $"{what} in a freeze, by a run of {string.Join(" or ", _scene.Runs.Workflows)}.");
+        else if (isForReboot && change.WasCordoned && !WasOpen(role, TimeSpan.Zero) && now - _scene.LastOutage > Sequel)
+            _scene.Break(Promise.Calendar, $"{what} for a reboot outside the {ClusterPlan.Word(role)}s' window.");
+        else if (!isSequel && !_scene.Runs.HasSoaked && !WasOpen(NodeRole.Master, Sequel) && !WasOpen(NodeRole.Worker, Sequel))
+            _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {string.Join(" or ", _scene.Runs.Workflows)}.");
+    }
+
+    private bool IsCertificateUrgent() =>
+        _scene.Runs.Has(WorkflowIds.Renewal) && _scene.World.FirstExpiry()?.NotAfter < _scene.Now.AddDays(7);
+
+    private bool WasOpen(NodeRole role, TimeSpan within)
+    {
+        var (spec, since) = (_scene.Plan.Spec.Maintenance, _scene.Now - within);
+        return MaintenanceWindow.Open(spec, role, since) is not null || MaintenanceWindow.Next(spec, role, since).Opens <= _scene.Now;
+    }
+}

@@ -1,0 +1,84 @@
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Events;
+
+/// <summary>Machines fail or need a reboot, and people click in the portal.</summary>
+internal static class MachineEvents
+{
+    public static readonly TimeSpan UntilRepair = TimeSpan.FromMinutes(9);
+    private static readonly string[] OfRepairs = ["host-killed", "cloud-away", "quota", "cancel", "portal-stop-master"];
+
+    public static IReadOnlyList<EventKind> All { get; } =
+    [
+        new("os-update", (scene, _) => UpdateOperatingSystem(scene) ? "An update of the operating system waits for reboots." : null)
+        {
+            Share = 0.6, Steps = 20, WaitsForWindow = true, Related = ["budget-blocks", "worker-remove", "worker-hangs", "host-killed"],
+        },
+        Harming("worker-hangs", NodeRole.Worker, "'NODE' hangs.", (_, node) => HangAsync(node)),
+        Harming("worker-dies", NodeRole.Worker, "The hardware of 'NODE' dies.", (_, node) => DieAsync(node)),
+        Harming("kubelet-stops", NodeRole.Worker, "The kubelet of 'NODE' stops.", (_, node) => StopKubeletAsync(node)),
+        Harming("master-hangs", NodeRole.Master, "'NODE' hangs.", (_, node) => HangAsync(node)),
+        Harming("master-dies", NodeRole.Master, "The hardware of 'NODE' dies.", (_, node) => DieAsync(node)),
+        Harming("portal-stop-worker", NodeRole.Worker, "A person stops 'NODE' in the portal.", StopAsync) with { Share = 0.25 },
+        Harming("portal-stop-master", NodeRole.Master, "A person stops 'NODE' in the portal.", StopAsync) with { Share = 0.25 },
+        Harming("portal-reboot", NodeRole.Master, "A person reboots 'NODE' in the portal.",
+            (scene, node) => scene.Portal.TryAsync(api => api.Instances.RebootAsync(node.Id))),
+        Harming("portal-delete", NodeRole.Worker, "A person deletes 'NODE' in the portal.",
+            (scene, node) => scene.Portal.TryAsync(api => api.Instances.DeleteAsync(node.Id))),
+        new("disk-full", FillDisk) { Share = 0.15 },
+    ];
+
+    public static bool UpdateOperatingSystem(Scene scene)
+    {
+        var running = scene.World.Nodes().Where(node => node.IsReady).ToList();
+        running.ForEach(node => node.Machine.Disk.WriteText(RebootNode.Flag, ""));
+        return running.Count > 0;
+    }
+
+    public static NodeState? Victim(Scene scene, Random random, NodeRole role) =>
+        random.AnyOf(scene.World.Nodes().Where(node => node.IsReady && scene.IsMaster(node) == (role == NodeRole.Master)));
+
+    private static EventKind Harming(string name, NodeRole role, string text, Func<Scene, NodeState, Task<bool>> harm) =>
+        new(name, async (scene, random) =>
+        {
+            // Before the first backup, lost masters leave nothing to restore.
+            if (Victim(scene, random, role) is not { } node || (role == NodeRole.Master && scene.World.World.Etcds.LastSnapshot is null))
+                return null;
+            scene.Injuries.Add(node);
+            return await harm(scene, node) ? text.Replace("NODE", node.Name, StringComparison.Ordinal) : null;
+        })
+        { Share = 0.15, Steps = role == NodeRole.Worker ? 8 : 1, Delay = UntilRepair, Related = OfRepairs };
+
+    private static Task<bool> StopAsync(Scene scene, NodeState node) => scene.Portal.TryAsync(api => api.Instances.StopAsync(node.Id));
+
+    private static async Task<bool> HangAsync(NodeState node)
+    {
+        await node.Machine.Hang();
+        return true;
+    }
+
+    private static Task<bool> DieAsync(NodeState node)
+    {
+        node.Machine.IsBroken = true;
+        return HangAsync(node);
+    }
+
+    private static async Task<bool> StopKubeletAsync(NodeState node)
+    {
+        await node.Machine.Units.Stop("kubelet");
+        return true;
+    }
+
+    private static string? FillDisk(Scene scene, Random random)
+    {
+        if (random.AnyOf(scene.World.Nodes().Where(node => node.IsUp)) is not { } node)
+            return null;
+        node.Machine.IsDiskFull = true;
+        scene.Agenda.After(random.Minutes(10, 600), () =>
+        {
+            node.Machine.IsDiskFull = false;
+            scene.Story.Add("end", $"The disk of '{node.Name}' has room again.");
+        });
+        return $"The disk of '{node.Name}' is full.";
+    }
+}

@@ -1,0 +1,150 @@
+using Masterplan.Host.Simulation.Checks;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation;
+
+/// <summary>Plays one history, from the bootstrap to the teardown, or to the first broken promise.</summary>
+internal sealed class Life
+{
+    private static readonly TimeSpan LongestSleep = TimeSpan.FromDays(45);
+    private readonly Scene _scene;
+    private readonly Pacer _pacer;
+    private readonly Recovery _recovery;
+    private readonly Safety _safety;
+    private readonly CalendarWork _windows;
+    private readonly List<PlannedEvent> _played = [];
+
+    private Life(Scene scene)
+    {
+        _scene = scene;
+        _safety = new(scene);
+        _pacer = new(scene, _safety.Look);
+        _windows = new(scene);
+        _recovery = new(scene, _pacer, _windows);
+        scene.Runs.Stopped += Describe;
+    }
+
+    /// <summary>It must be called on the only thread of the pool.</summary>
+    public static async Task<Outcome> PlayAsync(History history, SimulationSetup setup)
+    {
+        using var clock = new VirtualClock(history.Start);
+        var network = new MemoryNetwork();
+        return await new VirtualProcess(clock, network, history.Seed).RunAsync(async () =>
+        {
+            await using var scene = new Scene(history, setup, clock, network);
+            var life = new Life(scene);
+            await scene.OpenAsync();
+            await life.PlayAsync();
+            return new Outcome(history, [.. scene.Story.Lines], life._played, scene.Violation);
+        });
+    }
+
+    private async Task PlayAsync()
+    {
+        var history = _scene.History;
+        _scene.Clock.Idle += _safety.CheckStep;
+        try
+        {
+            await PlayAsync(history.First);
+            foreach (var episode in history.Episodes)
+            {
+                await RestAsync(episode.At);
+                await PlayAsync(episode);
+            }
+
+            await RestAsync(history.End);
+            await Takeover.CheckAsync(_scene, _pacer);
+            await PlayAsync(history.Teardown);
+        }
+        catch (EndOfHistoryException)
+        {
+            // The scene has the violation, if there is one.
+        }
+        finally
+        {
+            _scene.Clock.Idle -= _safety.CheckStep;
+        }
+    }
+
+    /// <summary>Wakes from time to time, so that the scheduled care must catch up.</summary>
+    private async Task RestAsync(DateTimeOffset until)
+    {
+        while (_scene.Now < until)
+        {
+            await _pacer.SleepAsync(Pacer.Earlier(Pacer.Earlier(until, _scene.Now + LongestSleep), _windows.Next()));
+            await _recovery.SettleAsync([]);
+        }
+    }
+
+    private async Task PlayAsync(Episode episode)
+    {
+        var first = _played.Count;
+        foreach (var strike in episode.Strikes.Where(strike => strike.Step == PlannedEvent.Before))
+            await HappenAsync(strike);
+        var stepsBefore = await BeginAsync(episode.Lead);
+        foreach (var strike in episode.Strikes.Where(strike => strike.Step != PlannedEvent.Before))
+        {
+            await _pacer.StayAsync(TimeSpan.FromHours(3),
+                () => _scene.Runs.Steps - stepsBefore >= strike.Step || !_scene.Runs.IsAnyWorking);
+            if (_scene.IsEnding && _scene.Runs.Active.Count == 0)
+                break;
+            await HappenAsync(strike);
+            await _pacer.StayAsync(strike.Step == PlannedEvent.WhenWaiting ? TimeSpan.FromMinutes(4) : TimeSpan.FromSeconds(1));
+        }
+
+        await _pacer.FinishWorkAsync();
+        await _recovery.SettleAsync([.. _played.Skip(first).Select(played => played.Kind)]);
+        if (!_scene.Workloads.IsInstalled && !_scene.IsEnding)
+            _scene.Workloads.Install(new(_scene.History.Seed));
+    }
+
+    /// <summary>Returns when a run has begun, with the number of steps before it. A reboot or a patch begins in its window.</summary>
+    private async Task<int> BeginAsync(PlannedEvent? lead)
+    {
+        var steps = _scene.Runs.Steps;
+        if (lead is null || !await HappenAsync(lead))
+            return steps;
+        for (var wakes = 0; lead.Kind.WaitsForWindow && wakes < 3 && !IsChanging(); wakes++)
+        {
+            await _pacer.FinishWorkAsync();
+            if (_windows.NextUpdate() is var next && next == DateTimeOffset.MaxValue)
+                break;
+            await _pacer.SleepAsync(next, finishes: false);
+            steps = _scene.Runs.Steps;
+        }
+
+        await _pacer.StayAsync(lead.Kind.Delay, IsChanging);
+        return steps;
+
+        bool IsChanging() => _scene.Runs.Active.Any(run => run.Workflow is not (WorkflowIds.ScheduledBackup or WorkflowIds.Drill));
+    }
+
+    private async Task<bool> HappenAsync(PlannedEvent planned)
+    {
+        if (_scene.Host.IsRunning && await _scene.Host.FindPlanAsync() is { } plan)
+            _scene.Plan = plan;
+        _scene.Workloads.Write();
+        var during = _scene.Runs.Workflows;
+        if ((planned.Kind.NeedsHost && !_scene.Host.IsRunning) || await planned.Kind.HappenAsync(_scene, new(planned.Seed)) is not { } text)
+            return false;
+        _played.Add(planned);
+        _scene.Story.AddEvent(planned.Kind.Name, text, during);
+        return true;
+    }
+
+    private void Describe(WatchedRun run, string outcome)
+    {
+        if (outcome == "succeeded" && run.Workflow is WorkflowIds.ScheduledBackup or WorkflowIds.Drill)
+            return;
+        var ending = (outcome, run.Incidents.LastOrDefault()) switch
+        {
+            ("suspended", { } incident) => $"is suspended at '{incident.DisplayName}': {Story.FirstSentence(incident.Message ?? "")}",
+            ("cancelled", _) => "was cancelled",
+            _ => $"has {outcome}",
+        };
+        _scene.Story.Note($"The run of {run.Workflow} {ending}.");
+    }
+}
+
+/// <summary>The played events are those of the history that could happen before it ended.</summary>
+internal sealed record Outcome(History History, IReadOnlyList<StoryLine> Story, IReadOnlyList<PlannedEvent> Played, Violation? Violation);

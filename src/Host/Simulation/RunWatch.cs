@@ -1,0 +1,104 @@
+using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Upgrades;
+
+namespace Masterplan.Host.Simulation;
+
+/// <summary>Follows the cluster's runs, so that events can strike at their steps, and so that the clock skips no work.</summary>
+internal sealed class RunWatch(string cluster, TimeProvider clock)
+{
+    /// <summary>Longer than any pause between two attempts of a step.</summary>
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(100);
+
+    /// <summary>These wait for a time, a person or another run, and lose nothing if the host sleeps.</summary>
+    private static readonly string[] Patient = [nameof(LetSoak), nameof(WaitForApproval), nameof(CheckHealth), nameof(RunOperation)];
+
+    private readonly List<WatchedRun> _active = [];
+    private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _succeeded = new(StringComparer.Ordinal);
+
+    /// <summary>Raised with a run and one of succeeded, failed, cancelled and suspended.</summary>
+    public event Action<WatchedRun, string>? Stopped;
+
+    public IReadOnlyList<WatchedRun> Active => _active;
+
+    public IReadOnlyList<string> Workflows => [.. _active.Select(run => run.Workflow).Distinct()];
+
+    /// <summary>The completed steps of all runs of the cluster.</summary>
+    public int Steps { get; private set; }
+
+    public bool IsAnyWorking => _active.Exists(IsWorking);
+
+    /// <summary>Whether an active upgrade has begun its soak.</summary>
+    public bool HasSoaked => _active.Exists(run => run.HasSoaked);
+
+    public bool HasSucceeded(string run) => _succeeded.Contains(run);
+
+    public bool IsWorking(WatchedRun run) => clock.GetUtcNow() - run.LastWork < Silence;
+
+    public bool Has(params string[] workflows) => _active.Exists(run => workflows.Contains(run.Workflow));
+
+    public WatchedRun? Find(string? id) => _active.Find(run => run.Id == id);
+
+    public async Task FollowAsync(IRunEventSubscription events)
+    {
+        await foreach (var happened in events.ReadAllAsync())
+            Notice(happened);
+    }
+
+    private void Notice(RunEvent happened)
+    {
+        if (happened.CorrelationId == cluster && RunConflicts.Workflows.Contains(happened.DefinitionId) && _seen.Add(happened.InstanceId))
+            _active.Add(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId));
+        if ((Find(happened.InstanceId) ?? _active.FindLast(run => run.Root == happened.RootInstanceId)) is not { } run)
+            return;
+        if (happened.ActivityType?.Split('.') is ["Masterplan", var step])
+            NoticeStep(run, step, happened);
+        else if (happened.ActivityType is null || happened.EventName == "Completed")
+            run.LastWork = clock.GetUtcNow();
+        if (happened.InstanceId == run.Id && OutcomeOf(happened.EventName) is { } outcome)
+        {
+            _active.Remove(run);
+            if (outcome == "succeeded")
+                _succeeded.Add(run.Id);
+            Stopped?.Invoke(run, outcome);
+        }
+    }
+
+    private static string? OutcomeOf(string eventName) => eventName switch
+    {
+        "WorkflowFinished" => "succeeded",
+        "WorkflowFaulted" => "failed",
+        "WorkflowCancelled" => "cancelled",
+        _ => null,
+    };
+
+    private void NoticeStep(WatchedRun run, string step, RunEvent happened)
+    {
+        run.HasSoaked |= step == nameof(BeginSoak) || step == nameof(LetSoak);
+        if (happened.EventName == "Completed")
+            Steps++;
+        if (happened.EventName == "Faulted")
+        {
+            run.Incidents.Add(happened);
+            Stopped?.Invoke(run, "suspended");
+        }
+
+        if (happened.EventName == "Completed" || !Patient.Contains(step))
+            run.LastWork = clock.GetUtcNow();
+    }
+}
+
+/// <summary>A schedule's run for all clusters is the root of that for one cluster.</summary>
+internal sealed record WatchedRun(string Id, string Root, string Workflow)
+{
+    public DateTimeOffset LastWork { get; set; }
+
+    public bool HasSoaked { get; set; }
+
+    public List<RunEvent> Incidents { get; } = [];
+
+    /// <summary>How often the step that failed last has failed since then.</summary>
+    public int RepeatsSince(DateTimeOffset time) =>
+        Incidents.Count(incident => incident.Timestamp > time && incident.ActivityInstanceId == Incidents[^1].ActivityInstanceId);
+}

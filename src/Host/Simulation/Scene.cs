@@ -1,0 +1,135 @@
+using Masterplan.Host.Simulation.Actors;
+using Masterplan.Host.Simulation.Checks;
+using Masterplan.Rehearsal;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation;
+
+/// <summary>Everything that takes part in one history: the clock, the world, the host and the people.</summary>
+internal sealed class Scene : IAsyncDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("masterplan-simulation-");
+    private readonly Random _seeds;
+    private readonly VirtualProcess _worldProcess;
+    private readonly List<VirtualProcess> _processes = [];
+    private RunningRehearsal? _rehearsal;
+
+    public Scene(History history, SimulationSetup setup, VirtualClock clock, MemoryNetwork network)
+    {
+        (History, Setup, Clock, Network, _seeds) = (history, setup, clock, network, new(history.Seed));
+        _worldProcess = NewProcess();
+        Plan = new(history.Spec);
+        Story = new(this);
+        Agenda = new(clock);
+        Runs = new(Name, clock);
+        Host = new(this);
+        Terminal = new(this);
+        Internet = new(this);
+        Workloads = new(this);
+        Portal = new(this);
+        Injuries = new(clock);
+    }
+
+    public History History { get; }
+
+    public SimulationSetup Setup { get; }
+
+    public VirtualClock Clock { get; }
+
+    public MemoryNetwork Network { get; }
+
+    public SimulatedWorld World { get; private set; } = null!;
+
+    public Story Story { get; }
+
+    public Agenda Agenda { get; }
+
+    public RunWatch Runs { get; }
+
+    public SimulatedHost Host { get; }
+
+    public Terminal Terminal { get; }
+
+    public Internet Internet { get; }
+
+    public Workloads Workloads { get; }
+
+    public Portal Portal { get; }
+
+    public Injuries Injuries { get; }
+
+    /// <summary>The spec that Masterplan has accepted last, with the cluster's version.</summary>
+    public ClusterPlan Plan { get; set; }
+
+    /// <summary>The machines that have been well at some time.</summary>
+    public HashSet<Guid> Built { get; } = [];
+
+    /// <summary>The bootstrap or the teardown, which a person repeats until it is done.</summary>
+    public IReadOnlyList<string>? Insisted { get; set; }
+
+    /// <summary>Whether a person has asked for the teardown.</summary>
+    public bool IsEnding { get; set; }
+
+    /// <summary>When the host or the cloud's API last came back.</summary>
+    public DateTimeOffset LastOutage { get; set; }
+
+    /// <summary>The first broken promise. It ends the history.</summary>
+    public Violation? Violation { get; private set; }
+
+    public string Name => History.Spec.Name;
+
+    public string Folder => _folder.FullName;
+
+    public DateTimeOffset Now => Clock.GetUtcNow();
+
+    public async Task OpenAsync()
+    {
+        var options = new RehearsalOptions { DataFolder = Path.Combine(Folder, "world"), Seed = History.Seed, HasLargeQuotas = true };
+        _rehearsal = await RunningRehearsal.StartAsync(_worldProcess, options);
+        World = new(_rehearsal);
+        Internet.Open();
+        await Host.StartAsync();
+        await Portal.CreateForeignAsync();
+    }
+
+    public VirtualProcess NewProcess()
+    {
+        _processes.Add(new(Clock, Network, _seeds.Next()));
+        return _processes[^1];
+    }
+
+    public void Break(Promise promise, string how) => Violation ??= new(promise, how, Now);
+
+    public bool IsMaster(NodeState node) => node.Name.StartsWith($"{Name}-master-", StringComparison.Ordinal);
+
+    public bool IsPlanned(NodeState node) => Plan.AllNodes.Any(planned => planned.Name == node.Name);
+
+    public bool IsWell(NodeState node) => node.IsReady && (!IsMaster(node) || node is { ApiServer: not null, Etcds.Count: 2 });
+
+    public async ValueTask DisposeAsync()
+    {
+        // Static tables of libraries would keep a process alive that was only abandoned.
+        foreach (var process in _processes.Skip(1))
+            await process.KillAsync();
+        Portal.Dispose();
+        if (_rehearsal is not null)
+            await _rehearsal.DisposeAsync();
+        await _worldProcess.KillAsync();
+        _folder.Delete(recursive: true);
+    }
+}
+
+/// <summary>Runs a command line of this program, and returns its exit code.</summary>
+internal delegate Task<int> CommandLine(string[] arguments, CancellationToken cancellationToken);
+
+/// <summary>The workflows are the texts of the user's definitions, by their files.</summary>
+internal sealed record SimulationSetup(CommandLine Program, IReadOnlyList<(string File, string Json)> Workflows)
+{
+    /// <summary>Called for each line of a history, except for the trials of shrinking.</summary>
+    public Action<StoryLine> Report { get; init; } = _ => { };
+
+    /// <summary>A trial that has broken no promise by then is given up.</summary>
+    public DateTimeOffset EndsAt { get; init; } = DateTimeOffset.MaxValue;
+
+    public CancellationToken CancellationToken { get; init; }
+}

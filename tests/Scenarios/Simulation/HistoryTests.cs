@@ -1,0 +1,60 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Simulation;
+using Masterplan.Host.Simulation.Events;
+
+namespace Masterplan.Scenarios.Simulation;
+
+public sealed class HistoryTests
+{
+    private static readonly List<History> Histories = [.. Enumerable.Range(1, 100).Select(seed => History.Of(seed, 400, null))];
+
+    [Fact]
+    public void Every_kind_of_event_is_in_some_histories_and_missing_from_others()
+    {
+        foreach (var kind in EventKind.All)
+            Histories.Count(history => history.Events.Any(planned => planned.Kind == kind)).ShouldBeInRange(1, 90, kind.Name);
+    }
+
+    [Fact]
+    public void Related_kinds_exist() =>
+        EventKind.All.SelectMany(kind => kind.Related).Except(EventKind.All.Select(kind => kind.Name)).ShouldBeEmpty();
+
+    [Fact]
+    public void Default_history_plans_at_least_forty_events_within_its_days()
+    {
+        Histories.ShouldAllBe(history => history.Events.Count() >= 40);
+        Histories.ShouldAllBe(history => history.Episodes.All(episode => episode.At > history.Start && episode.At < history.End));
+    }
+
+    [Fact]
+    public void Every_chosen_spec_is_accepted_as_it_is_written()
+    {
+        foreach (var text in Histories.Select(history => SpecWriter.Write(history.Spec)))
+            SpecWriter.Write(SimulatedSpecs.Read(text)).ShouldBe(text);
+    }
+
+    [Fact]
+    public void History_with_a_given_spec_begins_a_month_before_its_first_freeze()
+    {
+        var spec = SimulatedSpecs.Read("maintenance: {freezes: [2031-12-20..2032-01-05, 2031-7-4]}");
+
+        History.Of(1, 400, spec).Start.ShouldBe(new(2031, 6, 4, 9, 0, 0, TimeSpan.Zero));
+    }
+
+    [Fact]
+    public void Downloads_are_left_out_and_private_networks_become_the_rehearsals()
+    {
+        var notes = new List<string>();
+        var spec = SimulatedSpecs.Adapt(SimulatedSpecs.Read($$"""
+            name: prod
+            network: {private: office}
+            manifests:
+            - {name: crds, url: 'https://example.org/crds.yaml', sha256: '{{new string('a', 64)}}'}
+            - {name: app, after: [crds], content: '{apiVersion: v1, kind: ConfigMap, metadata: {name: app} }'}
+            """), notes);
+
+        (spec.Name, spec.Network.Private).ShouldBe(("prod", "backend"));
+        spec.Manifests.ShouldHaveSingleItem().After.ShouldBeEmpty();
+        notes.ShouldBe(["'crds' is left out, because a simulation downloads nothing.", "The private network 'office' is simulated as 'backend'."]);
+    }
+}

@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Simulation;
+using Masterplan.Host.Simulation.Checks;
+
+namespace Masterplan.Scenarios.Simulation;
+
+/// <summary>The simulator can fail: it notices each of these edits of a workflow.</summary>
+public sealed class PlantedFaultTests
+{
+    private static readonly ClusterSpec Spec = SimulatedSpecs.Read("""
+        addOns: {metricsServer: false, ingress: none, volumes: false, networkPolicies: false}
+        backup: {bucket: backups}
+        """);
+
+    [Fact]
+    public async Task Masters_that_are_upgraded_side_by_side_are_found_and_the_story_shrinks_to_the_upgrade()
+    {
+        var upgrade = Simulating.Shipped("cluster-upgrade");
+        upgrade.Step("UpgradeMasters")["type"] = "Elsa.ParallelForEach";
+        var history = Histories(days: 4).First(one => one.Episodes is [{ Lead.Kind.Name: "backup" }, { Lead.Kind.Name: "upgrade" }]);
+        history = history.Keeping(history.Episodes.Select(episode => episode.Lead!).ToHashSet());
+
+        var outcome = await Simulating.PlayAsync(history, upgrade);
+        var shrunk = await Task.Run(() => Shrinker.ShrinkAsync(outcome, Simulating.Setup(upgrade), mostTrials: 6));
+
+        outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBeOneOf([Promise.Quorum, Promise.Nodes], outcome.Told());
+        shrunk.Violation.ShouldNotBeNull().Promise.ShouldBe(outcome.Violation.Promise);
+        outcome.Played.Count.ShouldBeGreaterThan(2);
+        shrunk.Played.Select(played => played.Kind.Name).ShouldBe(["bootstrap", "upgrade"], shrunk.Told());
+    }
+
+    [Fact]
+    public Task Workers_that_are_drained_all_at_once_are_found()
+    {
+        var workers = Simulating.Shipped("upgrade-workers");
+        workers.Step("UpgradeWorkers")["maxConcurrency"]!["expression"] = Literal(100);
+        return ShouldBreakAsync(Promise.Nodes, "The limit is 1", Only("upgrade"), workers);
+    }
+
+    [Fact]
+    public Task Upgrade_that_leaves_out_the_workers_is_found() => ShouldBreakAsync(
+        Promise.Success, "'demo-worker-1' runs v1.36.5", Only("upgrade"), Simulating.Shipped("cluster-upgrade").Without("Workers"));
+
+    [Fact]
+    public Task Reboot_that_leaves_its_cordon_is_found() => ShouldBreakAsync(
+        Promise.Nodes, "drained or stopped at the same time", Only("os-update"), Simulating.Shipped("node-reboot").Without("Uncordon"));
+
+    [Fact]
+    public Task Reboots_that_ignore_the_windows_are_found()
+    {
+        var maintenance = Simulating.Shipped("os-maintenance");
+        maintenance.Step("Next")["ignoreWindows"]!["expression"] = Literal(true);
+        return ShouldBreakAsync(Promise.Calendar, "outside the workers' window", Only("os-update"), maintenance);
+    }
+
+    [Fact]
+    public Task Backups_that_never_reach_the_bucket_are_found() => ShouldBreakAsync(
+        Promise.Backups, "no backup in the bucket", Quiet(days: 3), Simulating.Shipped("etcd-backup").Without("CopyToBucket"));
+
+    [Fact]
+    public Task Renewal_that_forgets_the_nodes_is_found_when_their_certificates_expire() => ShouldBreakAsync(
+        Promise.Certificates, "expired on 2028-01-04", Quiet(days: 400), Simulating.Shipped("certificate-renewal").Without("RenewNodes"));
+
+    [Fact]
+    public Task Teardown_that_leaves_the_elastic_ip_is_found() => ShouldBreakAsync(Promise.Billing, "elastic IP", Quiet(days: 1),
+        Simulating.Shipped("cluster-teardown").Without("Verify"),
+        Simulating.Shipped("teardown-cloud-resources").Without("DeleteElasticIps"));
+
+    private static JsonObject Literal(JsonNode value) => new() { ["type"] = "Literal", ["value"] = value };
+
+    private static IEnumerable<History> Histories(int days) =>
+        Enumerable.Range(1, 100_000).Select(seed => History.Of(seed, days, Spec));
+
+    private static History Quiet(int days) => Histories(days).First().Keeping(new HashSet<PlannedEvent>());
+
+    /// <summary>Other events would find the faults that Masterplan itself has.</summary>
+    private static History Only(string kind)
+    {
+        var history = Histories(days: 2).First(one => one.Episodes[0].Lead!.Kind.Name == kind);
+        return history.Keeping(new HashSet<PlannedEvent> { history.Episodes[0].Lead! });
+    }
+
+    private static async Task ShouldBreakAsync(Promise promise, string how, History history, params IEnumerable<JsonNode> workflows)
+    {
+        var outcome = await Simulating.PlayAsync(history, workflows);
+
+        outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(promise, outcome.Told());
+        outcome.Violation.How.ShouldContain(how, Case.Sensitive, outcome.Told());
+    }
+}

@@ -1,0 +1,18 @@
+using Masterplan.Host.Simulation;
+
+namespace Masterplan.Scenarios.Simulation;
+
+public sealed class SeedTests
+{
+    [Theory]
+    [InlineData(2, 4)]
+    [InlineData(3, 4)]
+    [InlineData(5, 4)]
+    public async Task History_keeps_every_promise_up_to_its_teardown(int seed, int days)
+    {
+        var outcome = await Simulating.PlayAsync(History.Of(seed, days, null));
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        outcome.Story.ShouldContain(line => line.Text == "The run of cluster-teardown has succeeded.");
+    }
+}
