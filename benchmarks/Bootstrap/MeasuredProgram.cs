@@ -25,22 +25,38 @@ internal sealed class MeasuredProgram : IAsyncDisposable
 
     public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", ["--spec", spec], speed, summary => summary.GetProperty("steps").GetArrayLength());
 
+    /// <summary>One history of 400 days, with the number of its events.</summary>
+    public async Task<(Measurement History, int Events)> SimulateAsync(int seed)
+    {
+        var (measured, summary) = await WatchAsync(["simulate", "--seed", $"{seed}", "--json"]);
+        return (measured, summary.GetProperty("events").GetInt32());
+    }
+
+    public Task StopRehearsalAsync() => RunAsync("rehearsal", "stop", "--data", Data);
+
     private static int ChangesOfRun(JsonElement summary) => summary.GetProperty("changes").GetInt32();
 
     private async Task<Measurement> MeasureAsync(string command, string[] options, double speed, Func<JsonElement, int> countChanges)
     {
         var before = await RehearsalCpuAsync();
+        var (measured, summary) = await WatchAsync([command, Cluster, "--data", Data, .. options, "--speed", speed.ToString("0.###"), "--json"]);
+        var chain = TimeSpan.FromSeconds(summary.GetProperty("waitChainSeconds").GetDouble() / speed);
+        return measured with { Chain = chain, Changes = countChanges(summary), RehearsalCpu = await RehearsalCpuAsync() - before };
+    }
+
+    /// <summary>Runs a command that must succeed, and returns its last line too.</summary>
+    private async Task<(Measurement Measured, JsonElement Summary)> WatchAsync(string[] arguments)
+    {
         var started = Stopwatch.GetTimestamp();
-        using var process = Start([command, Cluster, "--data", Data, .. options, "--speed", speed.ToString("0.###"), "--json"]);
+        using var process = Start(arguments);
         var output = LastLineAsync(process.StandardOutput);
         var errors = process.StandardError.ReadToEndAsync();
         var (peak, cpu) = await ProcessFacts.WatchAsync(process);
         var wall = Stopwatch.GetElapsedTime(started);
-        using var summary = JsonDocument.Parse(await output is { Length: > 0 } line ? line : "{}");
+        var summary = JsonElement.Parse(await output is { Length: > 0 } line ? line : "{}");
         if (process.ExitCode != 0)
-            throw new InvalidOperationException($"The {command} ended with code {process.ExitCode}: {summary.RootElement} {await errors}");
-        var chain = TimeSpan.FromSeconds(summary.RootElement.GetProperty("waitChainSeconds").GetDouble() / speed);
-        return new(wall, chain, countChanges(summary.RootElement), peak, cpu, await RehearsalCpuAsync() - before);
+            throw new InvalidOperationException($"The {arguments[0]} ended with code {process.ExitCode}: {summary} {await errors}");
+        return (new(wall, TimeSpan.Zero, 0, peak, cpu, TimeSpan.Zero), summary);
     }
 
     /// <summary>Stops the rehearsal at a new speed, so that the next measurement does not pay for it.</summary>
@@ -49,7 +65,7 @@ internal sealed class MeasuredProgram : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await RunAsync("teardown", Cluster, "--data", Data, "--speed", "600", "--json");
-        await RunAsync("rehearsal", "stop", "--data", Data);
+        await StopRehearsalAsync();
         Directory.Delete(folder, recursive: true);
     }
 
