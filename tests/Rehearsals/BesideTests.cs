@@ -8,9 +8,6 @@ public sealed class BesideTests
 {
     private const string Small = "masters: { count: 1 }\nworkers: { count: 0 }\naddOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }\n";
 
-    /// <summary>A bootstrap at this speed lasts longer than any wait of a test. The next host asks for a higher one.</summary>
-    private const string RealTime = "1";
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -36,9 +33,9 @@ public sealed class BesideTests
     {
         await using var stage = Stage.OfProcesses();
         var spec = stage.Write(Small);
-        using var first = stage.Start("bootstrap", "one", "--spec", spec, "--speed", RealTime);
+        using var first = stage.Start("bootstrap", "one", "--spec", spec, "--speed", "20");
         await first.NextAsync(line => line.Event == "Completed");
-        using var second = stage.Start("bootstrap", "two", "--spec", spec, "--speed", Stage.Speed);
+        using var second = stage.Start("bootstrap", "two", "--spec", spec);
         await second.NextAsync(line => line.Event == "Completed" && line["activity"] == "CheckCloud");
         await first.KillAsync();
         stage.Note(await second.EndAsync()).ShouldSucceed();
@@ -54,7 +51,7 @@ public sealed class BesideTests
         stage.KeepRehearsalElsewhere();
         var (copy, keys) = (Path.Combine(Path.GetDirectoryName(stage.Data)!, "copy.db"), stage.Keys + ".copy");
         string run;
-        using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", RealTime))
+        using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", "30"))
         {
             run = (await running.NextAsync(line => line.Event == "Completed" && line["activity"] == "RegisterSshKey"))!["run"];
             // As `sqlite3 masterplan.db ".backup copy.db"` does, beside the host that works.
@@ -73,7 +70,7 @@ public sealed class BesideTests
         stage.Forget();
         Directory.Move(keys, stage.Keys);
         File.Move(copy, Path.Combine(stage.Data, "masterplan.db"));
-        (await stage.RunAsync("bootstrap", "demo", "--speed", Stage.Speed)).ShouldSucceed().Run.ShouldBe(run);
+        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Run.ShouldBe(run);
         await stage.ShouldBeAsPlannedAsync();
     }
 }

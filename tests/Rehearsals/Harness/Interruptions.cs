@@ -45,7 +45,7 @@ public sealed class Interruptions(Stage stage)
             // A step that has ended its host three times suspends its run, so each second host completes one first.
             var isKilled = Kills < last && await running.NextAsync(line => Kills % 2 == 0 || line.IsCheckpoint) is not null;
             if (isKilled)
-                await Task.Delay(Stage.KillWindow * random.NextDouble(), stage.Clock);
+                await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1500)), TimeProvider.System);
             var isCloudKilled = isKilled && Kills % 3 == 2;
             if (isCloudKilled)
                 await stage.KillRehearsalAsync();

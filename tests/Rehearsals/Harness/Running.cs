@@ -1,29 +1,61 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Text;
 using System.Threading.Channels;
 
 namespace Masterplan.Rehearsals.Harness;
 
-/// <summary>A command whose lines are read as they come. The guard bounds each wait for it, on the clock that it runs on.</summary>
-public abstract class Running(string command, TimeProvider clock, TimeSpan guard) : IDisposable
+/// <summary>A command whose lines are read as they come: a process of its own, or one inside this process.</summary>
+public sealed class Running : IDisposable
 {
-    protected const int Killed = 137;
+    private readonly string command;
+    private readonly Process? process;
+    private readonly Channel<Line> unread = Channel.CreateUnbounded<Line>();
+    private readonly ConcurrentQueue<Line> lines = new();
+    private readonly Task<(int ExitCode, string Errors)> ending;
+    private readonly string? data;
+    private readonly CancellationTokenSource stop = new();
+    private bool isDisposed;
 
-    private readonly Channel<Line> _unread = Channel.CreateUnbounded<Line>();
-    private readonly ConcurrentQueue<Line> _lines = new();
-    private Task<(int ExitCode, string Errors)> _ending = null!;
-    private bool _isDisposed;
+    private Running(string command, Process process)
+    {
+        (this.command, this.process) = (command, process);
+        ending = EndAsync(process);
+    }
+
+    private Running(string[] arguments, IReadOnlyDictionary<string, string?> environment, string? data, Func<Task> begin)
+    {
+        (command, this.data) = ($"masterplan {string.Join(' ', arguments)}", data);
+        ending = EndAsync(arguments, environment, begin);
+    }
 
     /// <summary>The process that runs it.</summary>
-    public virtual int Id => Environment.ProcessId;
+    public int Id => process?.Id ?? Environment.ProcessId;
+
+    public static Running Start(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string?> environment)
+    {
+        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
+        foreach (var (name, value) in environment)
+            start.Environment[name] = value;
+        var process = Process.Start(start)!;
+        process.StandardInput.Close();
+        return new($"{Path.GetFileName(program)} {string.Join(' ', start.ArgumentList)}", process);
+    }
+
+    /// <summary>Runs one of the program's commands inside this process.</summary>
+    /// <param name="arguments">The command line.</param>
+    /// <param name="environment">Its settings.</param>
+    /// <param name="data">Its data folder; null if it works through a server.</param>
+    /// <param name="begin">What must have been done before it starts.</param>
+    public static Running Inside(string[] arguments, IReadOnlyDictionary<string, string?> environment, string? data, Func<Task> begin) => new(arguments, environment, data, begin);
 
     /// <summary>The next line; null at the end of the output.</summary>
     public async Task<Line?> NextAsync()
     {
-        using var limit = new CancellationTokenSource(guard, clock);
+        using var guard = new CancellationTokenSource(ProgramUnderTest.Guard);
         try
         {
-            return await _unread.Reader.ReadAsync(limit.Token);
+            return await unread.Reader.ReadAsync(guard.Token);
         }
         catch (ChannelClosedException)
         {
@@ -31,7 +63,7 @@ public abstract class Running(string command, TimeProvider clock, TimeSpan guard
         }
         catch (OperationCanceledException)
         {
-            throw new TimeoutException($"`{command}` printed nothing for {guard}. Its last lines:\n{string.Join('\n', _lines.TakeLast(8))}");
+            throw new TimeoutException($"`{command}` printed nothing for {ProgramUnderTest.Guard}. Its last lines:\n{string.Join('\n', lines.TakeLast(8))}");
         }
     }
 
@@ -47,62 +79,90 @@ public abstract class Running(string command, TimeProvider clock, TimeSpan guard
         return null;
     }
 
-    /// <summary>SIGKILL.</summary>
-    public abstract Task<Ended> KillAsync();
+    /// <summary>SIGKILL; inside this process, the databases take nothing more from it.</summary>
+    public async Task<Ended> KillAsync()
+    {
+        if (process is not null)
+        {
+            process.Kill();
+            return await EndAsync();
+        }
+
+        using var cut = data is null ? null : new StorageCut(data, checkpoints: 0);
+        await stop.CancelAsync();
+        return await EndAsync() with { ExitCode = 137 };
+    }
 
     /// <summary>SIGTERM.</summary>
-    public abstract void Stop();
+    public void Stop()
+    {
+        if (process is null)
+            stop.Cancel();
+        else
+            Process.Start("kill", ["-TERM", $"{Id}"]).WaitForExit();
+    }
 
     /// <summary>A script has as much time as all of its commands.</summary>
     public async Task<Ended> EndAsync(int commands = 1)
     {
+        var guard = ProgramUnderTest.Guard * commands;
         try
         {
-            var (exitCode, errors) = await _ending.WaitAsync(guard * commands, clock);
-            return new(command, exitCode, [.. _lines], errors);
+            var (exitCode, errors) = await ending.WaitAsync(guard);
+            return new(command, exitCode, [.. lines], errors);
         }
         catch (TimeoutException)
         {
-            throw new TimeoutException($"`{command}` did not end within {guard * commands}. Its last lines:\n{string.Join('\n', _lines.TakeLast(8))}");
+            throw new TimeoutException($"`{command}` did not end within {guard}. Its last lines:\n{string.Join('\n', lines.TakeLast(8))}");
         }
     }
 
     public void Dispose()
     {
-        if (!_isDisposed)
-            Release();
-        _isDisposed = true;
-        GC.SuppressFinalize(this);
+        if (isDisposed)
+            return;
+        isDisposed = true;
+        if (process is null)
+        {
+            stop.Cancel();
+            return;
+        }
+
+        if (!process.HasExited)
+            process.Kill();
+        process.Dispose();
     }
 
-    /// <summary>Ends the command if it still runs.</summary>
-    protected abstract void Release();
-
-    /// <summary>Starts the work, which writes the command's output.</summary>
-    protected void Follow(Func<TextWriter, Task<(int ExitCode, string Errors)>> work) => _ending = FollowAsync(work);
-
-    private async Task<(int ExitCode, string Errors)> FollowAsync(Func<TextWriter, Task<(int ExitCode, string Errors)>> work)
+    private async Task<(int ExitCode, string Errors)> EndAsync(Process process)
     {
-        try
-        {
-            return await work(new LineWriter(Add));
-        }
-        finally
-        {
-            _unread.Writer.Complete();
-        }
+        var errors = process.StandardError.ReadToEndAsync();
+        while (await process.StandardOutput.ReadLineAsync() is { } text)
+            Add(text);
+        unread.Writer.Complete();
+        await process.WaitForExitAsync();
+        return (process.ExitCode, await errors);
+    }
+
+    private async Task<(int ExitCode, string Errors)> EndAsync(string[] arguments, IReadOnlyDictionary<string, string?> environment, Func<Task> begin)
+    {
+        await begin();
+        using var errors = new StringWriter();
+        await using var output = new LineWriter(Add);
+        var exitCode = await InsideProgram.RunAsync(arguments, environment, output, errors, stop.Token);
+        unread.Writer.Complete();
+        return (exitCode, errors.ToString());
     }
 
     private void Add(string text)
     {
         var line = new Line(text);
-        _lines.Enqueue(line);
-        _unread.Writer.TryWrite(line);
+        lines.Enqueue(line);
+        unread.Writer.TryWrite(line);
     }
 
     private sealed class LineWriter(Action<string> add) : TextWriter
     {
-        private readonly StringBuilder _line = new();
+        private readonly StringBuilder line = new();
 
         public override Encoding Encoding => Encoding.UTF8;
 
@@ -110,12 +170,12 @@ public abstract class Running(string command, TimeProvider clock, TimeSpan guard
         {
             if (value != '\n')
             {
-                _line.Append(value);
+                line.Append(value);
                 return;
             }
 
-            add(_line.ToString());
-            _line.Clear();
+            add(line.ToString());
+            line.Clear();
         }
     }
 }
