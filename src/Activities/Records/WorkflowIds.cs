@@ -1,19 +1,24 @@
 namespace Masterplan.Activities.Records;
 
-/// <summary>The shipped workflows whose runs some steps have to recognize.</summary>
+/// <summary>The shipped workflows whose runs some steps or the simulator have to recognize.</summary>
 public static class WorkflowIds
 {
     public const string Backup = "cluster-backup";
+    public const string DrainCleanup = "drain-cleanup";
     public const string DressRehearsal = "upgrade-rehearsal";
     public const string Drill = "backup-drill";
     public const string Maintenance = "os-maintenance";
+    public const string MasterRemove = "master-remove";
+    public const string MasterReplace = "master-replace";
     public const string NodeReboot = "node-reboot";
     public const string Patch = "cluster-patch";
     public const string Renewal = "certificate-renewal";
     public const string Restore = "cluster-restore";
+    public const string Rollback = "cluster-rollback";
     public const string ScheduledBackup = "etcd-backup";
     public const string Teardown = "cluster-teardown";
     public const string Upgrade = "cluster-upgrade";
     public const string WorkerAdd = "worker-add";
+    public const string WorkerRemove = "worker-remove";
     public const string WorkerRepair = "worker-repair";
 }

@@ -7,7 +7,7 @@ namespace Masterplan.Host.Clusters.Operations;
 
 internal sealed class DrainCleanupOperation : Operation
 {
-    public override string Id => "drain-cleanup";
+    public override string Id => WorkflowIds.DrainCleanup;
 
     public override string Command => Id;
 

@@ -15,7 +15,7 @@ internal sealed class MasterRemoveOperation : Operation
             FormName = OperationForm.Value,
         };
 
-    public override string Id => "master-remove";
+    public override string Id => WorkflowIds.MasterRemove;
 
     public override string Command => Id;
 

@@ -15,7 +15,7 @@ internal sealed class MasterReplaceOperation : Operation
         ChoicesAsync = MastersAsync,
     };
 
-    public override string Id => "master-replace";
+    public override string Id => WorkflowIds.MasterReplace;
 
     public override string Command => Id;
 

@@ -16,7 +16,7 @@ internal sealed class RollbackOperation : Operation
             FormName = OperationForm.Value,
         };
 
-    public override string Id => "cluster-rollback";
+    public override string Id => WorkflowIds.Rollback;
 
     public override string Command => "rollback";
 

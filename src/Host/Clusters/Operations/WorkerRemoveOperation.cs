@@ -24,7 +24,7 @@ internal sealed class WorkerRemoveOperation : Operation
             ChoicesAsync = async scope => [.. (await scope.PlanAsync()).Workers.Select(worker => worker.Name)],
         };
 
-    public override string Id => "worker-remove";
+    public override string Id => WorkflowIds.WorkerRemove;
 
     public override string Command => Id;
 

@@ -1,5 +1,3 @@
-using Masterplan.Exoscale.Instances;
-using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Actors;
@@ -16,20 +14,7 @@ internal sealed class Portal(Scene scene) : IDisposable
 
     public async Task CreateForeignAsync()
     {
-        var type = (await Api.InstanceTypes.ListAsync()).First(one => one.Name == "standard.small");
-        var template = (await Api.Templates.ListAsync())[0];
-        var instance = new NewInstance
-        {
-            Name = $"{scene.Name}-worker-99", InstanceType = new(type.Id), Template = new(template.Id), DiskSize = 50, AutoStart = false,
-        };
-        Operation[] orders =
-        [
-            await Api.Instances.CreateAsync(instance),
-            await Api.SecurityGroups.CreateAsync($"{scene.Name}-database", "Of another team"),
-            await Api.BlockStorage.CreateAsync($"{scene.Name}-archive", 10, null),
-        ];
-        foreach (var order in orders)
-            await new OperationWaiter(Api.Operations, scene.Clock, 1).WaitAsync(order, "A foreign resource");
+        await OtherTeam.CreateResourcesAsync(Api, scene.Clock, scene.Name);
         Foreign = scene.World.Resources();
         foreach (var resource in Foreign)
             _ = resource.Content.Value;

@@ -40,10 +40,10 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         ["upgrade" or "patch", ..] => OtherVersion(nodes, typed.ValueOf("--to")),
         ["rollback", ..] => OtherVersion(nodes, Kept(nodes).Select(node => node.Kubelet).FirstOrDefault()),
         ["bootstrap", .., "--spec", _] => Unbuilt(nodes, typed.Spec is { } spec ? new ClusterPlan(spec).AllNodes : []),
-        ["worker-add", ..] => Unbuilt(nodes, Workers(int.Parse(typed.ValueOf("--workers")!)).TakeLast(1)),
-        ["worker-remove", .., var name] => nodes.Any(node => node.Name == name) ? $"'{name}' still exists" : null,
-        ["master-remove", .., var count] => nodes.Count(scene.IsMaster) > int.Parse(count) ? "more masters exist" : null,
-        ["master-replace", _, var name] => Kept(nodes).Any(node => node.Name == name) ? $"'{name}' has the same machine" : null,
+        [WorkflowIds.WorkerAdd, ..] => Unbuilt(nodes, Workers(int.Parse(typed.ValueOf("--workers")!)).TakeLast(1)),
+        [WorkflowIds.WorkerRemove, .., var name] => nodes.Any(node => node.Name == name) ? $"'{name}' still exists" : null,
+        [WorkflowIds.MasterRemove, .., var count] => nodes.Count(scene.IsMaster) > int.Parse(count) ? "more masters exist" : null,
+        [WorkflowIds.MasterReplace, _, var name] => Kept(nodes).Any(node => node.Name == name) ? $"'{name}' has the same machine" : null,
         ["maintenance", .., "--now"] when WasCalm => NotRebooted(nodes),
         ["certificates", .., "--all"] when WasCalm => NotRenewed(),
         ["backup", _] when !scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Teardown) =>
@@ -69,7 +69,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private string? Unbuilt(IReadOnlyList<NodeState> nodes, IEnumerable<PlannedNode> planned) =>
         planned.Select(node => node.Name).Except(scene.Injuries.Open.Keys)
             .Except(nodes.Where(node => scene.Built.Contains(node.Id)).Select(node => node.Name))
-            .Where(_ => !scene.Runs.Has("worker-remove"))
+            .Where(_ => !scene.Runs.Has(WorkflowIds.WorkerRemove))
             .Select(name => $"'{name}' has never been Ready").FirstOrDefault();
 
     private string? NotRebooted(IReadOnlyList<NodeState> nodes) =>

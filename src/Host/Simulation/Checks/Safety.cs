@@ -20,7 +20,8 @@ internal sealed class Safety
     {
         (_scene, _availability, _unattended, _possessions) = (scene, new(scene), new(scene), new(scene));
         Goals.Watch(scene);
-        scene.Terminal.Accepted += typed => _removal = typed.Arguments[0] is "worker-remove" or "master-remove" ? typed : _removal;
+        scene.Terminal.Accepted += typed =>
+            _removal = typed.Arguments[0] is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove ? typed : _removal;
     }
 
     /// <summary>Called whenever nothing executes.</summary>
@@ -54,8 +55,8 @@ internal sealed class Safety
 
     /// <summary>Whether a person's command names the node's absence.</summary>
     private bool IsAccepted(NodeState node) => _scene.Runs.Has(WorkflowIds.Restore)
-        || (_removal?.ValueOf("--node") == node.Name && _scene.Runs.Has("worker-remove"))
-        || (_removal?.ValueOf("--masters") is { } staying && _scene.Runs.Has("master-remove") && _scene.IsMaster(node)
+        || (_removal?.ValueOf("--node") == node.Name && _scene.Runs.Has(WorkflowIds.WorkerRemove))
+        || (_removal?.ValueOf("--masters") is { } staying && _scene.Runs.Has(WorkflowIds.MasterRemove) && _scene.IsMaster(node)
             && int.Parse(node.Name.Split('-')[^1]) > int.Parse(staying));
 
     private void CrashBadKubelets()

@@ -56,7 +56,7 @@ internal sealed class Unattended
         var (now, spec) = (_scene.Now, _scene.Plan.Spec.Maintenance);
         var isSequel = now - _lastDisruption < Sequel;
         _lastDisruption = now;
-        if (now - _lastCommand < Attendance || _scene.Runs.Has("cluster-rollback") || IsCertificateUrgent())
+        if (now - _lastCommand < Attendance || _scene.Runs.Has(WorkflowIds.Rollback) || IsCertificateUrgent())
             return;
         var what = $"'{change.Before.Name}' was {(change.WasCordoned ? "drained" : "restarted")}";
         var role = _scene.IsMaster(change.Before) ? NodeRole.Master : NodeRole.Worker;

@@ -12,7 +12,8 @@ internal static class MachineEvents
     [
         new("os-update", (scene, _) => UpdateOperatingSystem(scene) ? "An update of the operating system waits for reboots." : null)
         {
-            Share = 0.6, Steps = 20, WaitsForWindow = true, Related = ["budget-blocks", "worker-remove", "worker-hangs", "host-killed"],
+            Share = 0.6, Steps = 20, WaitsForWindow = true,
+            Related = ["budget-blocks", WorkflowIds.WorkerRemove, "worker-hangs", "host-killed"],
         },
         Harming("worker-hangs", NodeRole.Worker, "'NODE' hangs.", (_, node) => HangAsync(node)),
         Harming("worker-dies", NodeRole.Worker, "The hardware of 'NODE' dies.", (_, node) => DieAsync(node)),

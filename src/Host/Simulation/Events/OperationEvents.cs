@@ -11,7 +11,10 @@ internal static class OperationEvents
         ["budget-blocks", "portal-stop-worker", "portal-stop-master", "worker-dies", "cancel", "load"];
 
     private static readonly string[] OfSoaks =
-        ["application-fails", "reject", "approve", "retry", "rollback", "spec-emulation", "spec-flag", "worker-add", "os-update"];
+    [
+        "application-fails", "reject", "approve", "retry", "rollback",
+        "spec-emulation", "spec-flag", WorkflowIds.WorkerAdd, "os-update",
+    ];
 
     public static EventKind Bootstrap { get; } = new("bootstrap", BootstrapAsync) { Steps = 60, NeedsHost = true };
 
@@ -25,7 +28,7 @@ internal static class OperationEvents
         Typing("drill", 4, "backup NAME --verify"),
         Typing("health", 1, "health NAME"),
         Typing("compact", 3, "compact NAME"),
-        Typing("drain-cleanup", 2, "drain-cleanup NAME"),
+        Typing(WorkflowIds.DrainCleanup, 2, "drain-cleanup NAME"),
         Typing("restore", 50, "restore NAME") with { Related = ["cancel", "host-killed", "master-hangs"] },
         Typing("rollback", 60, "rollback NAME") with { Related = OfDrains, Moment = PlannedEvent.WhenWaiting },
         Typing("renew", 20, "certificates NAME --renew --all"),
@@ -38,10 +41,10 @@ internal static class OperationEvents
         Typing("soak", 25, Soak) with { Share = 0.6, Related = OfSoaks, MakesRunsWait = true },
         Typing("dress-rehearsal", 5, (scene, random) => $"upgrade NAME --to {Next(scene, random)} --rehearse"),
         Typing("patch", 80, Patch) with { Related = [.. OfDrains, "bad-version", "bucket-away"] },
-        Typing("worker-add", 15, AddWorker) with { Share = 0.6, Related = ["quota", "cloud-away", "cancel"] },
-        Typing("worker-remove", 8, RemoveWorker) with { Related = OfDrains },
-        Typing("master-replace", 35, (scene, random) => $"master-replace NAME {random.OneOf(scene.Plan.Masters).Name}"),
-        Typing("master-remove", 20, RemoveMasters) with { Related = ["cancel", "host-killed"] },
+        Typing(WorkflowIds.WorkerAdd, 15, AddWorker) with { Share = 0.6, Related = ["quota", "cloud-away", "cancel"] },
+        Typing(WorkflowIds.WorkerRemove, 8, RemoveWorker) with { Related = OfDrains },
+        Typing(WorkflowIds.MasterReplace, 35, (scene, random) => $"master-replace NAME {random.OneOf(scene.Plan.Masters).Name}"),
+        Typing(WorkflowIds.MasterRemove, 20, RemoveMasters) with { Related = ["cancel", "host-killed"] },
         new("upgrade-check", CheckThenUpgradeAsync) { Steps = 70, Share = 0.1, NeedsHost = true },
         Changing("spec-flag", 40, (_, random) => Flag("event-ttl", $"{random.Next(2, 9)}h")),
         Changing("bad-flag", 40, (_, _) => Flag("enable-admission-plugins", "NoSuchPlugin")),
