@@ -55,7 +55,9 @@ public sealed class EtcdTests(BuiltCluster lab)
     {
         var (cluster, unit) = (EtcdCluster.Kubernetes, Both[1].Unit);
         var leader = await KillLeaderAsync(cluster, unit);
-        await lab.Node("lab-worker-3").RunAsync("touch", "/run/reboot-required");
+        // A worker needs only a quorum. This master would take the quorum with it.
+        var master = lab.Node(BuiltCluster.Plan.Masters.First(node => node.Name != leader).Name);
+        await master.RunAsync("touch", "/run/reboot-required");
         using (var maintenance = lab.Cloud.Start("maintenance", "lab", "--now"))
         {
             var waiting = await maintenance.UntilAsync(line => line.Says("kubernetes-etcd: 2 of 3 members are healthy"));
@@ -64,7 +66,7 @@ public sealed class EtcdTests(BuiltCluster lab)
             (await lab.Cloud.RunAsync("runs", "cancel", waiting.GetProperty("run").GetString()!)).Code.ShouldBe(0);
         }
 
-        await lab.Node("lab-worker-3").RunAsync("rm", "/run/reboot-required");
+        await master.RunAsync("rm", "/run/reboot-required");
         using var bootstrap = lab.Start();
         await bootstrap.UntilAsync(line => line.Is("Completed", "EtcdQuorum"));
         await ReleaseAsync(leader, unit);
