@@ -65,7 +65,9 @@ public sealed partial class Artifacts(Disk disk)
         return wanted.Count > names.Count ? $"tar: {string.Join(' ', wanted)}: Not found in archive" : null;
     }
 
-    private static string VersionIn(string url) => Version().Match(url) is { Success: true } match ? match.Groups[1].Value : "0.0.0";
+    /// <summary>Only the path counts, because the IP address of a mirror looks like a version.</summary>
+    private static string VersionIn(string url) =>
+        Version().Match(new Uri(url).AbsolutePath) is { Success: true } match ? match.Groups[1].Value : "0.0.0";
 
     [GeneratedRegex(@"v?(\d+\.\d+\.\d+(-[a-z]+\.?\d+)?)")]
     private static partial Regex Version();
