@@ -4,9 +4,10 @@ using Masterplan.Host.Simulation.Events;
 namespace Masterplan.Host.Commands;
 
 /// <summary>The output of <c>simulate</c>. The lines of --json have the type event, note or violation, except for the last one.</summary>
-internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, string> replay)
+internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, string> replay, bool isTerminal)
 {
     private const int LongestStory = 40;
+    private const string EraseLine = "\r\e[K";
     private readonly bool _isJson = parsed.GetValue(CommonOptions.Json);
     private readonly Meetings _meetings = new();
     private readonly List<int> _failed = [];
@@ -17,69 +18,130 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
     private int _seeds;
     private int _events;
 
-    public void Line(StoryLine line)
+    public void Line(StoryLine line) => ExecutionContext.Run(_command, _ => Show(line), null);
+
+    public void ShowProgress(int seed, int day)
     {
-        if (_isJson)
-            ExecutionContext.Run(_command, _ => parsed.Print(JsonOf(line), ""), null);
+        if (isTerminal && !_isJson)
+            Console.Write($"{EraseLine}Seed {seed}: day {Math.Min(day, days)} of {days}…");
     }
 
-    public void Played(Outcome outcome)
+    public void ClearProgress()
     {
-        (_seeds, _events) = (_seeds + 1, _events + outcome.Played.Count);
+        if (isTerminal && !_isJson)
+            Console.Write(EraseLine);
+    }
+
+    public void Played(Outcome outcome, bool shrinks)
+    {
+        _seeds++;
+        _events += outcome.Played.Count;
         _meetings.Add(outcome.Story);
         if (_isJson)
             return;
-        var (history, plan) = (outcome.History, new ClusterPlan(outcome.History.Spec));
-        var verdict = outcome.Violation is { } violation ? $"a promise is broken on day {history.DayOf(violation.Time)}. Shrinking…"
-            : "all promises hold.";
-        Console.WriteLine(
-            $"Seed {history.Seed}: {plan.Masters.Count}+{plan.Workers.Count} nodes, {Plural.Of(outcome.Played.Count, "event")}: {verdict}");
+        var plan = new ClusterPlan(outcome.History.Spec);
+        var nodes = $"{plan.Masters.Count}+{plan.Workers.Count} nodes";
+        var events = Plural.Of(outcome.Played.Count, "event");
+        Console.WriteLine($"Seed {outcome.History.Seed}: {nodes}, {events}: {Verdict(outcome, shrinks)}");
     }
 
     public void Violated(Outcome whole, Outcome shrunk)
     {
-        var (seed, violation) = (whole.History.Seed, shrunk.Violation!);
+        var seed = whole.History.Seed;
+        var violation = shrunk.Violation!;
         _failed.Add(seed);
+        var day = shrunk.History.DayOf(violation.Time);
         var story = Shorten([.. shrunk.Story.Select(line => $"{line}")]);
         var json = new
         {
-            type = "violation", seed, promise = violation.Promise.Id, text = violation.Promise.Text, violation.How,
-            day = shrunk.History.DayOf(violation.Time), violation.Time, story, replay = replay(seed),
+            type = "violation", seed, promise = violation.Promise.Id, text = violation.Promise.Text,
+            violation.How, day, violation.Time, story, replay = replay(seed),
         };
         string[] lines =
         [
-            "", $"Broken promise: {violation.Promise.Text}", "",
-            $"The story, shrunk to {shrunk.Played.Count} of {Plural.Of(whole.Played.Count, "event")} (times in UTC):",
-            .. story.Select(line => $"  {line}"), $"  day {json.day,3} {violation.Time:HH:mm}  {violation.How}", "",
-            $"Replay it with: {json.replay}", "",
+            "",
+            $"Broken promise: {violation.Promise.Text}",
+            "",
+            $"{Heading(whole, shrunk)} (times in UTC):",
+            .. story.Select(line => $"  {line}"),
+            $"  day {day,3} {violation.Time:HH:mm}  {violation.How}",
+            "",
+            $"Replay it with: {json.replay}",
+            "",
         ];
         parsed.Print([json], () => Array.ForEach(lines, Console.WriteLine));
     }
 
     /// <summary>Returns the exit code.</summary>
+    public int Interrupted(int seed)
+    {
+        Console.Error.WriteLine($"masterplan: interrupted in seed {seed}. Play it again with `{replay(seed)}`.");
+        return ExitCodes.Interrupted;
+    }
+
+    /// <summary>Returns the exit code.</summary>
     public int End()
     {
-        var pairs = _meetings.ByOperation();
         var json = new
         {
             seeds = _seeds, days, events = _events, violations = _failed.Count, failedSeeds = _failed,
-            pairsMet = _meetings.Met, pairsPossible = Meetings.Possible, pairs,
+            pairsMet = _meetings.Met, pairsPossible = Meetings.Possible, pairs = _meetings.ByOperation(),
         };
-        parsed.Print([json], () =>
-        {
-            Console.WriteLine();
-            Output.PrintTable(["OPERATION", "KINDS MET", "MEETINGS"], pairs.Where(pair => pair.Value.Count > 0)
-                .Select(pair => new[] { pair.Key, $"{pair.Value.Count} of {EventKind.All.Count}", $"{pair.Value.Values.Sum()}" }));
-            Console.WriteLine($"{_meetings.Met} of {Meetings.Possible} pairs of operation and event have met. --json lists them.");
-            Console.WriteLine($"{Plural.Of(_seeds, "seed")} of {Plural.Of(days, "day")}, {Plural.Of(_events, "event")}, "
-                + $"{Plural.Of(_failed.Count, "violation")}.");
-        });
+        parsed.Print([json], PrintSummary);
         return _failed.Count == 0 ? ExitCodes.Success : ExitCodes.Unexpected;
     }
 
-    private static object JsonOf(StoryLine line) =>
-        new { type = line.IsEvent ? "event" : "note", line.Seed, line.Day, line.Time, line.Kind, line.Text, line.During };
+    private void Show(StoryLine line)
+    {
+        if (_isJson)
+            parsed.Print(JsonOf(line), "");
+        ShowProgress(line.Seed, line.Day);
+    }
 
-    private static List<string> Shorten(List<string> story) => story.Count <= LongestStory ? story
-        : [.. story.Take(LongestStory / 2), $"… {story.Count - LongestStory} more lines …", .. story.TakeLast(LongestStory / 2)];
+    private void PrintSummary()
+    {
+        var rows = new List<string[]>();
+        foreach (var (operation, kinds) in _meetings.ByOperation().Where(pair => pair.Value.Count > 0))
+        {
+            var meetings = kinds.Values.Sum();
+            rows.Add([operation, $"{kinds.Count} of {EventKind.All.Count}", $"{meetings}"]);
+        }
+
+        Console.WriteLine();
+        if (rows.Count > 0)
+            Output.PrintTable(["OPERATION", "KINDS MET", "MEETINGS"], rows);
+        Console.WriteLine(
+            $"{_meetings.Met} of {Meetings.Possible} pairs of operation and event have met. --json lists them.");
+        var played = $"{Plural.Of(_seeds, "seed")} of {Plural.Of(days, "day")}";
+        Console.WriteLine($"{played}, {Plural.Of(_events, "event")}, {Plural.Of(_failed.Count, "violation")}.");
+    }
+
+    private static string Verdict(Outcome outcome, bool shrinks)
+    {
+        if (outcome.Violation is not { } violation)
+            return "all promises hold.";
+        var verdict = $"a promise is broken on day {outcome.History.DayOf(violation.Time)}.";
+        return shrinks ? $"{verdict} Shrinking…" : verdict;
+    }
+
+    private static string Heading(Outcome whole, Outcome shrunk)
+    {
+        if (shrunk.Played.Count == whole.Played.Count)
+            return "The story";
+        return $"The story, shrunk to {shrunk.Played.Count} of {Plural.Of(whole.Played.Count, "event")}";
+    }
+
+    private static object JsonOf(StoryLine line) => new
+    {
+        type = line.IsEvent ? "event" : "note",
+        line.Seed, line.Day, line.Time, line.Kind, line.Text, line.During,
+    };
+
+    private static List<string> Shorten(List<string> story)
+    {
+        if (story.Count <= LongestStory)
+            return story;
+        var gap = $"… {story.Count - LongestStory} more lines …";
+        return [.. story.Take(LongestStory / 2), gap, .. story.TakeLast(LongestStory / 2)];
+    }
 }

@@ -39,6 +39,27 @@ internal sealed class Life
         });
     }
 
+    /// <summary>Starts a host with the user's workflows, and plays nothing. Null if it accepts them.</summary>
+    public static async Task<ConfigurationException?> CheckWorkflowsAsync(SimulationSetup setup)
+    {
+        var history = History.Of(seed: 1, days: 1, given: null);
+        using var clock = new VirtualClock(history.Start);
+        var network = new MemoryNetwork();
+        return await new VirtualProcess(clock, network, history.Seed).RunAsync(async () =>
+        {
+            await using var scene = new Scene(history, setup, clock, network);
+            try
+            {
+                await scene.OpenAsync();
+                return null;
+            }
+            catch (ConfigurationException refusal)
+            {
+                return refusal;
+            }
+        });
+    }
+
     private async Task PlayAsync()
     {
         var history = _scene.History;

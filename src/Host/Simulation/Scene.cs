@@ -8,7 +8,7 @@ namespace Masterplan.Host.Simulation;
 /// <summary>Everything that takes part in one history: the clock, the world, the host and the people.</summary>
 internal sealed class Scene : IAsyncDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("masterplan-simulation-");
+    private readonly ScratchFolder _folder = new();
     private readonly Random _seeds;
     private readonly VirtualProcess _worldProcess;
     private readonly List<VirtualProcess> _processes = [];
@@ -78,7 +78,7 @@ internal sealed class Scene : IAsyncDisposable
 
     public string Name => History.Spec.Name;
 
-    public string Folder => _folder.FullName;
+    public string Folder => _folder.Path;
 
     public DateTimeOffset Now => Clock.GetUtcNow();
 
@@ -88,7 +88,9 @@ internal sealed class Scene : IAsyncDisposable
         _rehearsal = await RunningRehearsal.StartAsync(_worldProcess, options);
         World = new(_rehearsal);
         Internet.Open();
+        Setup.CancellationToken.ThrowIfCancellationRequested();
         await Host.StartAsync();
+        Setup.CancellationToken.ThrowIfCancellationRequested();
         await Portal.CreateForeignAsync();
     }
 
@@ -115,15 +117,14 @@ internal sealed class Scene : IAsyncDisposable
         if (_rehearsal is not null)
             await _rehearsal.DisposeAsync();
         await _worldProcess.KillAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 }
 
 /// <summary>Runs a command line of this program, and returns its exit code.</summary>
 internal delegate Task<int> CommandLine(string[] arguments, CancellationToken cancellationToken);
 
-/// <summary>The workflows are the texts of the user's definitions, by their files.</summary>
-internal sealed record SimulationSetup(CommandLine Program, IReadOnlyList<(string File, string Json)> Workflows)
+internal sealed record SimulationSetup(CommandLine Program, IReadOnlyList<WorkflowFile> Workflows)
 {
     /// <summary>Called for each line of a history, except for the trials of shrinking.</summary>
     public Action<StoryLine> Report { get; init; } = _ => { };

@@ -54,12 +54,11 @@ internal static partial class SimulatedSpecs
     /// <summary>Replaces the parts of a user's spec that only exist outside. Each replacement gets a sentence.</summary>
     public static ClusterSpec Adapt(ClusterSpec spec, List<string> notes)
     {
-        var downloaded = spec.Manifests.Concat<ApplicationSpec>(spec.Charts)
-            .Where(one => one.Url.Length > 0).Select(one => one.Name).ToList();
-        notes.AddRange(downloaded.Select(name => $"'{name}' is left out, because a simulation downloads nothing."));
-        var networks = spec.Pools().SelectMany(pool => pool.Pool.PrivateNetworks).Prepend(spec.Network.Private)
-            .Where(name => name.Length > 0).Distinct().Zip(RehearsalNetworks).ToDictionary(StringComparer.Ordinal);
-        notes.AddRange(networks.Select(network => $"The private network '{network.Key}' is simulated as '{network.Value}'."));
+        var applications = spec.Manifests.Concat<ApplicationSpec>(spec.Charts);
+        var downloaded = applications.Where(one => one.Url.Length > 0).Select(one => one.Name).ToList();
+        foreach (var name in downloaded)
+            notes.Add($"'{name}' is left out, because a simulation downloads nothing.");
+        var networks = SimulatedNetworks(spec, notes);
         return spec with
         {
             Manifests = [.. Kept(spec.Manifests)],
@@ -72,11 +71,35 @@ internal static partial class SimulatedSpecs
 
         IEnumerable<T> Kept<T>(IEnumerable<T> entries)
             where T : ApplicationSpec =>
-            entries.Where(one => one.Url.Length == 0).Select(one => one with { After = [.. one.After.Except(downloaded)] });
+            entries.Where(one => one.Url.Length == 0)
+                .Select(one => one with { After = [.. one.After.Except(downloaded)] });
 
         T Renamed<T>(T pool)
-            where T : NodePoolSpec =>
-            pool with { PrivateNetworks = [.. pool.PrivateNetworks.Select(networks.GetValueOrDefault).OfType<string>()] };
+            where T : NodePoolSpec
+        {
+            var renamed = pool.PrivateNetworks.Select(networks.GetValueOrDefault).OfType<string>();
+            return pool with { PrivateNetworks = [.. renamed] };
+        }
+    }
+
+    /// <summary>Maps the spec's private networks to those of the rehearsal.</summary>
+    private static Dictionary<string, string> SimulatedNetworks(ClusterSpec spec, List<string> notes)
+    {
+        var names = spec.Pools().SelectMany(pool => pool.Pool.PrivateNetworks)
+            .Prepend(spec.Network.Private)
+            .Where(name => name.Length > 0)
+            .Distinct()
+            .ToList();
+        var networks = names.Zip(RehearsalNetworks).ToDictionary(StringComparer.Ordinal);
+        foreach (var name in names)
+        {
+            if (networks.TryGetValue(name, out var simulated))
+                notes.Add($"The private network '{name}' is simulated as '{simulated}'.");
+            else
+                notes.Add($"The private network '{name}' is left out, because a simulation has only two.");
+        }
+
+        return networks;
     }
 
     private static MaintenanceSpec Calendar(Random random, MaintenanceSpec usual, IReadOnlyList<DateTimeOffset> episodes)

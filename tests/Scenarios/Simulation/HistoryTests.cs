@@ -55,6 +55,20 @@ public sealed class HistoryTests
 
         (spec.Name, spec.Network.Private).ShouldBe(("prod", "backend"));
         spec.Manifests.ShouldHaveSingleItem().After.ShouldBeEmpty();
-        notes.ShouldBe(["'crds' is left out, because a simulation downloads nothing.", "The private network 'office' is simulated as 'backend'."]);
+        notes.ShouldBe(
+        [
+            "'crds' is left out, because a simulation downloads nothing.",
+            "The private network 'office' is simulated as 'backend'.",
+        ]);
+    }
+
+    [Fact]
+    public void Third_private_network_is_left_out_with_a_note()
+    {
+        var notes = new List<string>();
+        var written = SimulatedSpecs.Read("workers: {privateNetworks: [one, two, three]}");
+
+        SimulatedSpecs.Adapt(written, notes).Workers.PrivateNetworks.ShouldBe(["backend", "storage"]);
+        notes[^1].ShouldBe("The private network 'three' is left out, because a simulation has only two.");
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using Masterplan.Host.Commands;
 using Masterplan.Host.Simulation;
@@ -15,7 +16,7 @@ public sealed class SimulateCommandTests : IDisposable
         addOns: {metricsServer: false, ingress: none, volumes: false, networkPolicies: false}
         """;
 
-    private readonly string folder = Directory.CreateTempSubdirectory("masterplan-simulate-").FullName;
+    private readonly string _folder = Directory.CreateTempSubdirectory("masterplan-simulate-").FullName;
 
     [Fact]
     public async Task Own_spec_reaches_none_of_its_addresses_and_the_same_seed_repeats_every_line()
@@ -26,6 +27,7 @@ public sealed class SimulateCommandTests : IDisposable
         var spec = Write("spec.yaml", $$"""
             {{Small}}
             name: prod
+            artifacts: {mirror: '{{url}}/mirror'}
             backup: {bucket: copies, endpoint: '{{url}}'}
             health: {http: [{name: shop, url: '{{url}}/up'}]}
             """);
@@ -38,23 +40,27 @@ public sealed class SimulateCommandTests : IDisposable
         second.Output.ShouldBe(first.Output);
         var lines = first.Output.TrimEnd().Split('\n').Select(line => JsonElement.Parse(line)).ToList();
         var events = lines.SkipLast(1).Count(line => line.GetProperty("type").GetString() == "event");
-        new[] { "seeds", "days", "events", "violations" }.Select(name => lines[^1].GetProperty(name).GetInt32()).ShouldBe([1, 2, events, 0]);
+        string[] totals = ["seeds", "days", "events", "violations"];
+        totals.Select(name => lines[^1].GetProperty(name).GetInt32()).ShouldBe([1, 2, events, 0]);
         listener.Pending().ShouldBeFalse();
-        Directory.Exists(Path.Combine(folder, "data")).ShouldBeFalse();
+        Directory.Exists(Path.Combine(_folder, "data")).ShouldBeFalse();
     }
 
     [Fact]
     public async Task Violation_exits_with_1_and_prints_the_promise_the_story_and_the_replay()
     {
-        Write("cluster-teardown.json", Simulating.Shipped("cluster-teardown").Without("Verify").Without("DeleteRest").ToJsonString());
+        var teardown = Simulating.Shipped("cluster-teardown").Without("Verify").Without("DeleteRest");
+        Write("cluster-teardown.json", teardown.ToJsonString());
         var spec = Write("spec.yaml", Small);
 
-        var ended = await SimulateAsync("--spec", spec, "--workflows", folder, "--seed", "2", "--days", "1");
+        var ended = await SimulateAsync("--spec", spec, "--workflows", _folder, "--seed", "2", "--days", "1");
 
         ended.ExitCode.ShouldBe(1, ended.Output + ended.Errors);
         ended.Output.ShouldContain("Broken promise: After the teardown, nothing is billed.");
         ended.Output.ShouldContain("A person runs `masterplan teardown demo --delete-volumes`.");
-        ended.Output.ShouldContain($"Replay it with: masterplan simulate --spec {spec} --workflows {folder} --seed 2 --days 1");
+        ended.Output.ShouldContain($"Replay it with: masterplan simulate --spec {spec} --workflows {_folder} --seed 2 --days 1");
+        ended.Output.ShouldNotContain("Shrinking");
+        ended.Output.ShouldContain("The story (times in UTC):");
     }
 
     [Fact]
@@ -65,11 +71,79 @@ public sealed class SimulateCommandTests : IDisposable
 
         ShouldBeRefused(await SimulateAsync("--days", "0", "--seeds", "-1"), "--seeds: -1", "--days: 0");
         ShouldBeRefused(await SimulateAsync("--spec", Write("bad.yaml", "masters: {count: 2}\nzones: x")), "masters.count", "zones");
-        ShouldBeRefused(await SimulateAsync("--workflows", Path.Combine(folder, "missing")), "There is no folder");
-        ShouldBeRefused(await SimulateAsync("--workflows", folder), "broken.json", "unknown.json", "No.Such");
+        ShouldBeRefused(await SimulateAsync("--workflows", Path.Combine(_folder, "missing")), "There is no folder");
+        ShouldBeRefused(await SimulateAsync("--workflows", _folder), "broken.json", "unknown.json", "No.Such");
     }
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    [Fact]
+    public async Task Faults_of_several_options_are_in_one_refusal()
+    {
+        Write("broken.json", "{");
+        var spec = Write("bad.yaml", "masters: {count: 2}");
+
+        var ended = await SimulateAsync("--days", "0", "--spec", spec, "--workflows", _folder);
+
+        ShouldBeRefused(ended, "has 3 faults", "--days: 0", "--spec: masters.count", "--workflows: broken.json");
+    }
+
+    [Fact]
+    public async Task Two_files_with_the_same_definition_are_refused()
+    {
+        var definition = Simulating.Shipped("node-reboot").ToJsonString();
+        Write("edited.json", definition);
+        Write("old copy.json", definition);
+
+        var ended = await SimulateAsync("--workflows", _folder, "--days", "1");
+
+        ShouldBeRefused(ended, "old copy.json: definitionId: 'edited.json' also defines 'node-reboot'.");
+    }
+
+    [Fact]
+    public async Task Workflow_file_that_cannot_be_read_is_bad_input()
+    {
+        File.CreateSymbolicLink(Path.Combine(_folder, "moved.json"), "nowhere");
+
+        ShouldBeRefused(await SimulateAsync("--workflows", _folder), "moved.json: It cannot be read");
+    }
+
+    [Fact]
+    public void Workflow_file_in_the_code_page_of_Windows_keeps_its_letters()
+    {
+        const string json = """{"name": "Zürich"}""";
+        File.WriteAllText(Path.Combine(_folder, "own.json"), json, Encoding.Latin1);
+
+        UserWorkflows.Read(new(_folder)).ShouldHaveSingleItem().Json.ShouldBe(json);
+    }
+
+    [Fact]
+    public async Task Interrupted_simulation_names_the_command_that_plays_its_seed_again()
+    {
+        var options = new[] { "simulate", "--seed", "7", "--seeds", "3" };
+
+        var ended = await RunAsync(() =>
+            CommandRunner.RunAsync(RootCommandFactory.Create(), options, new CancellationToken(canceled: true)));
+
+        ended.ExitCode.ShouldBe(130);
+        ended.Errors.ShouldBe(
+            "masterplan: interrupted in seed 7. Play it again with `masterplan simulate --seed 7 --days 400`.\n");
+    }
+
+    [Fact]
+    public async Task Terminal_shows_the_day_in_a_line_that_is_erased_afterwards()
+    {
+        var ended = await RunAsync(() =>
+        {
+            var parsed = RootCommandFactory.Create().Parse("simulate");
+            var report = new SimulationReport(parsed, days: 400, _ => "", isTerminal: true);
+            report.Line(new(Seed: 3, Day: 37, default, "load", "The load changes.", [], IsEvent: true));
+            report.ClearProgress();
+            return Task.FromResult(report.End());
+        });
+
+        ended.Output.ShouldStartWith("\r\e[KSeed 3: day 37 of 400…\r\e[K\n0 of ");
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private static void ShouldBeRefused((int ExitCode, string Output, string Errors) ended, params string[] faults)
     {
@@ -80,17 +154,24 @@ public sealed class SimulateCommandTests : IDisposable
 
     private string Write(string name, string text)
     {
-        File.WriteAllText(Path.Combine(folder, name), text);
-        return Path.Combine(folder, name);
+        File.WriteAllText(Path.Combine(_folder, name), text);
+        return Path.Combine(_folder, name);
     }
 
-    private async Task<(int ExitCode, string Output, string Errors)> SimulateAsync(params string[] options)
+    private Task<(int ExitCode, string Output, string Errors)> SimulateAsync(params string[] options) =>
+        RunAsync(() => CommandRunner.RunAsync(RootCommandFactory.Create(), ["simulate", .. options]));
+
+    private async Task<(int ExitCode, string Output, string Errors)> RunAsync(Func<Task<int>> program)
     {
         using var clock = new VirtualClock(DateTimeOffset.UnixEpoch);
         await using StringWriter output = new(), errors = new();
-        var variables = new Dictionary<string, string?> { ["MASTERPLAN_DATA"] = Path.Combine(folder, "data") };
-        var exitCode = await VirtualProgram.RunAsync(new(clock, new(), 1), new(variables, output, errors),
-            () => CommandRunner.RunAsync(RootCommandFactory.Create(), ["simulate", .. options]));
+        var variables = new Dictionary<string, string?>
+        {
+            ["MASTERPLAN_DATA"] = Path.Combine(_folder, "data"),
+            ["MASTERPLAN_SHRINK_TRIALS"] = "0",
+            ["TERM"] = null,
+        };
+        var exitCode = await VirtualProgram.RunAsync(new(clock, new(), 1), new(variables, output, errors), program);
         return (exitCode, output.ToString(), errors.ToString());
     }
 }

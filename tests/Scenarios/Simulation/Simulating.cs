@@ -11,7 +11,7 @@ internal static class Simulating
 
     public static SimulationSetup Setup(params IEnumerable<JsonNode> workflows) => new(
         (arguments, token) => CommandRunner.RunAsync(Root, arguments, token),
-        [.. workflows.Select(workflow => ($"{workflow["definitionId"]}.json", workflow.ToJsonString()))]);
+        [.. workflows.Select(one => new WorkflowFile($"{one["definitionId"]}.json", one.ToJsonString()))]);
 
     public static Task<Outcome> PlayAsync(History history, params IEnumerable<JsonNode> workflows) =>
         Task.Run(() => Life.PlayAsync(history, Setup(workflows)));
