@@ -24,14 +24,16 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
         return [.. advice, .. OfCluster(status)];
     }
 
-    private static StatusAdvice Always(string subject, string command) => new(subject, [Remedy.Run(Remedy.Always, command)]);
+    private static StatusAdvice Always(string subject, string command) =>
+        new(subject, [Remedy.Run(Remedy.Always, command)]);
 
     private static List<Remedy> OfUpgrade(UpgradeView upgrade, string cluster)
     {
         var back = Remedy.Run(Remedy.VersionIsUnwanted, $"rollback {cluster}");
         return upgrade switch
         {
-            { Phase: "rolling back" } => upgrade.IsAbandoned ? [back with { When = Remedy.Always }] : [],
+            { Phase: "rolling back", IsAbandoned: true } => [back with { When = Remedy.Always }],
+            { Phase: "rolling back" } => [],
             { IsAbandoned: true } => [back, Remedy.Run(Remedy.Always, $"upgrade {cluster} --to {upgrade.To}")],
             { WayBack: "none" } => [],
             _ => [back],
@@ -44,7 +46,11 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
         if (status.Etcd.FirstOrDefault(etcd => etcd.IsNearlyFull) is { } full)
             yield return Always($"{full.Id}-etcd: {full.Summary}.", $"compact {name}");
         if (status is { DisruptionLock: { } holding, Runs: [] })
-            yield return Always("The disruption lock is left.", $"maintenance {name} --unlock {holding.Owner.Split('/')[0]}");
+        {
+            var holder = holding.Owner.Split('/')[0];
+            yield return Always("The disruption lock is left.", $"maintenance {name} --unlock {holder}");
+        }
+
         foreach (var leftover in status.Leftovers)
             yield return Always(leftover, $"drain-cleanup {name}");
         if (status.Upgrade is { } upgrade && OfUpgrade(upgrade, name) is [_, ..] remedies)

@@ -90,10 +90,8 @@ internal static class SimulateCommand
         var workflows = refusals.Read(Workflows.Name, () => ReadWorkflows(parsed)) ?? [];
 
         var root = RootCommandFactory.Create();
-        var setup = new SimulationSetup((arguments, token) => CommandRunner.RunAsync(root, arguments, token), workflows)
-        {
-            CancellationToken = cancellationToken,
-        };
+        CommandLine program = (arguments, token) => CommandRunner.RunAsync(root, arguments, token);
+        var setup = new SimulationSetup(program, workflows) { CancellationToken = cancellationToken };
         // Only a host can check definitions. With good options, that of the first history does.
         if (refusals.HasAny && workflows.Count > 0)
         {
@@ -159,7 +157,9 @@ internal static class SimulateCommand
 
     private sealed record Input(ClusterSpec? Spec, SimulationSetup Setup, int Trials);
 
-    /// <summary>A single refusal keeps its usual words. Of several, each fault begins with its option.</summary>
+    /// <summary>
+    /// A single refusal keeps its usual words. Of several, each fault begins with its option.
+    /// </summary>
     private sealed class Refusals
     {
         private readonly List<(string Option, ConfigurationException Refusal)> _all = [];

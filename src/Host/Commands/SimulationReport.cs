@@ -3,7 +3,10 @@ using Masterplan.Host.Simulation.Events;
 
 namespace Masterplan.Host.Commands;
 
-/// <summary>The output of <c>simulate</c>. The lines of --json have the type event, note or violation, except for the last one.</summary>
+/// <summary>
+/// The output of <c>simulate</c>.
+/// The lines of --json have the type event, note or violation, except for the last one.
+/// </summary>
 internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, string> replay, bool isTerminal)
 {
     private const int LongestStory = 40;

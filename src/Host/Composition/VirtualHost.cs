@@ -2,7 +2,10 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Composition;
 
-/// <summary>The settings of a host in a virtual process. Its clock and its clients come from <see cref="Surroundings"/>.</summary>
+/// <summary>
+/// The settings of a host in a virtual process.
+/// Its clock and its clients come from <see cref="Surroundings"/>.
+/// </summary>
 internal static class VirtualHost
 {
     /// <summary>Does nothing in a real process.</summary>

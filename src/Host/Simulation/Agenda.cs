@@ -1,6 +1,8 @@
 namespace Masterplan.Host.Simulation;
 
-/// <summary>The things that happen at a later time, such as the end of an outage. No sleep passes one of them.</summary>
+/// <summary>
+/// The things that happen at a later time, such as the end of an outage. No sleep passes one of them.
+/// </summary>
 internal sealed class Agenda(TimeProvider clock)
 {
     private readonly List<(DateTimeOffset At, Func<Task> Act)> _items = [];

@@ -2,8 +2,12 @@ using Masterplan.Host.Simulation.Events;
 
 namespace Masterplan.Host.Simulation;
 
-/// <summary>All that a seed chooses. Each event has its own seed, so that dropping one does not change the choices of the others.</summary>
-internal sealed record History(int Seed, ClusterSpec Spec, DateTimeOffset Start, int Days, IReadOnlyList<Episode> Episodes)
+/// <summary>
+/// All that a seed chooses.
+/// Each event has its own seed, so that dropping one does not change the choices of the others.
+/// </summary>
+internal sealed record History(
+    int Seed, ClusterSpec Spec, DateTimeOffset Start, int Days, IReadOnlyList<Episode> Episodes)
 {
     private const int DaysPerEpisode = 25;
     private const int MostStrikes = 4;
@@ -16,8 +20,11 @@ internal sealed record History(int Seed, ClusterSpec Spec, DateTimeOffset Start,
     public DateTimeOffset End => Start.AddDays(Days);
 
     /// <summary>All that shrinking may drop.</summary>
-    public IEnumerable<PlannedEvent> Events => Episodes.SelectMany(episode => episode.Strikes.Prepend(episode.Lead))
-        .OfType<PlannedEvent>().Concat(First.Strikes).Concat(Teardown.Strikes);
+    public IEnumerable<PlannedEvent> Events => Episodes
+        .SelectMany(episode => episode.Strikes.Prepend(episode.Lead))
+        .OfType<PlannedEvent>()
+        .Concat(First.Strikes)
+        .Concat(Teardown.Strikes);
 
     public static History Of(int seed, int days, ClusterSpec? given)
     {
@@ -25,10 +32,11 @@ internal sealed record History(int Seed, ClusterSpec Spec, DateTimeOffset Start,
         var kinds = EventKind.All.Where(kind => random.NextDouble() < kind.Share).ToList();
         var start = SimulatedSpecs.StartOf(given);
         var count = Math.Max(days / DaysPerEpisode, Math.Min(days / 2, 3));
+        var leads = kinds.Where(kind => kind.Steps > 0).DefaultIfEmpty(OperationEvents.Backup).ToList();
         var episodes = new List<Episode>();
         for (var index = 0; index < count; index++)
         {
-            var lead = Choose(random, [.. kinds.Where(kind => kind.Steps > 0).DefaultIfEmpty(OperationEvents.Backup)]);
+            var lead = random.OneOf(leads);
             var at = start.AddDays(days * (index + 0.1 + (0.6 * random.NextDouble())) / count);
             episodes.Add(EpisodeOf(random, at, lead, kinds, random.Next(1, MostStrikes + 1)));
         }
@@ -43,7 +51,8 @@ internal sealed record History(int Seed, ClusterSpec Spec, DateTimeOffset Start,
 
     public History Keeping(IReadOnlySet<PlannedEvent> kept)
     {
-        var episodes = Episodes.Select(episode => Thinned(episode) with { Lead = kept.Contains(episode.Lead!) ? episode.Lead : null });
+        var episodes = Episodes.Select(episode =>
+            Thinned(episode) with { Lead = kept.Contains(episode.Lead!) ? episode.Lead : null });
         return this with
         {
             First = Thinned(First),
@@ -55,33 +64,45 @@ internal sealed record History(int Seed, ClusterSpec Spec, DateTimeOffset Start,
     }
 
     /// <summary>The first numbers of neighbouring seeds would be alike.</summary>
-    private static int Scramble(int seed) => BitConverter.ToInt32(SHA256.HashData(BitConverter.GetBytes(seed)));
+    private static int Scramble(int seed) =>
+        BitConverter.ToInt32(SHA256.HashData(BitConverter.GetBytes(seed)));
 
-    private static EventKind Choose(Random random, List<EventKind> kinds) => kinds[random.Next(kinds.Count)];
-
-    private static Episode EpisodeOf(Random random, DateTimeOffset at, EventKind lead, List<EventKind> kinds, int count)
+    private static Episode EpisodeOf(
+        Random random, DateTimeOffset at, EventKind lead, List<EventKind> kinds, int count)
     {
         var related = kinds.FindAll(kind => lead.Related.Contains(kind.Name));
         var chosen = new List<EventKind>();
         for (var index = 0; index < count && kinds.Count > 0; index++)
-            chosen.Add(Choose(random, related.Count > 0 && random.Next(3) > 0 ? related : kinds));
+        {
+            var isRelated = related.Count > 0 && random.Next(3) > 0;
+            chosen.Add(random.OneOf(isRelated ? related : kinds));
+        }
+
         var waits = lead.MakesRunsWait || chosen.Exists(kind => kind.MakesRunsWait);
-        var strikes = chosen.ConvertAll(kind => new PlannedEvent(kind, random.Next(), StepOf(random, lead, kind, waits)));
+        var strikes = chosen.ConvertAll(kind =>
+            new PlannedEvent(kind, random.Next(), StepOf(random, lead, kind, waits)));
         return new(at, new(lead, random.Next(), 0), [.. strikes.OrderBy(strike => strike.Step)]);
     }
 
-    private static int StepOf(Random random, EventKind lead, EventKind strike, bool waits) => random.Next(10) switch
+    private static int StepOf(Random random, EventKind lead, EventKind strike, bool waits)
     {
-        < 7 when strike.Moment is { } usual && (waits || usual != PlannedEvent.WhenWaiting) => usual,
-        < 5 when waits => PlannedEvent.WhenWaiting,
-        _ => random.Next(lead.Steps),
-    };
+        var tenth = random.Next(10);
+        if (tenth < 7 && strike.Moment is { } usual && (waits || usual != PlannedEvent.WhenWaiting))
+            return usual;
+        if (tenth < 5 && waits)
+            return PlannedEvent.WhenWaiting;
+        return random.Next(lead.Steps);
+    }
 }
 
-/// <summary>An event that usually starts a run, and the events that strike meanwhile. Shrinking may drop the first.</summary>
+/// <summary>
+/// An event that usually starts a run, and the events that strike meanwhile. Shrinking may drop the first.
+/// </summary>
 internal sealed record Episode(DateTimeOffset At, PlannedEvent? Lead, IReadOnlyList<PlannedEvent> Strikes);
 
-/// <summary>It happens after this many steps of the episode's runs, or as soon as those wait or have ended.</summary>
+/// <summary>
+/// It happens after this many steps of the episode's runs, or as soon as those wait or have ended.
+/// </summary>
 internal sealed record PlannedEvent(EventKind Kind, int Seed, int Step)
 {
     public const int Before = -1;

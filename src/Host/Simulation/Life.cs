@@ -39,7 +39,9 @@ internal sealed class Life
         });
     }
 
-    /// <summary>Starts a host with the user's workflows, and plays nothing. Null if it accepts them.</summary>
+    /// <summary>
+    /// Starts a host with the user's workflows, and plays nothing. Null if it accepts them.
+    /// </summary>
     public static async Task<ConfigurationException?> CheckWorkflowsAsync(SimulationSetup setup)
     {
         var history = History.Of(seed: 1, days: 1, given: null);
@@ -92,7 +94,8 @@ internal sealed class Life
     {
         while (_scene.Now < until)
         {
-            await _pacer.SleepAsync(Pacer.Earlier(Pacer.Earlier(until, _scene.Now + LongestSleep), _windows.Next()));
+            var latest = Pacer.Earlier(until, _scene.Now + LongestSleep);
+            await _pacer.SleepAsync(Pacer.Earlier(latest, _windows.Next()));
             await _recovery.SettleAsync([]);
         }
     }
@@ -110,7 +113,8 @@ internal sealed class Life
             if (_scene.IsEnding && _scene.Runs.Active.Count == 0)
                 break;
             await HappenAsync(strike);
-            await _pacer.StayAsync(strike.Step == PlannedEvent.WhenWaiting ? TimeSpan.FromMinutes(4) : TimeSpan.FromSeconds(1));
+            var isWaiting = strike.Step == PlannedEvent.WhenWaiting;
+            await _pacer.StayAsync(isWaiting ? TimeSpan.FromMinutes(4) : TimeSpan.FromSeconds(1));
         }
 
         await _pacer.FinishWorkAsync();
@@ -119,7 +123,10 @@ internal sealed class Life
             _scene.Workloads.Install(new(_scene.History.Seed));
     }
 
-    /// <summary>Returns when a run has begun, with the number of steps before it. A reboot or a patch begins in its window.</summary>
+    /// <summary>
+    /// Returns when a run has begun, with the number of steps before it.
+    /// A reboot or a patch begins in its window.
+    /// </summary>
     private async Task<int> BeginAsync(PlannedEvent? lead)
     {
         var steps = _scene.Runs.Steps;
@@ -128,7 +135,8 @@ internal sealed class Life
         for (var wakes = 0; lead.Kind.WaitsForWindow && wakes < 3 && !IsChanging(); wakes++)
         {
             await _pacer.FinishWorkAsync();
-            if (_windows.NextUpdate() is var next && next == DateTimeOffset.MaxValue)
+            var next = _windows.NextUpdate();
+            if (next == DateTimeOffset.MaxValue)
                 break;
             await _pacer.SleepAsync(next, finishes: false);
             steps = _scene.Runs.Steps;
@@ -137,7 +145,8 @@ internal sealed class Life
         await _pacer.StayAsync(lead.Kind.Delay, IsChanging);
         return steps;
 
-        bool IsChanging() => _scene.Runs.Active.Any(run => run.Workflow is not (WorkflowIds.ScheduledBackup or WorkflowIds.Drill));
+        bool IsChanging() => _scene.Runs.Active.Any(run =>
+            run.Workflow is not (WorkflowIds.ScheduledBackup or WorkflowIds.Drill));
     }
 
     private async Task<bool> HappenAsync(PlannedEvent planned)
@@ -146,7 +155,9 @@ internal sealed class Life
             _scene.Plan = plan;
         _scene.Workloads.Write();
         var during = _scene.Runs.Workflows;
-        if ((planned.Kind.NeedsHost && !_scene.Host.IsRunning) || await planned.Kind.HappenAsync(_scene, new(planned.Seed)) is not { } text)
+        if (planned.Kind.NeedsHost && !_scene.Host.IsRunning)
+            return false;
+        if (await planned.Kind.HappenAsync(_scene, new(planned.Seed)) is not { } text)
             return false;
         _played.Add(planned);
         _scene.Story.AddEvent(planned.Kind.Name, text, during);
@@ -159,7 +170,8 @@ internal sealed class Life
             return;
         var ending = (outcome, run.Incidents.LastOrDefault()) switch
         {
-            ("suspended", { } incident) => $"is suspended at '{incident.DisplayName}': {Story.FirstSentence(incident.Message ?? "")}",
+            ("suspended", { } incident) =>
+                $"is suspended at '{incident.DisplayName}': {Story.FirstSentence(incident.Message ?? "")}",
             ("cancelled", _) => "was cancelled",
             _ => $"has {outcome}",
         };
@@ -168,4 +180,5 @@ internal sealed class Life
 }
 
 /// <summary>The played events are those of the history that could happen before it ended.</summary>
-internal sealed record Outcome(History History, IReadOnlyList<StoryLine> Story, IReadOnlyList<PlannedEvent> Played, Violation? Violation);
+internal sealed record Outcome(
+    History History, IReadOnlyList<StoryLine> Story, IReadOnlyList<PlannedEvent> Played, Violation? Violation);

@@ -13,13 +13,21 @@ internal sealed class Meetings
 
     public void Add(IEnumerable<StoryLine> story)
     {
-        foreach (var pair in story.Where(line => line.IsEvent).SelectMany(line => line.During, (line, operation) => (operation, line.Kind)))
+        var pairs =
+            from line in story
+            where line.IsEvent
+            from operation in line.During
+            select (operation, line.Kind);
+        foreach (var pair in pairs)
             _counts[pair] = _counts.GetValueOrDefault(pair) + 1;
     }
 
     /// <summary>Every operation, with the kinds of event that have met it and how often.</summary>
-    public Dictionary<string, Dictionary<string, int>> ByOperation() => RunConflicts.Workflows.Order(StringComparer.Ordinal).ToDictionary(
-        operation => operation,
-        operation => _counts.Where(count => count.Key.Operation == operation).OrderBy(count => count.Key.Event, StringComparer.Ordinal)
-            .ToDictionary(count => count.Key.Event, count => count.Value));
+    public Dictionary<string, Dictionary<string, int>> ByOperation() =>
+        RunConflicts.Workflows.Order(StringComparer.Ordinal).ToDictionary(operation => operation, EventsOf);
+
+    private Dictionary<string, int> EventsOf(string operation) => _counts
+        .Where(count => count.Key.Operation == operation)
+        .OrderBy(count => count.Key.Event, StringComparer.Ordinal)
+        .ToDictionary(count => count.Key.Event, count => count.Value);
 }

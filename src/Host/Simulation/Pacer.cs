@@ -1,12 +1,18 @@
 namespace Masterplan.Host.Simulation;
 
-/// <summary>Lets time pass: step by step while something happens, and in sleeps of the whole world while nothing does.</summary>
+/// <summary>
+/// Lets time pass: step by step while something happens, and in sleeps of the whole world while nothing does.
+/// </summary>
 internal sealed class Pacer(Scene scene, Action look)
 {
-    /// <summary>After a change, the checks that run every minute need this long to notice it, and to start a repair.</summary>
+    /// <summary>
+    /// After a change, the checks that run every minute need this long to notice it, and to start a repair.
+    /// </summary>
     private static readonly TimeSpan Alert = TimeSpan.FromMinutes(8);
 
-    /// <summary>Schedules that were missed start at once, and their runs for the cluster within this time.</summary>
+    /// <summary>
+    /// Schedules that were missed start at once, and their runs for the cluster within this time.
+    /// </summary>
     private static readonly TimeSpan Waking = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan LongestWork = TimeSpan.FromHours(12);
@@ -34,7 +40,9 @@ internal sealed class Pacer(Scene scene, Action look)
             scene.Plan = plan;
     }
 
-    /// <summary>Sleeps until this time, or until the agenda has something. Then it lets the runs work that were due.</summary>
+    /// <summary>
+    /// Sleeps until this time, or until the agenda has something. Then it lets the runs work that were due.
+    /// </summary>
     public async Task SleepAsync(DateTimeOffset until, bool finishes = true)
     {
         var isUnwell = scene.World.Nodes().Any(node => !scene.IsWell(node));

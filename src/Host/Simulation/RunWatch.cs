@@ -4,14 +4,19 @@ using Masterplan.Activities.Upgrades;
 
 namespace Masterplan.Host.Simulation;
 
-/// <summary>Follows the cluster's runs, so that events can strike at their steps, and so that the clock skips no work.</summary>
+/// <summary>
+/// Follows the cluster's runs, so that events can strike at their steps, and so that the clock skips no work.
+/// </summary>
 internal sealed class RunWatch(string cluster, TimeProvider clock)
 {
     /// <summary>Longer than any pause between two attempts of a step.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(100);
 
-    /// <summary>These wait for a time, a person or another run, and lose nothing if the host sleeps.</summary>
-    private static readonly string[] Patient = [nameof(LetSoak), nameof(WaitForApproval), nameof(CheckHealth), nameof(RunOperation)];
+    /// <summary>
+    /// These wait for a time, a person or another run, and lose nothing if the host sleeps.
+    /// </summary>
+    private static readonly string[] Patient =
+        [nameof(LetSoak), nameof(WaitForApproval), nameof(CheckHealth), nameof(RunOperation)];
 
     private readonly List<WatchedRun> _active = [];
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
@@ -48,9 +53,12 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     private void Notice(RunEvent happened)
     {
-        if (happened.CorrelationId == cluster && RunConflicts.Workflows.Contains(happened.DefinitionId) && _seen.Add(happened.InstanceId))
+        var isOperation =
+            happened.CorrelationId == cluster && RunConflicts.Workflows.Contains(happened.DefinitionId);
+        if (isOperation && _seen.Add(happened.InstanceId))
             _active.Add(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId));
-        if ((Find(happened.InstanceId) ?? _active.FindLast(run => run.Root == happened.RootInstanceId)) is not { } run)
+        var run = Find(happened.InstanceId) ?? _active.FindLast(one => one.Root == happened.RootInstanceId);
+        if (run is null)
             return;
         if (happened.ActivityType?.Split('.') is ["Masterplan", var step])
             NoticeStep(run, step, happened);
@@ -99,6 +107,6 @@ internal sealed record WatchedRun(string Id, string Root, string Workflow)
     public List<RunEvent> Incidents { get; } = [];
 
     /// <summary>How often the step that failed last has failed since then.</summary>
-    public int RepeatsSince(DateTimeOffset time) =>
-        Incidents.Count(incident => incident.Timestamp > time && incident.ActivityInstanceId == Incidents[^1].ActivityInstanceId);
+    public int RepeatsSince(DateTimeOffset time) => Incidents.Count(incident =>
+        incident.Timestamp > time && incident.ActivityInstanceId == Incidents[^1].ActivityInstanceId);
 }

@@ -5,7 +5,9 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation;
 
-/// <summary>Everything that takes part in one history: the clock, the world, the host and the people.</summary>
+/// <summary>
+/// Everything that takes part in one history: the clock, the world, the host and the people.
+/// </summary>
 internal sealed class Scene : IAsyncDisposable
 {
     private readonly ScratchFolder _folder = new();
@@ -16,7 +18,8 @@ internal sealed class Scene : IAsyncDisposable
 
     public Scene(History history, SimulationSetup setup, VirtualClock clock, MemoryNetwork network)
     {
-        (History, Setup, Clock, Network, _seeds) = (history, setup, clock, network, new(history.Seed));
+        (History, Setup, Clock, Network) = (history, setup, clock, network);
+        _seeds = new(history.Seed);
         _worldProcess = NewProcess();
         Plan = new(history.Spec);
         Story = new(this);
@@ -78,13 +81,18 @@ internal sealed class Scene : IAsyncDisposable
 
     public string Name => History.Spec.Name;
 
+    public KubernetesVersion Version => KubernetesVersion.Parse(Plan.Spec.Kubernetes.Version);
+
     public string Folder => _folder.Path;
 
     public DateTimeOffset Now => Clock.GetUtcNow();
 
     public async Task OpenAsync()
     {
-        var options = new RehearsalOptions { DataFolder = Path.Combine(Folder, "world"), Seed = History.Seed, HasLargeQuotas = true };
+        var options = new RehearsalOptions
+        {
+            DataFolder = Path.Combine(Folder, "world"), Seed = History.Seed, HasLargeQuotas = true,
+        };
         _rehearsal = await RunningRehearsal.StartAsync(_worldProcess, options);
         World = new(_rehearsal);
         Internet.Open();
@@ -106,7 +114,14 @@ internal sealed class Scene : IAsyncDisposable
 
     public bool IsPlanned(NodeState node) => Plan.AllNodes.Any(planned => planned.Name == node.Name);
 
-    public bool IsWell(NodeState node) => node.IsReady && (!IsMaster(node) || node is { ApiServer: not null, Etcds.Count: 2 });
+    public bool IsWell(NodeState node) =>
+        node.IsReady && (!IsMaster(node) || node is { ApiServer: not null, Etcds.Count: 2 });
+
+    /// <summary>
+    /// It has been well, the spec has it, and neither a fault nor a person has taken it away.
+    /// </summary>
+    public bool IsExpectedToWork(NodeState node) =>
+        Built.Contains(node.Id) && !Injuries.Excuses(node) && IsPlanned(node);
 
     public async ValueTask DisposeAsync()
     {

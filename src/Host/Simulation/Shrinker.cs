@@ -7,13 +7,17 @@ internal static class Shrinker
     public static async Task<Outcome> ShrinkAsync(Outcome failed, SimulationSetup setup, int mostTrials)
     {
         var (best, trials) = (failed, 0);
-        var silent = setup with { Report = _ => { } };
+        var brokenAt = failed.Violation!.Time;
+        var silent = setup with { Report = _ => { }, EndsAt = brokenAt.AddDays(7) };
         // The last events matter most often, so the first trial keeps only their episode.
-        var last = failed.History.Episodes.LastOrDefault(episode => episode.At <= failed.Violation!.Time);
-        await TryWithoutAsync([.. failed.Played.Where(played => last?.Lead != played && last?.Strikes.Contains(played) != true)]);
+        var last = failed.History.Episodes.LastOrDefault(episode => episode.At <= brokenAt);
+        var others = failed.Played.Where(played =>
+            last is null || (played != last.Lead && !last.Strikes.Contains(played)));
+        await TryWithoutAsync([.. others]);
         for (var size = best.Played.Count / 2; trials < mostTrials; size /= 2)
         {
-            foreach (var part in best.Played.Where(best.History.Events.Contains).Chunk(Math.Max(1, size)).ToList())
+            var droppable = best.Played.Where(best.History.Events.Contains).ToList();
+            foreach (var part in droppable.Chunk(Math.Max(1, size)))
                 await TryWithoutAsync(part);
             if (size <= 1)
                 break;
@@ -26,8 +30,8 @@ internal static class Shrinker
             if (!dropped.Any(best.History.Events.Contains) || trials++ >= mostTrials)
                 return;
             var history = best.History.Keeping(best.Played.Except(dropped).ToHashSet());
-            var outcome = await Life.PlayAsync(history, silent with { EndsAt = failed.Violation!.Time.AddDays(7) });
-            if (outcome.Violation?.Promise == failed.Violation.Promise)
+            var outcome = await Life.PlayAsync(history, silent);
+            if (outcome.Violation?.Promise == failed.Violation!.Promise)
                 best = outcome;
         }
     }

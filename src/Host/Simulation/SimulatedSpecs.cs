@@ -19,9 +19,11 @@ internal static partial class SimulatedSpecs
     /// <summary>A history with the user's spec begins a month before its first freeze.</summary>
     public static DateTimeOffset StartOf(ClusterSpec? given)
     {
-        var days = (given?.Maintenance.Freezes ?? []).Select(freeze => FirstDay().Match(freeze).Value);
-        var starts = days.Select(day => new DateTimeOffset(DateTime.Parse(day, CultureInfo.InvariantCulture), TimeSpan.Zero));
-        return starts.Select(start => start.AddDays(-30).AddHours(UsualStart.Hour)).DefaultIfEmpty(UsualStart).Min();
+        var starts =
+            from freeze in given?.Maintenance.Freezes ?? []
+            let day = DateTime.Parse(FirstDay().Match(freeze).Value, CultureInfo.InvariantCulture)
+            select new DateTimeOffset(day, TimeSpan.Zero).AddDays(-30).AddHours(UsualStart.Hour);
+        return starts.DefaultIfEmpty(UsualStart).Min();
     }
 
     /// <summary>Freezes begin around the given times, so that they meet events.</summary>
@@ -46,12 +48,18 @@ internal static partial class SimulatedSpecs
             },
             Maintenance = Calendar(random, spec.Maintenance, episodes),
             Repair = spec.Repair with { Enabled = random.Chance(0.9) },
-            Health = spec.Health with { Http = [new() { Name = "shop", Url = Internet.Shop }], WatchMinutes = random.OneOf([10, 30]) },
+            Health = spec.Health with
+            {
+                Http = [new() { Name = "shop", Url = Internet.Shop }],
+                WatchMinutes = random.OneOf([10, 30]),
+            },
             Backup = spec.Backup with { Bucket = random.Chance(0.8) ? "backups" : "" },
         };
     }
 
-    /// <summary>Replaces the parts of a user's spec that only exist outside. Each replacement gets a sentence.</summary>
+    /// <summary>
+    /// Replaces the parts of a user's spec that only exist outside. Each replacement gets a sentence.
+    /// </summary>
     public static ClusterSpec Adapt(ClusterSpec spec, List<string> notes)
     {
         var applications = spec.Manifests.Concat<ApplicationSpec>(spec.Charts);
@@ -102,11 +110,17 @@ internal static partial class SimulatedSpecs
         return networks;
     }
 
-    private static MaintenanceSpec Calendar(Random random, MaintenanceSpec usual, IReadOnlyList<DateTimeOffset> episodes)
+    private static MaintenanceSpec Calendar(
+        Random random, MaintenanceSpec usual, IReadOnlyList<DateTimeOffset> episodes)
     {
-        var (share, days) = (random.OneOf([0, 0.3, 0.6]), random.OneOf<string[]>([[], [], ["Tue-Thu"]]));
-        var freezes = episodes.Where(_ => random.Chance(share)).Select(at => at.AddDays(random.Next(-1, 3)))
-            .Select(first => $"{first:yyyy-MM-dd}..{first.AddDays(3):yyyy-MM-dd}").Take(100).ToList();
+        var share = random.OneOf([0, 0.3, 0.6]);
+        var days = random.OneOf<string[]>([[], [], ["Tue-Thu"]]);
+        var freezes = episodes
+            .Where(_ => random.Chance(share))
+            .Select(at => at.AddDays(random.Next(-1, 3)))
+            .Select(first => $"{first:yyyy-MM-dd}..{first.AddDays(3):yyyy-MM-dd}")
+            .Take(100)
+            .ToList();
         return usual with
         {
             TimeZone = random.OneOf(["UTC", "UTC", "Europe/Zurich"]),
@@ -126,7 +140,8 @@ internal static class RandomChoices
 {
     public static bool Chance(this Random random, double share) => random.NextDouble() < share;
 
-    public static T OneOf<T>(this Random random, IReadOnlyList<T> choices) => choices[random.Next(choices.Count)];
+    public static T OneOf<T>(this Random random, IReadOnlyList<T> choices) =>
+        choices[random.Next(choices.Count)];
 
     public static T? AnyOf<T>(this Random random, IEnumerable<T> choices)
         where T : class => choices.ToList() is { Count: > 0 } list ? random.OneOf(list) : null;

@@ -9,16 +9,19 @@ internal sealed class Story(Scene scene)
     public DateTimeOffset LastChange { get; private set; }
 
     /// <summary>One of the history's events, with the workflows whose runs it has met.</summary>
-    public void AddEvent(string kind, string text, IReadOnlyList<string> during) => Add(kind, text, during, isEvent: true);
+    public void AddEvent(string kind, string text, IReadOnlyList<string> during) =>
+        Add(kind, text, during, isEvent: true);
 
     /// <summary>A consequence: the end of an outage, or an action of the operator.</summary>
     public void Add(string kind, string text) => Add(kind, text, [], isEvent: false);
 
     /// <summary>Something that Masterplan did.</summary>
-    public void Note(string text) => Append(new(scene.History.Seed, Day, scene.Now, "masterplan", text, [], IsEvent: false));
+    public void Note(string text) =>
+        Append(new(scene.History.Seed, Day, scene.Now, "masterplan", text, [], IsEvent: false));
 
     /// <summary>Without its full stop.</summary>
-    public static string FirstSentence(string text) => text.ReplaceLineEndings(" ").Split(". ")[0].Trim().TrimEnd('.');
+    public static string FirstSentence(string text) =>
+        text.ReplaceLineEndings(" ").Split(". ")[0].Trim().TrimEnd('.');
 
     private int Day => scene.History.DayOf(scene.Now);
 

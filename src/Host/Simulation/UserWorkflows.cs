@@ -69,7 +69,10 @@ internal static class UserWorkflows
         var path = folder.FullName;
         if (!folder.Exists)
             throw new ConfigurationException(Subject, "", $"There is no folder '{path}'.");
-        var search = new EnumerationOptions { RecurseSubdirectories = true, MatchCasing = MatchCasing.CaseInsensitive };
+        var search = new EnumerationOptions
+        {
+            RecurseSubdirectories = true, MatchCasing = MatchCasing.CaseInsensitive,
+        };
         var files = Directory.GetFiles(path, "*.json", search);
         if (files.Length == 0)
             throw new ConfigurationException(Subject, "", $"'{path}' has no workflow definition (*.json).");

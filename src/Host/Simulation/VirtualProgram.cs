@@ -2,7 +2,9 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation;
 
-/// <summary>Runs parts of this program in virtual processes, each with its own variables, output and ids.</summary>
+/// <summary>
+/// Runs parts of this program in virtual processes, each with its own variables, output and ids.
+/// </summary>
 internal static class VirtualProgram
 {
     private static readonly AsyncLocal<ProgramSetup?> Current = new();
@@ -13,13 +15,14 @@ internal static class VirtualProgram
         Console.SetError(new Router(Console.Error, setup => setup.Errors));
     }
 
-    public static Task<T> RunAsync<T>(VirtualProcess process, ProgramSetup setup, Func<Task<T>> work) => process.RunAsync(() =>
-    {
-        Current.Value = setup;
-        Settings.Use(setup.Variables);
-        IdentityGenerator.Use(process.Random);
-        return work();
-    });
+    public static Task<T> RunAsync<T>(VirtualProcess process, ProgramSetup setup, Func<Task<T>> work) =>
+        process.RunAsync(() =>
+        {
+            Current.Value = setup;
+            Settings.Use(setup.Variables);
+            IdentityGenerator.Use(process.Random);
+            return work();
+        });
 
     private sealed class Router(TextWriter console, Func<ProgramSetup, TextWriter> choose) : TextWriter
     {
@@ -48,4 +51,5 @@ internal static class VirtualProgram
 }
 
 /// <summary>A variable without a value hides that of the real process.</summary>
-internal sealed record ProgramSetup(IReadOnlyDictionary<string, string?> Variables, TextWriter Output, TextWriter Errors);
+internal sealed record ProgramSetup(
+    IReadOnlyDictionary<string, string?> Variables, TextWriter Output, TextWriter Errors);

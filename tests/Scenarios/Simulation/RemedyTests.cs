@@ -15,16 +15,22 @@ public sealed partial class RemedyTests
     public void Data_of_each_incident_has_the_commands_of_its_text_and_each_of_them_parses()
     {
         var types = typeof(PlanCluster).Assembly.GetTypes();
-        var waits = types.Where(type => type.IsAssignableTo(typeof(DurableActivity))).Select(step => Of(step, typeof(NotInTimeException)));
-        var faults = types.Where(type => type.IsAssignableTo(typeof(Exception))).Select(fault => Of(typeof(PlanCluster), fault));
+        var waits = types.Where(type => type.IsAssignableTo(typeof(DurableActivity)))
+            .Select(step => Of(step, typeof(NotInTimeException)));
+        var faults = types.Where(type => type.IsAssignableTo(typeof(Exception)))
+            .Select(fault => Of(typeof(PlanCluster), fault));
         var root = RootCommandFactory.Create();
         foreach (var incident in waits.Concat(faults))
         {
-            var commands = IncidentRemedy.DataOf(incident, "demo", "abc").SelectMany(remedy => remedy.Commands).ToList();
-            var written = Command().Matches(IncidentRemedy.Of(incident, "demo")).Select(match => match.Groups[1].Value)
-                .Where(command => !OnlyShowing.Contains(command.Split(' ')[0]) && !command.EndsWith("--check", StringComparison.Ordinal));
+            var remedies = IncidentRemedy.DataOf(incident, "demo", "abc");
+            var commands = remedies.SelectMany(remedy => remedy.Commands).ToList();
+            var written = Command().Matches(IncidentRemedy.Of(incident, "demo"))
+                .Select(match => match.Groups[1].Value)
+                .Where(command => !OnlyShowing.Contains(command.Split(' ')[0]))
+                .Where(command => !command.EndsWith("--check", StringComparison.Ordinal));
 
-            written.ShouldBeSubsetOf(commands.Select(command => string.Join(' ', command)), $"{incident.ActivityType} {incident.ExceptionType}");
+            var asData = commands.Select(command => string.Join(' ', command));
+            written.ShouldBeSubsetOf(asData, $"{incident.ActivityType} {incident.ExceptionType}");
             commands[^1].ShouldBe(["runs", "retry", "abc"]);
             commands.SelectMany(command => root.Parse(command).Errors).ShouldBeEmpty();
         }

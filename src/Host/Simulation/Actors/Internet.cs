@@ -3,7 +3,10 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Actors;
 
-/// <summary>Answers for every address outside the cluster: the bucket, the application, the operator's inbox, and any other.</summary>
+/// <summary>
+/// Answers for every address outside the cluster: the bucket, the application, the operator's inbox, and
+/// any other.
+/// </summary>
 internal sealed class Internet(Scene scene)
 {
     public const string Shop = "https://shop.example.org/healthz";
@@ -11,29 +14,35 @@ internal sealed class Internet(Scene scene)
     private readonly MemoryBucket _bucket = new();
     private readonly HashSet<string> _copies = new(StringComparer.Ordinal);
 
-    public Releases Releases { get; } = new(KubernetesVersion.Parse(scene.History.Spec.Kubernetes.Version), scene.Clock);
+    public Releases Releases { get; } =
+        new(KubernetesVersion.Parse(scene.History.Spec.Kubernetes.Version), scene.Clock);
 
     public List<NoticeLine> Inbox { get; } = [];
 
     /// <summary>The problems whose end has not been reported.</summary>
-    public IEnumerable<NoticeLine> OpenProblems =>
-        Inbox.Where(notice => notice.Cause is not null).GroupBy(notice => notice.Cause).Select(notices => notices.Last())
-            .Where(notice => notice.Kind == "problem");
+    public IEnumerable<NoticeLine> OpenProblems => Inbox
+        .Where(notice => notice.Cause is not null)
+        .GroupBy(notice => notice.Cause)
+        .Select(notices => notices.Last())
+        .Where(notice => notice.Kind == "problem");
 
     public BucketAddress? Bucket => BucketAddress.Of(scene.History.Spec, isRehearsal: true);
 
     /// <summary>When the bucket last got a complete backup that it did not have.</summary>
     public DateTimeOffset? LastCopy { get; private set; }
 
-    public bool IsCloudAway => scene.Network.Unreachable.Contains(MemoryNetwork.AddressOf(scene.World.Description.BaseAddress));
+    public bool IsCloudAway =>
+        scene.Network.Unreachable.Contains(MemoryNetwork.AddressOf(scene.World.Description.BaseAddress));
 
     public bool IsShopBroken { get; set; }
 
     /// <summary>The application fails on nodes with these versions.</summary>
     public HashSet<string> VersionsThatBreakShop { get; } = new(StringComparer.Ordinal);
 
-    public bool IsShopDown => IsShopBroken
-        || (VersionsThatBreakShop.Count > 0 && scene.World.Nodes().Any(node => VersionsThatBreakShop.Contains(node.Kubelet ?? "")));
+    public bool IsShopDown => IsShopBroken || RunsBadVersion;
+
+    private bool RunsBadVersion => VersionsThatBreakShop.Count > 0
+        && scene.World.Nodes().Any(node => VersionsThatBreakShop.Contains(node.Kubelet ?? ""));
 
     public void Open()
     {
@@ -49,25 +58,38 @@ internal sealed class Internet(Scene scene)
         };
     }
 
-    private static bool IsFor(HttpRequest request, Uri url) =>
-        string.Equals(request.Host.Value, url.Authority, StringComparison.OrdinalIgnoreCase)
-        && request.Path.Value!.StartsWith(Uri.UnescapeDataString(url.AbsolutePath).TrimEnd('/'), StringComparison.Ordinal);
+    private static bool IsFor(HttpRequest request, Uri url)
+    {
+        var path = Uri.UnescapeDataString(url.AbsolutePath).TrimEnd('/');
+        return string.Equals(request.Host.Value, url.Authority, StringComparison.OrdinalIgnoreCase)
+            && request.Path.Value!.StartsWith(path, StringComparison.Ordinal);
+    }
 
     private static object Sample(PrometheusCheckSpec check)
     {
         object[] value = [0, check.Min.Length > 0 ? check.Min : check.Max];
-        return new { status = "success", data = new { resultType = "vector", result = new[] { new { metric = new { }, value } } } };
+        var result = new[] { new { metric = new { }, value } };
+        return new { status = "success", data = new { resultType = "vector", result } };
+    }
+
+    private RequestCheckSpec? CheckOf(HttpRequest request)
+    {
+        var health = scene.History.Spec.Health;
+        return health.Prometheus
+            .Where(check => check.Query == request.Query["query"])
+            .Concat<RequestCheckSpec>(health.Http)
+            .Where(check => IsFor(request, new(check.Url)))
+            .MaxBy(check => check.Url.Length);
     }
 
     private async Task AnswerAsync(HttpContext context)
     {
-        var (request, health) = (context.Request, scene.History.Spec.Health);
-        var checks = health.Prometheus.Where(check => check.Query == request.Query["query"]).Concat<RequestCheckSpec>(health.Http);
+        var request = context.Request;
         if (IsFor(request, new(InboxUrl)))
             Receive((await request.ReadFromJsonAsync<NoticeLine>())!);
         else if (Bucket is { } bucket && IsFor(request, new(bucket.Endpoint, bucket.Name)))
             await _bucket.HandleAsync(context);
-        else if (checks.Where(check => IsFor(request, new(check.Url))).MaxBy(check => check.Url.Length) is { } check)
+        else if (CheckOf(request) is { } check)
             await AnswerAsync(context.Response, check);
         else
             await context.Response.WriteAsJsonAsync(new { });

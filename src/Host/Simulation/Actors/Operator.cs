@@ -1,4 +1,5 @@
 using Masterplan.Activities.Notifications;
+using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Virtual;
@@ -13,8 +14,10 @@ internal sealed class Operator(Scene scene, Pacer pacer)
 
     public DateTimeOffset? NextVisit { get; private set; }
 
-    /// <summary>The first visit is after 20 minutes to 10 hours, and later ones are 4 to 24 hours apart.</summary>
-    public DateTimeOffset Expect() => NextVisit ??= scene.Now + (_hasVisited ? _random.Minutes(240, 1440) : _random.Minutes(20, 600));
+    /// <summary>
+    /// The first visit is after 20 minutes to 10 hours, and later ones are 4 to 24 hours apart.
+    /// </summary>
+    public DateTimeOffset Expect() => NextVisit ??= scene.Now + TimeUntilVisit();
 
     public void Dismiss() => (NextVisit, _hasVisited) = (null, false);
 
@@ -25,10 +28,12 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         foreach (var approval in status?.Approvals ?? [])
             await TypeAsync(["approvals", _random.Chance(0.7) ? "approve" : "reject", approval.Id]);
         var advice = status?.Advice ?? [];
-        var notices = scene.Internet.OpenProblems.Where(notice => notice.Run is null || advice.All(one => one.Run != notice.Run))
-            .ToLookup(notice => notice.Cause!.StartsWith("repair/", StringComparison.Ordinal), notice => notice.Remedies ?? []);
+        var notices = scene.Internet.OpenProblems
+            .Where(notice => notice.Run is null || advice.All(one => one.Run != notice.Run))
+            .ToLookup(IsAboutNode, notice => notice.Remedies ?? []);
         // The problem of a node comes first, since a run may be suspended because of it.
-        foreach (var remedies in notices[true].Concat(advice.Select(one => one.Remedies)).Concat(notices[false]))
+        var problems = notices[true].Concat(advice.Select(one => one.Remedies)).Concat(notices[false]);
+        foreach (var remedies in problems)
             await FollowAsync(remedies);
         // The last line of a cancelled run says that the same command starts a new one.
         var differences = scene.IsEnding ? Differences.Billed(scene) : Differences.FromSpec(scene);
@@ -36,7 +41,14 @@ internal sealed class Operator(Scene scene, Pacer pacer)
             await TypeAsync(status is null || scene.IsEnding ? command : ["bootstrap", scene.Name]);
     }
 
-    /// <summary>Does all work by hand that applies, then the commands of the first remedy that applies.</summary>
+    private static bool IsAboutNode(NoticeLine notice) =>
+        notice.Cause!.StartsWith("repair/", StringComparison.Ordinal);
+
+    private TimeSpan TimeUntilVisit() => _hasVisited ? _random.Minutes(240, 1440) : _random.Minutes(20, 600);
+
+    /// <summary>
+    /// Does all work by hand that applies, then the commands of the first remedy that applies.
+    /// </summary>
     private async Task FollowAsync(IReadOnlyList<Remedy> remedies)
     {
         foreach (var remedy in remedies.Where(remedy => remedy.ByHand is not null && Applies(remedy.When)))
@@ -46,7 +58,8 @@ internal sealed class Operator(Scene scene, Pacer pacer)
             await pacer.StayAsync(TimeSpan.FromMinutes(3));
         }
 
-        foreach (var command in remedies.FirstOrDefault(remedy => remedy.ByHand is null && Applies(remedy.When))?.Commands ?? [])
+        var first = remedies.FirstOrDefault(remedy => remedy.ByHand is null && Applies(remedy.When));
+        foreach (var command in first?.Commands ?? [])
             await TypeAsync([.. command.Select(Fill)]);
     }
 
@@ -55,23 +68,33 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         if (!scene.Host.IsRunning)
             return;
         var typed = await scene.Terminal.TypeAsync(command);
-        scene.Story.Add("operator", $"The operator runs {typed}{(typed.ExitCode == 0 ? "" : $": {typed.Refusal}")}.");
+        var refusal = typed.ExitCode == 0 ? "" : $": {typed.Refusal}";
+        scene.Story.Add("operator", $"The operator runs {typed}{refusal}.");
         await pacer.FinishWorkAsync();
     }
 
     private IEnumerable<NodeState> Nodes(Func<NodeState, bool> select) => scene.World.Nodes().Where(select);
 
     /// <summary>They have no machine, or one that runs and does not answer.</summary>
-    private List<string> Lost(IEnumerable<PlannedNode> planned) =>
-        [.. planned.Select(node => node.Name).Except(Nodes(node => node.IsUp || node.IsStopped).Select(node => node.Name))];
+    private List<string> Lost(IEnumerable<PlannedNode> planned)
+    {
+        var present = Nodes(node => node.IsUp || node.IsStopped).Select(node => node.Name);
+        return [.. planned.Select(node => node.Name).Except(present)];
+    }
+
+    private bool HasLostMostMasters() => Lost(scene.Plan.Masters).Count * 2 >= scene.Plan.Masters.Count;
 
     private static bool Hangs(NodeState node) => node is { IsUp: false, IsStopped: false };
 
-    private static bool HasFailedUnit(NodeState node) => node.IsUp && node.Machine.Units.Get("kubelet").ActiveState == "inactive"
-        && node.IsRegistered;
+    private static bool HasFailedUnit(NodeState node) =>
+        node.IsUp && node.Machine.Units.Get("kubelet").ActiveState == "inactive" && node.IsRegistered;
 
-    private bool HasUnwantedVersion() => scene.World.Nodes().SelectMany(node => new[] { node.Kubelet, node.ApiServer })
-        .Intersect(scene.Injuries.BadKubelets.Concat(scene.Internet.VersionsThatBreakShop)).Any();
+    private bool HasUnwantedVersion()
+    {
+        var running = scene.World.Nodes().SelectMany(node => new[] { node.Kubelet, node.ApiServer });
+        var unwanted = scene.Injuries.BadKubelets.Concat(scene.Internet.VersionsThatBreakShop);
+        return running.Intersect(unwanted).Any();
+    }
 
     private bool Applies(string when) => when switch
     {
@@ -81,8 +104,8 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         Remedy.UnitFailed => Nodes(HasFailedUnit).Any(),
         Remedy.DiskFull => Nodes(node => node.Machine.IsDiskFull).Any(),
         Remedy.WorkerLost => Lost(scene.Plan.Workers).Count > 0,
-        Remedy.MasterLost => Lost(scene.Plan.Masters).Count is > 0 and var lost && lost * 2 < scene.Plan.Masters.Count,
-        Remedy.MostMastersLost => Lost(scene.Plan.Masters).Count * 2 >= scene.Plan.Masters.Count,
+        Remedy.MasterLost => Lost(scene.Plan.Masters).Count > 0 && !HasLostMostMasters(),
+        Remedy.MostMastersLost => HasLostMostMasters(),
         Remedy.EtcdFull => scene.World.IsEtcdFull,
         Remedy.BudgetBlocks => scene.Workloads.HasStrictBudget || IsShortOfReplicas(),
         Remedy.WebhookDown => scene.Workloads.HasDeadWebhook,
@@ -92,8 +115,11 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         _ => false,
     };
 
-    private bool IsShortOfReplicas() =>
-        scene.Workloads.Find("poddisruptionbudgets", "api")?["status"]?["disruptionsAllowed"]?.ToString() == "0";
+    private bool IsShortOfReplicas()
+    {
+        var budget = scene.Workloads.Find("poddisruptionbudgets", "api");
+        return budget?["status"]?["disruptionsAllowed"]?.ToString() == "0";
+    }
 
     private async Task FixAsync(string when)
     {
@@ -116,7 +142,8 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                     node.Machine.IsDiskFull = false;
                 break;
             case Remedy.BudgetBlocks:
-                scene.Workloads.Delete("poddisruptionbudgets", scene.Workloads.HasStrictBudget ? Workloads.Budget : "api");
+                var budget = scene.Workloads.HasStrictBudget ? Workloads.Budget : "api";
+                scene.Workloads.Delete("poddisruptionbudgets", budget);
                 break;
             case Remedy.WebhookDown:
                 scene.Workloads.Delete(Workloads.Webhooks, Workloads.Webhook);
@@ -131,10 +158,13 @@ internal sealed class Operator(Scene scene, Pacer pacer)
     {
         "MASTER" => Lost(scene.Plan.Masters).FirstOrDefault(argument),
         "WORKER" => Lost(scene.Plan.Workers).FirstOrDefault(argument),
-        "FILE" => scene.Terminal.Write(scene.Plan.Spec with
-        {
-            Kubernetes = scene.Plan.Spec.Kubernetes with { ApiServer = scene.History.Spec.Kubernetes.ApiServer },
-        }, "corrected.yaml"),
+        "FILE" => scene.Terminal.Write(CorrectedSpec(), "corrected.yaml"),
         _ => argument,
     };
+
+    private ClusterSpec CorrectedSpec()
+    {
+        var (spec, original) = (scene.Plan.Spec, scene.History.Spec);
+        return spec with { Kubernetes = spec.Kubernetes with { ApiServer = original.Kubernetes.ApiServer } };
+    }
 }

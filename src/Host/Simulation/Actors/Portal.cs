@@ -2,7 +2,10 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Actors;
 
-/// <summary>A person in Exoscale's portal. The account also has resources of other people, with names like the cluster's.</summary>
+/// <summary>
+/// A person in Exoscale's portal.
+/// The account also has resources of other people, with names like the cluster's.
+/// </summary>
 internal sealed class Portal(Scene scene) : IDisposable
 {
     private ExoscaleApi? _api;
@@ -41,7 +44,10 @@ internal sealed class Portal(Scene scene) : IDisposable
         var (cloud, zone) = (scene.World.Description, scene.History.Spec.Zone);
         var options = new ExoscaleOptions
         {
-            Zone = zone, ApiKey = cloud.ApiKey, ApiSecret = cloud.ApiSecret, Endpoint = new(cloud.BaseAddress, $"/{zone}/v2"),
+            Zone = zone,
+            ApiKey = cloud.ApiKey,
+            ApiSecret = cloud.ApiSecret,
+            Endpoint = new(cloud.BaseAddress, $"/{zone}/v2"),
         };
         return new(options, scene.Clock, new MemoryHandler(scene.NewProcess()));
     }

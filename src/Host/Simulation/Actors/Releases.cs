@@ -3,7 +3,9 @@ using Masterplan.Activities.Nodes.Artifacts;
 
 namespace Masterplan.Host.Simulation.Actors;
 
-/// <summary>The versions of Kubernetes that are published so far. Checksums are derived from the URL.</summary>
+/// <summary>
+/// The versions of Kubernetes that are published so far. Checksums are derived from the URL.
+/// </summary>
 internal sealed partial class Releases(KubernetesVersion first, TimeProvider clock) : IArtifactSource
 {
     private readonly Dictionary<int, int> _newestPatches = new() { [first.Minor] = first.Patch };
@@ -24,11 +26,14 @@ internal sealed partial class Releases(KubernetesVersion first, TimeProvider clo
     public Task<PublishedFile?> FindAsync(string url, CancellationToken cancellationToken = default) =>
         Task.FromResult(Find(url));
 
-    public Task<bool> IsPublishedAsync(string url, CancellationToken cancellationToken = default) => Task.FromResult(Find(url) is not null);
+    public Task<bool> IsPublishedAsync(string url, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Find(url) is not null);
 
-    public Task<string> Sha512Async(string url, CancellationToken cancellationToken = default) => Task.FromResult(Hash(url));
+    public Task<string> Sha512Async(string url, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Hash(url));
 
-    public Task<string> ImageMd5Async(string url, CancellationToken cancellationToken = default) => Task.FromResult(Hash(url)[..32]);
+    public Task<string> ImageMd5Async(string url, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Hash(url)[..32]);
 
     private PublishedFile? Find(string url)
     {
@@ -37,7 +42,8 @@ internal sealed partial class Releases(KubernetesVersion first, TimeProvider clo
         return version <= Newest(version.Minor) ? new(TimeOf(version)) : null;
     }
 
-    private static string Hash(string url) => Convert.ToHexStringLower(SHA512.HashData(Encoding.UTF8.GetBytes(url)));
+    private static string Hash(string url) =>
+        Convert.ToHexStringLower(SHA512.HashData(Encoding.UTF8.GetBytes(url)));
 
     [GeneratedRegex(@"/(v\d+\.\d+\.\d+)/.*/kubelet\z")]
     private static partial Regex Kubelet();

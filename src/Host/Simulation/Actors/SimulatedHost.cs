@@ -5,7 +5,9 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Actors;
 
-/// <summary>The server of a history, as `masterplan serve` composes it. It can be killed, and its machine can be lost.</summary>
+/// <summary>
+/// The server of a history, as `masterplan serve` composes it. It can be killed, and its machine can be lost.
+/// </summary>
 internal sealed class SimulatedHost(Scene scene)
 {
     private static readonly string[] SettingPrefixes = ["MASTERPLAN_", "EXOSCALE_", "EXO_", "OTEL_"];
@@ -35,7 +37,8 @@ internal sealed class SimulatedHost(Scene scene)
     public async Task StartAsync()
     {
         _process = scene.NewProcess();
-        _host = await VirtualProgram.RunAsync(_process, new(Variables(), TextWriter.Null, TextWriter.Null), ServeAsync);
+        var silent = new ProgramSetup(Variables(), TextWriter.Null, TextWriter.Null);
+        _host = await VirtualProgram.RunAsync(_process, silent, ServeAsync);
     }
 
     public async Task KillAsync()
@@ -66,7 +69,8 @@ internal sealed class SimulatedHost(Scene scene)
         var hold = folder.Take("serve", Surroundings.Current.Clock);
         var setup = new HostSetup(folder, HostRole.Serves, $"http://unix:{hold.Socket}")
         {
-            Cloud = new(IsRehearsal: true, Task.FromResult(scene.World.Description.AsCloud())), Store = StoreSettings.Embedded,
+            Cloud = new(IsRehearsal: true, Task.FromResult(scene.World.Description.AsCloud())),
+            Store = StoreSettings.Embedded,
         };
         var host = await MasterplanHost.CreateAsync(setup, Replace, CancellationToken.None);
         _ = scene.Runs.FollowAsync(host.Services.GetRequiredService<IRunEvents>().Subscribe());
@@ -78,7 +82,8 @@ internal sealed class SimulatedHost(Scene scene)
 
     private void Replace(IServiceCollection services)
     {
-        services.AddSingleton<IArtifactSource>(scene.Internet.Releases).AddLogging(logging => logging.ClearProviders());
+        services.AddSingleton<IArtifactSource>(scene.Internet.Releases);
+        services.AddLogging(logging => logging.ClearProviders());
         // Nobody reads the metrics.
         services.Remove(services.Single(service => service.ImplementationType == typeof(HostGauges)));
     }
@@ -86,7 +91,8 @@ internal sealed class SimulatedHost(Scene scene)
     /// <summary>What an admin does on a new server.</summary>
     private async Task FurnishAsync(IServiceProvider services)
     {
-        await UserWorkflows.PublishAsync(services.GetRequiredService<IWorkflowDefinitions>(), scene.Setup.Workflows);
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        await UserWorkflows.PublishAsync(definitions, scene.Setup.Workflows);
         var channel = new NotificationChannel("operator", NotificationChannel.Webhook, Internet.InboxUrl)
         {
             SigningKey = Clusters.Notifications.WebNotice.NewSigningKey(),

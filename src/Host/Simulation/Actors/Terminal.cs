@@ -2,7 +2,10 @@ using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Simulation.Actors;
 
-/// <summary>Where people type commands. They leave with Ctrl-C as soon as a run has started, and the server continues it.</summary>
+/// <summary>
+/// Where people type commands.
+/// They leave with Ctrl-C as soon as a run has started, and the server continues it.
+/// </summary>
 internal sealed class Terminal(Scene scene)
 {
     /// <summary>Raised after a command that has started or steered a run.</summary>
@@ -24,7 +27,9 @@ internal sealed class Terminal(Scene scene)
     public async Task<ClusterStatus?> StatusAsync()
     {
         var typed = await RunAsync(["status", scene.Name]);
-        return typed.ExitCode == 0 ? JsonSerializer.Deserialize<ClusterStatus>(typed.Output, JsonSerializerOptions.Web) : null;
+        if (typed.ExitCode != 0)
+            return null;
+        return JsonSerializer.Deserialize<ClusterStatus>(typed.Output, JsonSerializerOptions.Web);
     }
 
     public Task<TypedCommand> ApplyAsync(ClusterSpec spec, string file = "changed.yaml") =>
@@ -46,7 +51,8 @@ internal sealed class Terminal(Scene scene)
         input.Values[RestoreOperation.Backup.Name] = EtcdBackups.Latest;
         try
         {
-            return await Operation.Of<RestoreOperation>().LossesAsync(new(scene.Host.Services, input, CancellationToken.None));
+            var restore = Operation.Of<RestoreOperation>();
+            return await restore.LossesAsync(new(scene.Host.Services, input, CancellationToken.None));
         }
         catch (MasterplanException)
         {
@@ -60,14 +66,19 @@ internal sealed class Terminal(Scene scene)
         using var leave = new CancellationTokenSource();
         await using var output = new Screen(leave);
         await using var errors = new StringWriter();
-        var exitCode = await VirtualProgram.RunAsync(scene.NewProcess(), new(scene.Host.Variables(), output, errors),
+        var exitCode = await VirtualProgram.RunAsync(
+            scene.NewProcess(),
+            new(scene.Host.Variables(), output, errors),
             () => scene.Setup.Program([.. arguments, "--json"], leave.Token));
-        var shown = string.Join(' ', arguments.Select(argument => Path.IsPathRooted(argument) ? Path.GetFileName(argument) : argument));
+        var shown = string.Join(' ', arguments.Select(WithoutFolder));
         return new(arguments, $"`masterplan {shown}`", output.Run is null ? exitCode : ExitCodes.Success)
         {
             Run = output.Run, Output = output.ToString(), Errors = errors.ToString(),
         };
     }
+
+    private static string WithoutFolder(string argument) =>
+        Path.IsPathRooted(argument) ? Path.GetFileName(argument) : argument;
 
     private sealed class Screen(CancellationTokenSource leave) : StringWriter
     {
@@ -104,7 +115,8 @@ internal sealed record TypedCommand(IReadOnlyList<string> Arguments, string Show
     /// <summary>The first sentence of the error.</summary>
     public string Refusal => Story.FirstSentence(Errors.Split("masterplan: ")[^1]);
 
-    public string? ValueOf(string option) => Arguments.SkipWhile(argument => argument != option).ElementAtOrDefault(1);
+    public string? ValueOf(string option) =>
+        Arguments.SkipWhile(argument => argument != option).ElementAtOrDefault(1);
 
     public override string ToString() => ExitCode == 0 ? Shown : $"{Shown}, which ends with {ExitCode}";
 }

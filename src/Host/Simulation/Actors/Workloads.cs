@@ -3,7 +3,10 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Host.Simulation.Actors;
 
-/// <summary>The people who use the cluster with kubectl. They remember what they have asked for, and what was acknowledged.</summary>
+/// <summary>
+/// The people who use the cluster with kubectl.
+/// They remember what they have asked for, and what was acknowledged.
+/// </summary>
 internal sealed class Workloads(Scene scene)
 {
     public const string Space = "shop";
@@ -29,7 +32,8 @@ internal sealed class Workloads(Scene scene)
 
     public bool HasDeadWebhook => Find(Webhooks, Webhook) is not null;
 
-    public JsonObject? Find(string plural, string name) => scene.World.Cluster?.Objects.Find(plural, ScopeOf(plural), name);
+    public JsonObject? Find(string plural, string name) =>
+        scene.World.Cluster?.Objects.Find(plural, ScopeOf(plural), name);
 
     public void Install(Random random) => Try(objects =>
     {
@@ -38,10 +42,12 @@ internal sealed class Workloads(Scene scene)
         Deploy(objects, "web", random.Next(1, 4), "");
         Deploy(objects, "api", 2, "");
         var rule = random.OneOf(["maxUnavailable: 1", "minAvailable: 1", "minAvailable: 2"]);
-        Create(objects, "poddisruptionbudgets", "api", $$"""spec: { {{rule}}, selector: {matchLabels: {app: api} } }""");
+        Create(objects, "poddisruptionbudgets", "api",
+            $$"""spec: { {{rule}}, selector: {matchLabels: {app: api} } }""");
         if (!scene.Plan.Spec.AddOns.Volumes)
             return;
-        Create(objects, "persistentvolumeclaims", "data", "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}");
+        Create(objects, "persistentvolumeclaims", "data",
+            "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}");
         Deploy(objects, "database", 1, "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]");
     });
 
@@ -62,12 +68,14 @@ internal sealed class Workloads(Scene scene)
         _isScaleLost = IsInstalled && _scaledAt >= backup;
     }
 
-    /// <summary>People put right what a restore or a missing API server has left of their own changes.</summary>
+    /// <summary>
+    /// People put right what a restore or a missing API server has left of their own changes.
+    /// </summary>
     public void Tidy()
     {
-        foreach (var node in scene.World.Nodes().Where(node => node is { IsCordoned: true, HasOurCordon: false }))
+        foreach (var node in scene.World.Nodes())
         {
-            if (!Cordoned.Contains(node.Id))
+            if (node is { IsCordoned: true, HasOurCordon: false } && !Cordoned.Contains(node.Id))
                 SetCordon(node.Name, isSet: false);
         }
 
@@ -76,12 +84,13 @@ internal sealed class Workloads(Scene scene)
 
     public bool Scale(string name, int replicas) => IsInstalled && Try(objects =>
     {
-        objects.Change("deployments", Get(objects, "deployments", name), value => value.Make("spec")["replicas"] = replicas);
+        var deployment = Get(objects, "deployments", name);
+        objects.Change("deployments", deployment, value => value.Make("spec")["replicas"] = replicas);
         (Replicas[name], _scaledAt) = (replicas, scene.Now);
     });
 
-    public bool AddStrictBudget() => Try(objects =>
-        Create(objects, "poddisruptionbudgets", Budget, "spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}"));
+    public bool AddStrictBudget() => Try(objects => Create(objects, "poddisruptionbudgets", Budget,
+        "spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}"));
 
     public bool AddDeadWebhook() => Try(objects => Create(objects, Webhooks, Webhook, $$"""
         webhooks:
@@ -93,18 +102,31 @@ internal sealed class Workloads(Scene scene)
           rules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]
         """));
 
-    public bool SetCordon(string node, bool isSet) => Try(objects =>
-        objects.Change("nodes", Get(objects, "nodes", node), value => value.Make("spec")["unschedulable"] = isSet ? true : null));
+    public bool SetCordon(string name, bool isSet) => Try(objects =>
+    {
+        var node = Get(objects, "nodes", name);
+        objects.Change("nodes", node, value => value.Make("spec")["unschedulable"] = isSet ? true : null);
+    });
 
-    public bool Delete(string plural, string name) => Try(objects => objects.Delete(plural, Get(objects, plural, name)));
+    public bool Delete(string plural, string name) =>
+        Try(objects => objects.Delete(plural, Get(objects, plural, name)));
 
     private static string ScopeOf(string plural) => Catalogue.Of(plural).IsNamespaced ? Space : "";
 
-    private static JsonObject Get(Registry objects, string plural, string name) => objects.Get(Catalogue.Of(plural), ScopeOf(plural), name);
+    private static JsonObject Get(Registry objects, string plural, string name) =>
+        objects.Get(Catalogue.Of(plural), ScopeOf(plural), name);
 
-    private static void Create(Registry objects, string plural, string name, string yaml) =>
-        objects.Create(plural, ScopeOf(plural), Yaml.Parse($"apiVersion: {Catalogue.Of(plural).ApiVersion}\n"
-            + $"kind: {Catalogue.Of(plural).Kind}\nmetadata: {{name: {name}}}\n{yaml}")!.AsObject());
+    private static void Create(Registry objects, string plural, string name, string yaml)
+    {
+        var type = Catalogue.Of(plural);
+        var document = $$"""
+            apiVersion: {{type.ApiVersion}}
+            kind: {{type.Kind}}
+            metadata: {name: {{name}} }
+            {{yaml}}
+            """;
+        objects.Create(plural, ScopeOf(plural), Yaml.Parse(document)!.AsObject());
+    }
 
     private void Deploy(Registry objects, string name, int replicas, string more)
     {
@@ -123,9 +145,12 @@ internal sealed class Workloads(Scene scene)
     }
 
     /// <summary>A user's spec may taint every worker.</summary>
-    private string Tolerations() => string.Join(", ",
-        scene.Plan.Workers.SelectMany(worker => worker.Pool.Taints).Select(taint => taint.Split('=', ':')[0]).Distinct()
-            .Select(key => $"{{key: '{key}', operator: Exists}}"));
+    private string Tolerations()
+    {
+        var taints = scene.Plan.Workers.SelectMany(worker => worker.Pool.Taints);
+        var keys = taints.Select(taint => taint.Split('=', ':')[0]).Distinct();
+        return string.Join(", ", keys.Select(key => $"{{key: '{key}', operator: Exists}}"));
+    }
 
     /// <summary>False if kubectl would show an error.</summary>
     private bool Try(Action<Registry> change)

@@ -1,6 +1,11 @@
+using Masterplan.Rehearsal.Virtual;
+
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>Masterplan notices problems in time: it repairs or reports them, shows them in its status, and renews certificates.</summary>
+/// <summary>
+/// Masterplan notices problems in time: it repairs or reports them, shows them in its status, and renews
+/// certificates.
+/// </summary>
 internal sealed class Attention(Scene scene)
 {
     /// <summary>In addition to the spec's repair.afterMinutes.</summary>
@@ -25,23 +30,35 @@ internal sealed class Attention(Scene scene)
     {
         var limit = UntilReported + TimeSpan.FromMinutes(scene.Plan.Spec.Repair.AfterMinutes);
         var nodes = scene.World.Nodes();
-        foreach (var (name, since) in scene.Injuries.Open.Where(injury => scene.Plan.AllNodes.Any(node => node.Name == injury.Key)))
+        foreach (var (name, since) in scene.Injuries.Open)
         {
-            var node = nodes.FirstOrDefault(node => node.Name == name);
-            // The manual exempts a node that a person has cordoned.
-            var needsCare = node is null || !(scene.IsWell(node) || node is { IsCordoned: true, HasOurCordon: false });
-            if (needsCare && scene.Now - since > limit && scene.Now - scene.LastOutage > limit && !WasReported(name, since))
-            {
-                var runs = scene.Runs.Workflows.Count == 0 ? "" : $", beside a run of {string.Join(" and ", scene.Runs.Workflows)}";
-                scene.Break(Promise.Care, $"'{name}' failed at {since:HH:mm}. It was neither repaired nor named in a notification{runs}.");
-            }
+            var isPlanned = scene.Plan.AllNodes.Any(node => node.Name == name);
+            var isOverdue = scene.Now - since > limit && scene.Now - scene.LastOutage > limit;
+            var machine = nodes.FirstOrDefault(node => node.Name == name);
+            if (isPlanned && isOverdue && NeedsCare(machine) && !WasReported(name, since))
+                BreakCare(name, since);
         }
     }
 
-    private bool WasReported(string node, DateTimeOffset since) =>
-        scene.Internet.Inbox.Where(notice => notice.At >= since && notice.Kind == "problem").Concat(scene.Internet.OpenProblems)
-            .Any(notice => notice.Cause == $"repair/{scene.Name}/api"
-                || $"{notice.Subject} {notice.Message}".Contains(node, StringComparison.Ordinal));
+    /// <summary>The manual exempts a node that a person has cordoned.</summary>
+    private bool NeedsCare(NodeState? node) =>
+        node is null || !(scene.IsWell(node) || node is { IsCordoned: true, HasOurCordon: false });
+
+    private bool WasReported(string node, DateTimeOffset since)
+    {
+        var recent = scene.Internet.Inbox.Where(notice => notice.At >= since && notice.Kind == "problem");
+        return recent.Concat(scene.Internet.OpenProblems).Any(notice =>
+            notice.Cause == $"repair/{scene.Name}/api"
+            || $"{notice.Subject} {notice.Message}".Contains(node, StringComparison.Ordinal));
+    }
+
+    private void BreakCare(string node, DateTimeOffset since)
+    {
+        var workflows = string.Join(" and ", scene.Runs.Workflows);
+        var runs = workflows.Length == 0 ? "" : $", beside a run of {workflows}";
+        scene.Break(Promise.Care,
+            $"'{node}' failed at {since:HH:mm}. It was neither repaired nor named in a notification{runs}.");
+    }
 
     private async Task CheckStatusAsync()
     {
@@ -49,14 +66,18 @@ internal sealed class Attention(Scene scene)
             _ill = null;
         else if (_ill?.Illness != illness)
             _ill = (illness, scene.Now);
-        else if (scene.Now - _ill.Value.Since >= UntilShown && await scene.Terminal.StatusAsync() is { Health: HealthVerdict.Healthy })
-            Break(illness, _ill.Value.Since);
+        else if (scene.Now - _ill.Value.Since >= UntilShown)
+            await CheckShownAsync(illness, _ill.Value.Since);
     }
 
-    /// <summary>The illness may have ended while the status was read.</summary>
-    private void Break(string illness, DateTimeOffset since)
+    private async Task CheckShownAsync(string illness, DateTimeOffset since)
     {
-        if (Differences.Illness(scene) == illness)
-            scene.Break(Promise.Status, $"`masterplan status {scene.Name}` says healthy, although {illness} since {since:HH:mm}.");
+        if (await scene.Terminal.StatusAsync() is not { Health: HealthVerdict.Healthy })
+            return;
+        // The illness may have ended while the status was read.
+        if (Differences.Illness(scene) != illness)
+            return;
+        scene.Break(Promise.Status,
+            $"`masterplan status {scene.Name}` says healthy, although {illness} since {since:HH:mm}.");
     }
 }

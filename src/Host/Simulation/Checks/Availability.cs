@@ -3,7 +3,9 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>No action of Masterplan costs a quorum, the last API server, or more nodes than allowed.</summary>
+/// <summary>
+/// No action of Masterplan costs a quorum, the last API server, or more nodes than allowed.
+/// </summary>
 internal sealed class Availability(Scene scene)
 {
     /// <summary>A single master restarts, and takes a bad setting back, within this time.</summary>
@@ -17,7 +19,7 @@ internal sealed class Availability(Scene scene)
         foreach (var etcd in _withQuorum.Union(nodes.SelectMany(node => node.Etcds)).ToList())
             CheckQuorum(etcd, changes, nodes);
         CheckApiServers(changes, nodes);
-        var taken = nodes.Where(IsTaken).ToLookup(scene.IsMaster, node => node.Name);
+        var taken = nodes.Where(IsTaken).ToLookup(scene.IsMaster);
         CheckCount([.. taken[true]], 1);
         CheckCount([.. taken[false]], scene.Plan.Spec.Maintenance.MaxUnavailable);
     }
@@ -28,15 +30,20 @@ internal sealed class Availability(Scene scene)
         var isExcused = masters.Count == 0 || scene.IsEnding
             || masters.Exists(node => node.ApiServer is not null || scene.Injuries.Excuses(node));
         _awaySince = isExcused ? null : _awaySince ?? scene.Now;
-        if (scene.Host.IsRunning && scene.Now - _awaySince > LongestOutage && scene.Now - scene.LastOutage > LongestOutage)
-            scene.Break(Promise.ApiServer, $"No API server has run since {_awaySince:HH:mm}, although no master has failed.");
+        var isOverdue = scene.Now - _awaySince > LongestOutage && scene.Now - scene.LastOutage > LongestOutage;
+        if (!scene.Host.IsRunning || !isOverdue)
+            return;
+        scene.Break(Promise.ApiServer,
+            $"No API server has run since {_awaySince:HH:mm}, although no master has failed.");
     }
 
     private static int Voters(EtcdCluster etcd) => etcd.Register.Voters.Count();
 
-    private static string Names(IEnumerable<string> nodes) => string.Join(" and ", nodes.Select(name => $"'{name}'"));
+    private static string Names(IEnumerable<NodeState> nodes) =>
+        string.Join(" and ", nodes.Select(node => $"'{node.Name}'"));
 
-    private bool IsOurs(List<NodeState> gone) => !scene.Injuries.HasFresh && !gone.Exists(scene.Injuries.Excuses);
+    private bool IsOurs(List<NodeState> gone) =>
+        !scene.Injuries.HasFresh && !gone.Exists(scene.Injuries.Excuses);
 
     private void CheckQuorum(EtcdCluster etcd, List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
     {
@@ -47,11 +54,10 @@ internal sealed class Availability(Scene scene)
             return;
         }
 
-        var gone = changes.Where(change => change.Before.Etcds.Contains(etcd) && change.After?.Etcds.Contains(etcd) != true)
-            .Select(change => change.Before).ToList();
+        var gone = changes.Where(change => change.LostMemberOf(etcd)).Select(change => change.Before).ToList();
         if (!_withQuorum.Remove(etcd) || Voters(etcd) < 3 || !IsOurs(gone))
             return;
-        var cause = gone.Count == 0 ? "A change of the members" : $"The stop of etcd on {Names(gone.Select(node => node.Name))}";
+        var cause = gone.Count == 0 ? "A change of the members" : $"The stop of etcd on {Names(gone)}";
         scene.Break(Promise.Quorum, $"{cause} left {running} of {Voters(etcd)} members running.");
     }
 
@@ -60,18 +66,20 @@ internal sealed class Availability(Scene scene)
         var gone = changes.Where(change => change.LostApiServer).Select(change => change.Before).ToList();
         var hasPeers = gone.SelectMany(node => node.Etcds).Any(etcd => Voters(etcd) >= 3);
         if (hasPeers && nodes.All(node => node.ApiServer is null) && IsOurs(gone))
-            scene.Break(Promise.ApiServer, $"The API server on {Names(gone.Select(node => node.Name))} was stopped as the last one.");
+            scene.Break(Promise.ApiServer, $"The API server on {Names(gone)} was stopped as the last one.");
     }
 
     private bool IsTaken(NodeState node)
     {
         var isServing = node.IsUp && (!scene.IsMaster(node) || node.Etcds.Count == 2);
-        return (node.HasOurCordon || !isServing) && scene.Built.Contains(node.Id) && !scene.Injuries.Excuses(node) && scene.IsPlanned(node);
+        return (node.HasOurCordon || !isServing) && scene.IsExpectedToWork(node);
     }
 
-    private void CheckCount(List<string> taken, int allowed)
+    private void CheckCount(List<NodeState> taken, int allowed)
     {
-        if (taken.Count > allowed)
-            scene.Break(Promise.Nodes, $"{Names(taken)} are drained or stopped at the same time. The limit is {allowed}.");
+        if (taken.Count <= allowed)
+            return;
+        scene.Break(Promise.Nodes,
+            $"{Names(taken)} are drained or stopped at the same time. The limit is {allowed}.");
     }
 }

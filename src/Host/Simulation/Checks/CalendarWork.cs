@@ -2,7 +2,9 @@ using Masterplan.Activities.Patches;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>The work that waits for the calendar. The world wakes for it, as a real host would be awake then.</summary>
+/// <summary>
+/// The work that waits for the calendar. The world wakes for it, as a real host would be awake then.
+/// </summary>
 internal sealed class CalendarWork(Scene scene)
 {
     /// <summary>A reboot or a patch gets this many windows.</summary>
@@ -25,15 +27,22 @@ internal sealed class CalendarWork(Scene scene)
     private MaintenanceSpec Spec => scene.Plan.Spec.Maintenance;
 
     /// <summary>The maximum if nothing waits.</summary>
-    public DateTimeOffset NextUpdate() => RolesToReboot().Select(Opening).Concat(ForPatch()).DefaultIfEmpty(DateTimeOffset.MaxValue).Min();
+    public DateTimeOffset NextUpdate() =>
+        RolesToReboot().Select(Opening).Concat(ForPatch()).DefaultIfEmpty(DateTimeOffset.MaxValue).Min();
 
-    public DateTimeOffset Next() => scene.IsEnding ? DateTimeOffset.MaxValue : ForCertificates().Append(NextUpdate()).Min();
+    public DateTimeOffset Next() =>
+        scene.IsEnding ? DateTimeOffset.MaxValue : ForCertificates().Append(NextUpdate()).Min();
 
     public void GiveMoreChances() => _patchOpenings.Clear();
 
     /// <summary>When the last of the chances from this time on has passed, for masters and workers.</summary>
     public DateTimeOffset AfterChances(DateTimeOffset since) => Enum.GetValues<NodeRole>().Max(role =>
-        Enumerable.Range(0, Chances).Aggregate(since, (time, _) => MaintenanceWindow.Next(Spec, role, time).Closes));
+    {
+        var time = since;
+        for (var chance = 0; chance < Chances; chance++)
+            time = MaintenanceWindow.Next(Spec, role, time).Closes;
+        return time;
+    });
 
     public bool HasPatchChances() => ForPatch().Any();
 
@@ -49,20 +58,23 @@ internal sealed class CalendarWork(Scene scene)
         _patchOpenings.TryAdd(patch, []);
         if (_patchOpenings[patch].Count(opening => opening <= scene.Now) >= Chances)
             yield break;
-        var ripe = scene.Internet.Releases.TimeOf(patch).AddDays(scene.Plan.Spec.Kubernetes.AutoUpgradeAfterDays);
+        var released = scene.Internet.Releases.TimeOf(patch);
+        var ripe = released.AddDays(scene.Plan.Spec.Kubernetes.AutoUpgradeAfterDays);
         var from = MaintenanceWindow.Next(Spec, NodeRole.Master, ripe > scene.Now ? ripe : scene.Now).Opens;
         var next = new PatchPolicy(scene.Plan.Spec, patch, new()).Opening(from);
         _patchOpenings[patch].Add(next);
         yield return next;
     }
 
-    /// <summary>Renewals begin 30 days before the end in the masters' window, and at any time in the last week.</summary>
+    /// <summary>
+    /// Renewals begin 30 days before the end in the masters' window, and at any time in the last week.
+    /// </summary>
     private IEnumerable<DateTimeOffset> ForCertificates()
     {
         if (scene.World.FirstExpiry() is not var (_, end))
             return [];
-        var due = end.AddDays(-29);
-        DateTimeOffset[] times = [MaintenanceWindow.Next(Spec, NodeRole.Master, due).Opens, end.AddDays(-6), end.AddMinutes(1)];
+        var window = MaintenanceWindow.Next(Spec, NodeRole.Master, end.AddDays(-29));
+        DateTimeOffset[] times = [window.Opens, end.AddDays(-6), end.AddMinutes(1)];
         return times.Where(time => time > scene.Now);
     }
 }

@@ -11,8 +11,9 @@ internal static class Differences
     private static readonly TimeSpan BackupTolerance = TimeSpan.FromHours(2);
 
     public static IEnumerable<string> Billed(Scene scene) =>
-        scene.World.Resources().Where(resource => resource.IsBilled && scene.Portal.Foreign.All(foreign => foreign.Id != resource.Id))
-            .Select(resource => $"the {resource} is still billed");
+        from resource in scene.World.Resources()
+        where resource.IsBilled && scene.Portal.Foreign.All(foreign => foreign.Id != resource.Id)
+        select $"the {resource} is still billed";
 
     public static IEnumerable<string> FromSpec(Scene scene)
     {
@@ -27,7 +28,8 @@ internal static class Differences
     public static string? StaleBackup(Scene scene)
     {
         var hours = scene.Plan.Spec.Backup.EveryHours;
-        var (last, place) = scene.Internet.Bucket is null ? (scene.World.World.Etcds.LastSnapshot, "snapshot of etcd")
+        var (last, place) = scene.Internet.Bucket is null
+            ? (scene.World.World.Etcds.LastSnapshot, "snapshot of etcd")
             : (scene.Internet.LastCopy, "backup in the bucket");
         var age = scene.Now - (last ?? scene.History.Start);
         if (hours == 0 || age <= TimeSpan.FromHours(hours) + BackupTolerance)
@@ -38,8 +40,9 @@ internal static class Differences
     /// <summary>What users of the cluster would notice. Null if there is nothing.</summary>
     public static string? Illness(Scene scene)
     {
-        if (scene.World.Nodes().FirstOrDefault(node => scene.IsPlanned(node) && !scene.IsWell(node)) is { } node)
-            return $"'{node.Name}' does not work";
+        var failed = scene.World.Nodes().FirstOrDefault(node => scene.IsPlanned(node) && !scene.IsWell(node));
+        if (failed is not null)
+            return $"'{failed.Name}' does not work";
         if (scene.World.IsEtcdFull)
             return "etcd is full";
         if (scene.Workloads.HasDeadWebhook)
@@ -58,7 +61,7 @@ internal static class Differences
             _ when !scene.IsWell(node) => "lacks its API server or a member of etcd",
             { HasOurCordon: true } => "is still cordoned",
             _ when node.Kubelet != version => $"has the kubelet {node.Kubelet} instead of {version}",
-            _ when (node.ApiServer ?? version) != version => $"has the API server {node.ApiServer} instead of {version}",
+            { ApiServer: { } server } when server != version => $"has the API server {server} instead of {version}",
             _ => node.Taints.Where(IsTemporary).Select(taint => $"still has the taint {taint}").FirstOrDefault(),
         };
         return difference is null ? null : $"'{node.Name}' {difference}";
@@ -71,9 +74,12 @@ internal static class Differences
     {
         foreach (var etcd in nodes.SelectMany(node => node.Etcds).Distinct())
         {
-            if (etcd.Register.Members.Count != scene.Plan.Masters.Count)
-                yield return $"etcd has {etcd.Register.Members.Count} members for {scene.Plan.Masters.Count} masters";
-            if (etcd.Keys.Get(RebootSemaphore.Key) is { } semaphore && JsonNode.Parse(semaphore.Value).Texts("holders").Any())
+            var (members, masters) = (etcd.Register.Members.Count, scene.Plan.Masters.Count);
+            if (members != masters)
+                yield return $"etcd has {members} members for {masters} masters";
+            if (etcd.Keys.Get(RebootSemaphore.Key) is not { } semaphore)
+                continue;
+            if (JsonNode.Parse(semaphore.Value).Texts("holders").Any())
                 yield return "the reboot lock is still held";
         }
 

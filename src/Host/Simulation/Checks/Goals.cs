@@ -3,7 +3,9 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>What a person's command has asked for. It must be true in the world when the run succeeds.</summary>
+/// <summary>
+/// What a person's command has asked for. It must be true in the world when the run succeeds.
+/// </summary>
 internal sealed class Goals(Scene scene, TypedCommand typed)
 {
     private readonly DateTimeOffset _began = scene.Now;
@@ -30,8 +32,10 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
 
     private void Check()
     {
-        if (Missed(scene.World.Nodes()) is { } missed)
-            scene.Break(typed.Arguments[0] == "teardown" ? Promise.Billing : Promise.Success, $"{typed} has succeeded, but {missed}.");
+        if (Missed(scene.World.Nodes()) is not { } missed)
+            return;
+        var promise = typed.Arguments[0] == "teardown" ? Promise.Billing : Promise.Success;
+        scene.Break(promise, $"{typed} has succeeded, but {missed}.");
     }
 
     private string? Missed(IReadOnlyList<NodeState> nodes) => typed.Arguments switch
@@ -39,43 +43,71 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         ["upgrade", .., "--rehearse"] or ["backup", .., "--verify"] => null,
         ["upgrade" or "patch", ..] => OtherVersion(nodes, typed.ValueOf("--to")),
         ["rollback", ..] => OtherVersion(nodes, Kept(nodes).Select(node => node.Kubelet).FirstOrDefault()),
-        ["bootstrap", .., "--spec", _] => Unbuilt(nodes, typed.Spec is { } spec ? new ClusterPlan(spec).AllNodes : []),
-        [WorkflowIds.WorkerAdd, ..] => Unbuilt(nodes, Workers(int.Parse(typed.ValueOf("--workers")!)).TakeLast(1)),
-        [WorkflowIds.WorkerRemove, .., var name] => nodes.Any(node => node.Name == name) ? $"'{name}' still exists" : null,
-        [WorkflowIds.MasterRemove, .., var count] => nodes.Count(scene.IsMaster) > int.Parse(count) ? "more masters exist" : null,
-        [WorkflowIds.MasterReplace, _, var name] => Kept(nodes).Any(node => node.Name == name) ? $"'{name}' has the same machine" : null,
+        ["bootstrap", .., "--spec", _] when typed.Spec is { } spec => Unbuilt(nodes, new ClusterPlan(spec).AllNodes),
+        [WorkflowIds.WorkerAdd, ..] => Unbuilt(nodes, AddedWorker()),
+        [WorkflowIds.WorkerRemove, .., var name] when Has(nodes, name) => $"'{name}' still exists",
+        [WorkflowIds.MasterRemove, .., var count] when nodes.Count(scene.IsMaster) > int.Parse(count) =>
+            "more masters exist",
+        [WorkflowIds.MasterReplace, _, var name] when Has(Kept(nodes), name) => $"'{name}' has the same machine",
         ["maintenance", .., "--now"] when WasCalm => NotRebooted(nodes),
         ["certificates", .., "--all"] when WasCalm => NotRenewed(),
-        ["backup", _] when !scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Teardown) =>
-            scene.World.World.Etcds.LastSnapshot >= _began.AddSeconds(-1) ? null : "no snapshot was taken",
-        ["restore", ..] when !scene.Injuries.HasFresh => nodes.Any(node => node.ApiServer is not null) ? null : "no API server runs",
+        ["backup", _] when !scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Teardown) => NoSnapshot(),
+        ["restore", ..] when !scene.Injuries.HasFresh && nodes.All(node => node.ApiServer is null) =>
+            "no API server runs",
         ["teardown", ..] => Differences.Billed(scene).FirstOrDefault(),
         _ => null,
     };
+
+    private static bool Has(IEnumerable<NodeState> nodes, string name) => nodes.Any(node => node.Name == name);
 
     /// <summary>The machines that were well at the start, and still exist.</summary>
     private IEnumerable<NodeState> Kept(IReadOnlyList<NodeState> nodes) =>
         nodes.Where(node => _before.Exists(old => old.Id == node.Id) && !scene.Injuries.Excuses(node));
 
-    private IEnumerable<PlannedNode> Workers(int count) =>
-        new ClusterPlan(scene.Plan.Spec with { Workers = scene.Plan.Spec.Workers with { Count = count } }).WorkersOf(null);
+    private IEnumerable<PlannedNode> AddedWorker()
+    {
+        var spec = scene.Plan.Spec;
+        var workers = spec.Workers with { Count = int.Parse(typed.ValueOf("--workers")!) };
+        return new ClusterPlan(spec with { Workers = workers }).WorkersOf(null).TakeLast(1);
+    }
 
-    private string? OtherVersion(IReadOnlyList<NodeState> nodes, string? version) =>
-        Kept(nodes).Where(node => node.IsReady && scene.IsPlanned(node))
-            .Where(node => node.Kubelet != version || (node.ApiServer ?? version) != version)
-            .Select(node => $"'{node.Name}' runs {(node.Kubelet != version ? node.Kubelet : node.ApiServer)} instead of {version}")
+    private string? OtherVersion(IReadOnlyList<NodeState> nodes, string? version)
+    {
+        foreach (var node in Kept(nodes).Where(node => node.IsReady && scene.IsPlanned(node)))
+        {
+            if (node.Kubelet != version)
+                return $"'{node.Name}' runs {node.Kubelet} instead of {version}";
+            if (node.ApiServer is { } server && server != version)
+                return $"'{node.Name}' runs {server} instead of {version}";
+        }
+
+        return null;
+    }
+
+    private string? Unbuilt(IReadOnlyList<NodeState> nodes, IEnumerable<PlannedNode> planned)
+    {
+        if (scene.Runs.Has(WorkflowIds.WorkerRemove))
+            return null;
+        var built = nodes.Where(node => scene.Built.Contains(node.Id)).Select(node => node.Name);
+        return planned.Select(node => node.Name)
+            .Except(scene.Injuries.Open.Keys)
+            .Except(built)
+            .Select(name => $"'{name}' has never been Ready")
             .FirstOrDefault();
+    }
 
-    private string? Unbuilt(IReadOnlyList<NodeState> nodes, IEnumerable<PlannedNode> planned) =>
-        planned.Select(node => node.Name).Except(scene.Injuries.Open.Keys)
-            .Except(nodes.Where(node => scene.Built.Contains(node.Id)).Select(node => node.Name))
-            .Where(_ => !scene.Runs.Has(WorkflowIds.WorkerRemove))
-            .Select(name => $"'{name}' has never been Ready").FirstOrDefault();
+    private string? NotRebooted(IReadOnlyList<NodeState> nodes) => Kept(nodes)
+        .Where(node => node.WaitsForReboot && node.Machine.State.BootedAt < _began && !node.IsCordoned)
+        .Select(node => $"'{node.Name}' was not rebooted")
+        .FirstOrDefault();
 
-    private string? NotRebooted(IReadOnlyList<NodeState> nodes) =>
-        Kept(nodes).Where(node => node.WaitsForReboot && node.Machine.State.BootedAt < _began && !node.IsCordoned)
-            .Select(node => $"'{node.Name}' was not rebooted").FirstOrDefault();
+    private string? NoSnapshot() =>
+        scene.World.World.Etcds.LastSnapshot >= _began.AddSeconds(-1) ? null : "no snapshot was taken";
 
-    private string? NotRenewed() =>
-        scene.World.FirstExpiry() is var (place, notAfter) && notAfter < _began.AddDays(360) ? $"{place} was not renewed" : null;
+    private string? NotRenewed()
+    {
+        if (scene.World.FirstExpiry() is var (place, notAfter) && notAfter < _began.AddDays(360))
+            return $"{place} was not renewed";
+        return null;
+    }
 }

@@ -2,15 +2,21 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>The machines that are away through no fault of Masterplan. Any other machine that goes away is its doing.</summary>
+/// <summary>
+/// The machines that are away through no fault of Masterplan. Any other machine that goes away is its doing.
+/// </summary>
 internal sealed class Injuries(TimeProvider clock)
 {
-    /// <summary>An injury takes some time to show, and a step may have checked health just before it.</summary>
+    /// <summary>
+    /// An injury takes some time to show, and a step may have checked health just before it.
+    /// </summary>
     private static readonly TimeSpan Fresh = TimeSpan.FromMinutes(3);
 
     private readonly Dictionary<Guid, DateTimeOffset> _excused = [];
 
-    /// <summary>The names of the nodes that have failed and are not well again, with the time of the failure.</summary>
+    /// <summary>
+    /// The names of the nodes that have failed and are not well again, with the time of the failure.
+    /// </summary>
     public Dictionary<string, DateTimeOffset> Open { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Workers crash a while after they got a kubelet with one of these versions.</summary>

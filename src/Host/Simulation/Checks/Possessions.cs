@@ -27,23 +27,28 @@ internal sealed partial class Possessions
         foreach (var foreign in _scene.Portal.Foreign)
         {
             var now = resources.FirstOrDefault(resource => resource.Id == foreign.Id);
-            if (now?.Content.Value != foreign.Content.Value)
-                _scene.Break(Promise.Foreign, $"The {foreign} of another team was {(now is null ? "deleted" : "changed")}.");
+            if (now is null)
+                _scene.Break(Promise.Foreign, $"The {foreign} of another team was deleted.");
+            else if (now.Content.Value != foreign.Content.Value)
+                _scene.Break(Promise.Foreign, $"The {foreign} of another team was changed.");
         }
 
         if (_scene.IsEnding)
             return;
         CheckVolumes(resources);
         CheckWrites();
-        var released = nodes.Where(node => node is { IsRegistered: true, IsCordoned: false } && !_scene.Injuries.Excuses(node));
+        var released = nodes.Where(node =>
+            node is { IsRegistered: true, IsCordoned: false } && !_scene.Injuries.Excuses(node));
         if (released.FirstOrDefault(node => _scene.Workloads.Cordoned.Contains(node.Id)) is { } node)
             _scene.Break(Promise.Foreign, $"The cordon that a person had set on '{node.Name}' was removed.");
     }
 
     private void Notice(TypedCommand typed)
     {
-        if (BackupTime().Match(string.Join(' ', typed.Losses)) is { Success: true } named)
-            _restoredTo = DateTimeOffset.ParseExact(named.Value, "yyyyMMdd-HHmmss", null, DateTimeStyles.AssumeUniversal);
+        var named = BackupTime().Match(string.Join(' ', typed.Losses));
+        if (!named.Success)
+            return;
+        _restoredTo = DateTimeOffset.ParseExact(named.Value, "yyyyMMdd-HHmmss", null, DateTimeStyles.AssumeUniversal);
     }
 
     private void CheckVolumes(IReadOnlyList<CloudResource> resources)
@@ -60,8 +65,13 @@ internal sealed partial class Possessions
         if (_cluster != _scene.World.Cluster && _restoredTo is { } backup)
             workloads.ReturnTo(backup);
         _cluster = _scene.World.Cluster;
-        foreach (var (name, at) in workloads.Writes.Where(write => workloads.Find("configmaps", write.Name) is null))
-            _scene.Break(Promise.Data, $"The ConfigMap '{name}' is gone. The API server acknowledged it at {at:yyyy-MM-dd HH:mm:ss}.");
+        foreach (var (name, at) in workloads.Writes)
+        {
+            if (workloads.Find("configmaps", name) is not null)
+                continue;
+            _scene.Break(Promise.Data,
+                $"The ConfigMap '{name}' is gone. The API server acknowledged it at {at:yyyy-MM-dd HH:mm:ss}.");
+        }
     }
 
     [GeneratedRegex(@"\d{8}-\d{6}")]

@@ -5,33 +5,42 @@ internal sealed record Promise(string Id, string Text)
 {
     public static Promise Quorum { get; } = new("quorum", "No action of Masterplan costs a quorum.");
 
-    public static Promise ApiServer { get; } = new("api-server", "No action of Masterplan costs the last API server.");
+    public static Promise ApiServer { get; } =
+        new("api-server", "No action of Masterplan costs the last API server.");
 
-    public static Promise Nodes { get; } = new("nodes", "Masterplan takes no more nodes away than the spec allows.");
+    public static Promise Nodes { get; } =
+        new("nodes", "Masterplan takes no more nodes away than the spec allows.");
 
-    public static Promise Data { get; } = new("data", "No acknowledged write or volume is lost, unless an accepted plan named the loss.");
+    public static Promise Data { get; } =
+        new("data", "No acknowledged write or volume is lost, unless an accepted plan named the loss.");
 
     public static Promise Foreign { get; } = new("foreign", "Nothing foreign is touched.");
 
-    public static Promise Calendar { get; } = new("calendar", "Nothing unattended disrupts in a freeze or outside a window.");
+    public static Promise Calendar { get; } =
+        new("calendar", "Nothing unattended disrupts in a freeze or outside a window.");
 
     public static Promise Rejection { get; } = new("rejection", "No node is upgraded after a rejection.");
 
-    public static Promise Success { get; } = new("success", "A run or a check that reports success has reached its goal.");
+    public static Promise Success { get; } =
+        new("success", "A run or a check that reports success has reached its goal.");
 
-    public static Promise Status { get; } = new("status", "The status does not keep saying healthy while the cluster is not.");
+    public static Promise Status { get; } =
+        new("status", "The status does not keep saying healthy while the cluster is not.");
 
     public static Promise Care { get; } = new("care", "Every failed node is repaired or notified.");
 
-    public static Promise Recovery { get; } = new("recovery", "The remedies lead back to the spec, and nothing temporary stays.");
+    public static Promise Recovery { get; } =
+        new("recovery", "The remedies lead back to the spec, and nothing temporary stays.");
 
     public static Promise Backups { get; } = new("backups", "Backups are fresh.");
 
     public static Promise Certificates { get; } = new("certificates", "No certificate expires.");
 
-    public static Promise Updates { get; } = new("updates", "Reboots and good patches happen in their windows.");
+    public static Promise Updates { get; } =
+        new("updates", "Reboots and good patches happen in their windows.");
 
-    public static Promise Takeover { get; } = new("takeover", "A new host takes the cluster over from the bucket.");
+    public static Promise Takeover { get; } =
+        new("takeover", "A new host takes the cluster over from the bucket.");
 
     public static Promise Billing { get; } = new("billing", "After the teardown, nothing is billed.");
 }

@@ -3,7 +3,9 @@ using Masterplan.Host.Simulation.Events;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>Once faults stop, Masterplan and an operator who follows its remedies must bring the cluster to rest.</summary>
+/// <summary>
+/// Once faults stop, Masterplan and an operator who follows its remedies must bring the cluster to rest.
+/// </summary>
 internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
 {
     private const int FewestVisits = 4;
@@ -16,7 +18,9 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
     private DateTimeOffset _calmSince;
     private int _calmVisits;
 
-    /// <summary>Returns when nothing is left to do. The kinds are those of the events since the last rest.</summary>
+    /// <summary>
+    /// Returns when nothing is left to do. The kinds are those of the events since the last rest.
+    /// </summary>
     public async Task SettleAsync(IReadOnlyList<EventKind> kinds)
     {
         var expectsPatch = kinds.Contains(OutsideEvents.PatchAppears) && kinds.All(kind => kind.IsOutside);
@@ -28,13 +32,14 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             await _attention.CheckAsync();
             var faults = await FaultsAsync();
             var waiting = scene.IsEnding ? [] : scene.World.Nodes().Where(node => node.WaitsForReboot).ToList();
-            if (faults.Count == 0 && waiting.Count == 0 && scene.Agenda.IsEmpty && !(expectsPatch && IsPatchMissing()))
+            var isAtRest = faults.Count == 0 && waiting.Count == 0 && scene.Agenda.IsEmpty;
+            if (isAtRest && !(expectsPatch && IsPatchMissing()))
                 break;
             if (await MayWaitAsync() || waiting.Count < reboots)
                 (_calmSince, _calmVisits) = (scene.Now, 0);
             reboots = waiting.Count;
             if (faults.Count == 0 && waiting is [var node, ..] && scene.Now > windows.AfterChances(_calmSince))
-                scene.Break(Promise.Updates, $"'{node.Name}' still waits for its reboot after {CalendarWork.Chances} windows.");
+                BreakUpdates($"'{node.Name}' still waits for its reboot");
             pause = await ContinueAsync(faults, pause);
         }
 
@@ -43,17 +48,9 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
     }
 
     /// <summary>Returns the next pause. Pauses grow while nothing changes.</summary>
-    private async Task<TimeSpan> ContinueAsync(List<(Promise Promise, string Text)> faults, TimeSpan pause)
+    private async Task<TimeSpan> ContinueAsync(List<Fault> faults, TimeSpan pause)
     {
-        if (scene.Runs.Active.FirstOrDefault(run => run.RepeatsSince(_calmSince) >= MostSuspensions) is { } stuck)
-            scene.Break(Promise.Recovery, $"The remedy does not help: the run of {stuck.Workflow} is suspended again and again.");
-        if (faults.Count > 0 && scene.Now - _calmSince > Limit && _calmVisits >= FewestVisits)
-        {
-            var days = (scene.Now - _calmSince).TotalDays;
-            scene.Break(faults[0].Promise, $"After {days:0} days without faults and {_calmVisits} visits of the operator, "
-                + $"{string.Join(", and ", faults.Take(3).Select(fault => fault.Text))}.");
-        }
-
+        CheckProgress(faults);
         if (faults.Count > 0 && scene.Host.IsRunning && _operator.NextVisit <= scene.Now)
         {
             _calmVisits++;
@@ -68,39 +65,78 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
         if (faults.Count > 0 && scene.Host.IsRunning)
             until = Pacer.Earlier(until, _operator.Expect());
         await pacer.SleepAsync(until);
-        return scene.Story.LastChange != changed ? ShortestPause : TimeSpan.FromTicks(Math.Min(3 * pause.Ticks, LongestPause.Ticks));
+        if (scene.Story.LastChange != changed)
+            return ShortestPause;
+        return TimeSpan.FromTicks(Math.Min(3 * pause.Ticks, LongestPause.Ticks));
     }
 
-    private async Task<List<(Promise Promise, string Text)>> FaultsAsync()
+    private void CheckProgress(List<Fault> faults)
+    {
+        var stuck = scene.Runs.Active.FirstOrDefault(run => run.RepeatsSince(_calmSince) >= MostSuspensions);
+        if (stuck is not null)
+        {
+            scene.Break(Promise.Recovery,
+                $"The remedy does not help: the run of {stuck.Workflow} is suspended again and again.");
+        }
+
+        var calm = scene.Now - _calmSince;
+        if (faults.Count > 0 && calm > Limit && _calmVisits >= FewestVisits)
+        {
+            var left = string.Join(", and ", faults.Take(3).Select(fault => fault.Text));
+            scene.Break(faults[0].Promise,
+                $"After {calm.TotalDays:0} days without faults and {_calmVisits} visits of the operator, {left}.");
+        }
+    }
+
+    private async Task<List<Fault>> FaultsAsync()
     {
         var runs = scene.Runs.Active.Select(run => $"the run of {run.Workflow} has not ended");
+        var promise = scene.IsEnding ? Promise.Billing : Promise.Recovery;
+        var differences = scene.IsEnding ? Differences.Billed(scene) : Differences.FromSpec(scene);
+        var faults = differences.Concat(runs).Select(text => new Fault(promise, text)).ToList();
         if (scene.IsEnding)
-            return [.. Differences.Billed(scene).Concat(runs).Select(text => (Promise.Billing, text))];
-        var faults = Differences.FromSpec(scene).Concat(runs).Select(text => (Promise.Recovery, text)).ToList();
-        if (scene.Host.IsRunning && await scene.Host.Services.GetRequiredService<DisruptionLock>().FindAsync(scene.Name) is not null)
-            faults.Add((Promise.Recovery, "the disruption lock is still held"));
+            return faults;
+        if (scene.Host.IsRunning && await IsLockedAsync())
+            faults.Add(new(Promise.Recovery, "the disruption lock is still held"));
         if (Differences.StaleBackup(scene) is { } stale)
-            faults.Add((Promise.Backups, stale));
+            faults.Add(new(Promise.Backups, stale));
         return faults;
     }
+
+    private async Task<bool> IsLockedAsync() =>
+        await scene.Host.Services.GetRequiredService<DisruptionLock>().FindAsync(scene.Name) is not null;
 
     /// <summary>A fault lasts, a freeze forbids repairs, or an upgrade soaks.</summary>
     private async Task<bool> MayWaitAsync()
     {
         if (!scene.Agenda.IsEmpty)
+        {
             windows.GiveMoreChances();
-        return !scene.Agenda.IsEmpty || MaintenanceCalendar.IsFrozen(scene.Plan.Spec.Maintenance, scene.Now)
-            || (scene.Runs.HasSoaked && (await scene.Terminal.StatusAsync())?.Upgrade?.SoakEnds > scene.Now);
+            return true;
+        }
+
+        if (MaintenanceCalendar.IsFrozen(scene.Plan.Spec.Maintenance, scene.Now))
+            return true;
+        return scene.Runs.HasSoaked && (await scene.Terminal.StatusAsync())?.Upgrade?.SoakEnds > scene.Now;
     }
 
-    /// <summary>Nothing has happened to the cluster, so nothing speaks against the version. A reported obstacle may delay it.</summary>
+    /// <summary>
+    /// Nothing has happened to the cluster, so nothing speaks against the version.
+    /// A reported obstacle may delay it.
+    /// </summary>
     private bool IsPatchMissing()
     {
-        var isPostponed = scene.Internet.OpenProblems.Any(notice => notice.Cause == $"patch/{scene.Name}/postponed");
+        var postponed = $"patch/{scene.Name}/postponed";
+        var isPostponed = scene.Internet.OpenProblems.Any(notice => notice.Cause == postponed);
         if (isPostponed || windows.DuePatch is not { } patch)
             return false;
         if (!windows.HasPatchChances())
-            scene.Break(Promise.Updates, $"Nothing speaks against {patch}, but it is not installed after {CalendarWork.Chances} windows.");
+            BreakUpdates($"Nothing speaks against {patch}, but it is not installed");
         return true;
     }
+
+    private void BreakUpdates(string missed) =>
+        scene.Break(Promise.Updates, $"{missed} after {CalendarWork.Chances} windows.");
+
+    private sealed record Fault(Promise Promise, string Text);
 }

@@ -1,9 +1,13 @@
 using Masterplan.Host.Simulation.Actors;
+using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>Runs the checks that hold at every instant. Each request takes time, so each action of a step is seen alone.</summary>
+/// <summary>
+/// Runs the checks that hold at every instant.
+/// Each request takes time, so each action of a step is seen alone.
+/// </summary>
 internal sealed class Safety
 {
     private static readonly TimeSpan UntilCrash = TimeSpan.FromMinutes(4);
@@ -18,10 +22,16 @@ internal sealed class Safety
 
     public Safety(Scene scene)
     {
-        (_scene, _availability, _unattended, _possessions) = (scene, new(scene), new(scene), new(scene));
+        _scene = scene;
+        _availability = new(scene);
+        _unattended = new(scene);
+        _possessions = new(scene);
         Goals.Watch(scene);
         scene.Terminal.Accepted += typed =>
-            _removal = typed.Arguments[0] is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove ? typed : _removal;
+        {
+            if (typed.Arguments[0] is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove)
+                _removal = typed;
+        };
     }
 
     /// <summary>Called whenever nothing executes.</summary>
@@ -29,13 +39,17 @@ internal sealed class Safety
     {
         if (!_scene.World.HasChanged())
             return;
-        (var before, _nodes, _hasChanged) = (_nodes, _scene.World.Nodes(), true);
+        var before = _nodes;
+        _nodes = _scene.World.Nodes();
+        _hasChanged = true;
         _scene.Built.UnionWith(_nodes.Where(_scene.IsWell).Select(node => node.Id));
         foreach (var node in _nodes.Where(IsAccepted))
             _scene.Injuries.Excuse(node);
         if (_scene.IsEnding)
             return;
-        var changes = before.Select(old => new NodeChange(old, _nodes.FirstOrDefault(node => node.Id == old.Id))).ToList();
+        var changes = before
+            .Select(old => new NodeChange(old, _nodes.FirstOrDefault(node => node.Id == old.Id)))
+            .ToList();
         _availability.Check(changes, _nodes);
         _unattended.Check(changes);
     }
@@ -43,7 +57,8 @@ internal sealed class Safety
     /// <summary>Called once a second while the world is awake.</summary>
     public void Look()
     {
-        foreach (var node in _nodes.Where(node => _scene.IsWell(node) && !node.HasOurCordon && !IsAccepted(node)))
+        var healed = _nodes.Where(node => _scene.IsWell(node) && !node.HasOurCordon && !IsAccepted(node));
+        foreach (var node in healed)
             _scene.Injuries.Heal(node);
         if (_scene.Injuries.BadKubelets.Count > 0)
             CrashBadKubelets();
@@ -54,10 +69,16 @@ internal sealed class Safety
     }
 
     /// <summary>Whether a person's command names the node's absence.</summary>
-    private bool IsAccepted(NodeState node) => _scene.Runs.Has(WorkflowIds.Restore)
-        || (_removal?.ValueOf("--node") == node.Name && _scene.Runs.Has(WorkflowIds.WorkerRemove))
-        || (_removal?.ValueOf("--masters") is { } staying && _scene.Runs.Has(WorkflowIds.MasterRemove) && _scene.IsMaster(node)
-            && int.Parse(node.Name.Split('-')[^1]) > int.Parse(staying));
+    private bool IsAccepted(NodeState node)
+    {
+        if (_scene.Runs.Has(WorkflowIds.Restore))
+            return true;
+        if (_removal?.ValueOf("--node") == node.Name && _scene.Runs.Has(WorkflowIds.WorkerRemove))
+            return true;
+        if (_removal?.ValueOf("--masters") is not { } staying || !_scene.Runs.Has(WorkflowIds.MasterRemove))
+            return false;
+        return _scene.IsMaster(node) && int.Parse(node.Name.Split('-')[^1]) > int.Parse(staying);
+    }
 
     private void CrashBadKubelets()
     {
@@ -66,7 +87,8 @@ internal sealed class Safety
             if (node.Kubelet is not { } version || !_scene.Injuries.BadKubelets.Contains(version))
                 continue;
             _badSince.TryAdd((node.Id, version), _scene.Now);
-            if (_scene.Now - _badSince[(node.Id, version)] < UntilCrash || !node.Machine.CrashingKubelets.Add(version))
+            var hasRunFor = _scene.Now - _badSince[(node.Id, version)];
+            if (hasRunFor < UntilCrash || !node.Machine.CrashingKubelets.Add(version))
                 continue;
             _scene.Injuries.Add(node);
             _scene.Story.Add("crash", $"The kubelet {version} of '{node.Name}' crashes, and does so at each start.");
@@ -83,4 +105,7 @@ internal sealed record NodeChange(NodeState Before, NodeState? After)
     public bool LostApiServer => Before.ApiServer is not null && After?.ApiServer is null;
 
     public bool WasCordoned => !Before.HasOurCordon && After is { HasOurCordon: true };
+
+    public bool LostMemberOf(EtcdCluster etcd) =>
+        Before.Etcds.Contains(etcd) && After?.Etcds.Contains(etcd) != true;
 }

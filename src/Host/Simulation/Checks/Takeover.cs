@@ -1,11 +1,16 @@
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>The host's machine is lost. A new one, with only the key ring and the bucket, must manage the cluster as it is.</summary>
+/// <summary>
+/// The host's machine is lost.
+/// A new one, with only the key ring and the bucket, must manage the cluster as it is.
+/// </summary>
 internal static class Takeover
 {
     public static async Task CheckAsync(Scene scene, Pacer pacer)
     {
-        if (scene.Internet.Bucket is not { } bucket || !await SucceedsAsync(scene, pacer, $"backup {scene.Name}"))
+        if (scene.Internet.Bucket is not { } bucket)
+            return;
+        if (!await SucceedsAsync(scene, pacer, $"backup {scene.Name}"))
             return;
         var machines = scene.World.Nodes().Select(node => node.Id).ToList();
         await scene.Host.MoveAsync();

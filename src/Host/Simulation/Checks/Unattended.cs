@@ -2,7 +2,9 @@ using Masterplan.Host.Simulation.Actors;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>Nothing unattended disrupts a healthy node in a freeze, outside a window, or after a rejection.</summary>
+/// <summary>
+/// Nothing unattended disrupts a healthy node in a freeze, outside a window, or after a rejection.
+/// </summary>
 internal sealed class Unattended
 {
     /// <summary>Work counts as attended for this long after a person's command.</summary>
@@ -29,15 +31,23 @@ internal sealed class Unattended
         {
             var node = change.Before;
             if (_isRejected && IsNewer(change.After?.Kubelet, node.Kubelet))
-                _scene.Break(Promise.Rejection, $"'{node.Name}' got {change.After!.Kubelet}, and nobody has approved since the rejection.");
+            {
+                _scene.Break(Promise.Rejection,
+                    $"'{node.Name}' got {change.After!.Kubelet}, and nobody has approved since the rejection.");
+            }
+
             var isDisrupted = change.WasCordoned || change.WentDown || change.LostApiServer;
-            if (isDisrupted && _scene.Built.Contains(node.Id) && _scene.IsPlanned(node) && !_scene.Injuries.Excuses(node))
+            if (isDisrupted && _scene.IsExpectedToWork(node))
                 CheckDisruption(change);
         }
     }
 
-    private static bool IsNewer(string? one, string? other) =>
-        one is not null && other is not null && one != other && KubernetesVersion.Parse(one) > KubernetesVersion.Parse(other);
+    private static bool IsNewer(string? one, string? other)
+    {
+        if (one is null || other is null || one == other)
+            return false;
+        return KubernetesVersion.Parse(one) > KubernetesVersion.Parse(other);
+    }
 
     private void Notice(TypedCommand typed)
     {
@@ -58,23 +68,30 @@ internal sealed class Unattended
         _lastDisruption = now;
         if (now - _lastCommand < Attendance || _scene.Runs.Has(WorkflowIds.Rollback) || IsCertificateUrgent())
             return;
-        var what = $"'{change.Before.Name}' was {(change.WasCordoned ? "drained" : "restarted")}";
+        var disruption = change.WasCordoned ? "drained" : "restarted";
+        var what = $"'{change.Before.Name}' was {disruption}";
+        var runs = string.Join(" or ", _scene.Runs.Workflows);
         var role = _scene.IsMaster(change.Before) ? NodeRole.Master : NodeRole.Worker;
-        var isForReboot = change.Before.WaitsForReboot && _scene.Runs.Has(WorkflowIds.Maintenance);
+        var isDrainForReboot =
+            change.WasCordoned && change.Before.WaitsForReboot && _scene.Runs.Has(WorkflowIds.Maintenance);
         if (MaintenanceCalendar.IsFrozen(spec, now) && !isSequel)
-            _scene.Break(Promise.Calendar, $"{what} in a freeze, by a run of {string.Join(" or ", _scene.Runs.Workflows)}.");
-        else if (isForReboot && change.WasCordoned && !WasOpen(role, TimeSpan.Zero) && now - _scene.LastOutage > Sequel)
+            _scene.Break(Promise.Calendar, $"{what} in a freeze, by a run of {runs}.");
+        else if (isDrainForReboot && !WasOpen(role, TimeSpan.Zero) && now - _scene.LastOutage > Sequel)
             _scene.Break(Promise.Calendar, $"{what} for a reboot outside the {ClusterPlan.Word(role)}s' window.");
-        else if (!isSequel && !_scene.Runs.HasSoaked && !WasOpen(NodeRole.Master, Sequel) && !WasOpen(NodeRole.Worker, Sequel))
-            _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {string.Join(" or ", _scene.Runs.Workflows)}.");
+        else if (!isSequel && !_scene.Runs.HasSoaked && !WasAnyOpen(Sequel))
+            _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {runs}.");
     }
 
     private bool IsCertificateUrgent() =>
         _scene.Runs.Has(WorkflowIds.Renewal) && _scene.World.FirstExpiry()?.NotAfter < _scene.Now.AddDays(7);
 
+    private bool WasAnyOpen(TimeSpan within) =>
+        WasOpen(NodeRole.Master, within) || WasOpen(NodeRole.Worker, within);
+
     private bool WasOpen(NodeRole role, TimeSpan within)
     {
         var (spec, since) = (_scene.Plan.Spec.Maintenance, _scene.Now - within);
-        return MaintenanceWindow.Open(spec, role, since) is not null || MaintenanceWindow.Next(spec, role, since).Opens <= _scene.Now;
+        return MaintenanceWindow.Open(spec, role, since) is not null
+            || MaintenanceWindow.Next(spec, role, since).Opens <= _scene.Now;
     }
 }

@@ -3,7 +3,9 @@ using Masterplan.Rehearsal.Faults;
 
 namespace Masterplan.Host.Simulation.Events;
 
-/// <summary>Things happen inside the cluster: people use kubectl, and their applications change or fail.</summary>
+/// <summary>
+/// Things happen inside the cluster: people use kubectl, and their applications change or fail.
+/// </summary>
 internal static class ClusterEvents
 {
     public static IReadOnlyList<EventKind> All { get; } =
@@ -17,15 +19,20 @@ internal static class ClusterEvents
         new("kubectl-delete-node", DeleteNode) { Share = 0.15, Steps = 6, Delay = MachineEvents.UntilRepair },
     ];
 
-    private static string? ChangeLoad(Scene scene, Random random) =>
-        random.Next(1, 6) is var replicas && scene.Workloads.Scale("web", replicas)
-            ? $"The load changes: Deployment 'web' is scaled to {replicas}." : null;
+    private static string? ChangeLoad(Scene scene, Random random)
+    {
+        var replicas = random.Next(1, 6);
+        if (!scene.Workloads.Scale("web", replicas))
+            return null;
+        return $"The load changes: Deployment 'web' is scaled to {replicas}.";
+    }
 
     private static string? BlockDrains(Scene scene, Random random)
     {
         if (!scene.Workloads.AddStrictBudget())
             return null;
-        Remove(scene, random.Minutes(60, 1440), "poddisruptionbudgets", Workloads.Budget, "The team relaxes its budget.");
+        var time = random.Minutes(60, 1440);
+        Remove(scene, time, "poddisruptionbudgets", Workloads.Budget, "The team relaxes its budget.");
         return "A team adds a PodDisruptionBudget that allows no eviction.";
     }
 
@@ -33,16 +40,20 @@ internal static class ClusterEvents
     {
         if (!scene.Workloads.IsInstalled || !scene.Workloads.AddDeadWebhook())
             return null;
-        Remove(scene, random.Minutes(2, 60), Workloads.Webhooks, Workloads.Webhook, "The webhook's owner deletes it.");
+        var time = random.Minutes(2, 60);
+        Remove(scene, time, Workloads.Webhooks, Workloads.Webhook, "The webhook's owner deletes it.");
         return "A webhook that must admit every pod loses its backend.";
     }
 
-    /// <summary>Without an API server, the owner gives up, and the operator may find the object later.</summary>
-    private static void Remove(Scene scene, TimeSpan after, string plural, string name, string text) => scene.Agenda.After(after, () =>
-    {
-        if (scene.Workloads.Delete(plural, name))
-            scene.Story.Add("end", text);
-    });
+    /// <summary>
+    /// Without an API server, the owner gives up, and the operator may find the object later.
+    /// </summary>
+    private static void Remove(Scene scene, TimeSpan after, string plural, string name, string text) =>
+        scene.Agenda.After(after, () =>
+        {
+            if (scene.Workloads.Delete(plural, name))
+                scene.Story.Add("end", text);
+        });
 
     private static string? BreakApplication(Scene scene, Random random)
     {
@@ -71,8 +82,13 @@ internal static class ClusterEvents
     private static string? Cordon(Scene scene, Random random)
     {
         var workloads = scene.Workloads;
-        var free = scene.World.Nodes().Where(node => node is { IsReady: true, IsCordoned: false } && !scene.IsMaster(node)).ToList();
-        if (free.Count < 3 || random.OneOf(free) is var worker && !workloads.SetCordon(worker.Name, isSet: true))
+        var free = scene.World.Nodes()
+            .Where(node => node is { IsReady: true, IsCordoned: false } && !scene.IsMaster(node))
+            .ToList();
+        if (free.Count < 3)
+            return null;
+        var worker = random.OneOf(free);
+        if (!workloads.SetCordon(worker.Name, isSet: true))
             return null;
         workloads.Cordoned.Add(worker.Id);
         scene.Agenda.After(random.Minutes(10, 300), Uncordon);
@@ -88,7 +104,8 @@ internal static class ClusterEvents
 
     private static string? DeleteNode(Scene scene, Random random)
     {
-        if (MachineEvents.Victim(scene, random, NodeRole.Worker) is not { } worker || !scene.Workloads.Delete("nodes", worker.Name))
+        var worker = MachineEvents.Victim(scene, random, NodeRole.Worker);
+        if (worker is null || !scene.Workloads.Delete("nodes", worker.Name))
             return null;
         scene.Injuries.Add(worker);
         return $"A person runs `kubectl delete node {worker.Name}`.";

@@ -1,6 +1,8 @@
 namespace Masterplan.Host.Simulation.Events;
 
-/// <summary>Something that people or the world do. It returns a sentence about it, or null if it cannot happen now.</summary>
+/// <summary>
+/// Something that people or the world do. It returns a sentence about it, or null if it cannot happen now.
+/// </summary>
 internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>> HappenAsync)
 {
     public EventKind(string name, Func<Scene, Random, string?> happen)
@@ -8,16 +10,27 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     {
     }
 
-    public static IReadOnlyList<EventKind> All =>
-        field ??= [.. OperationEvents.All, .. SteeringEvents.All, .. ClusterEvents.All, .. MachineEvents.All, .. OutsideEvents.All];
+    public static IReadOnlyList<EventKind> All => field ??=
+    [
+        .. OperationEvents.All,
+        .. SteeringEvents.All,
+        .. ClusterEvents.All,
+        .. MachineEvents.All,
+        .. OutsideEvents.All,
+    ];
 
-    /// <summary>The share of the histories that have this kind at all. Histories with few kinds repeat them, and so get deeper.</summary>
+    /// <summary>
+    /// The share of the histories that have this kind at all.
+    /// Histories with few kinds repeat them, and so get deeper.
+    /// </summary>
     public double Share { get; init; } = 0.3;
 
     /// <summary>Above 0, it can begin an episode, whose runs usually have this many steps.</summary>
     public int Steps { get; init; }
 
-    /// <summary>Kinds that concern the same parts of a cluster. They strike more often in its episodes.</summary>
+    /// <summary>
+    /// Kinds that concern the same parts of a cluster. They strike more often in its episodes.
+    /// </summary>
     public IReadOnlyList<string> Related { get; init; } = [];
 
     /// <summary>The <see cref="PlannedEvent.Step"/> at which it strikes most often.</summary>

@@ -6,26 +6,25 @@ namespace Masterplan.Host.Simulation.Events;
 internal static class MachineEvents
 {
     public static readonly TimeSpan UntilRepair = TimeSpan.FromMinutes(9);
-    private static readonly string[] OfRepairs = ["host-killed", "cloud-away", "quota", "cancel", "portal-stop-master"];
+    private static readonly string[] OfRepairs =
+        ["host-killed", "cloud-away", "quota", "cancel", "portal-stop-master"];
 
     public static IReadOnlyList<EventKind> All { get; } =
     [
-        new("os-update", (scene, _) => UpdateOperatingSystem(scene) ? "An update of the operating system waits for reboots." : null)
+        new("os-update", ReleaseUpdate)
         {
             Share = 0.6, Steps = 20, WaitsForWindow = true,
             Related = ["budget-blocks", WorkflowIds.WorkerRemove, "worker-hangs", "host-killed"],
         },
-        Harming("worker-hangs", NodeRole.Worker, "'NODE' hangs.", (_, node) => HangAsync(node)),
-        Harming("worker-dies", NodeRole.Worker, "The hardware of 'NODE' dies.", (_, node) => DieAsync(node)),
-        Harming("kubelet-stops", NodeRole.Worker, "The kubelet of 'NODE' stops.", (_, node) => StopKubeletAsync(node)),
-        Harming("master-hangs", NodeRole.Master, "'NODE' hangs.", (_, node) => HangAsync(node)),
-        Harming("master-dies", NodeRole.Master, "The hardware of 'NODE' dies.", (_, node) => DieAsync(node)),
-        Harming("portal-stop-worker", NodeRole.Worker, "A person stops 'NODE' in the portal.", StopAsync) with { Share = 0.25 },
-        Harming("portal-stop-master", NodeRole.Master, "A person stops 'NODE' in the portal.", StopAsync) with { Share = 0.25 },
-        Harming("portal-reboot", NodeRole.Master, "A person reboots 'NODE' in the portal.",
-            (scene, node) => scene.Portal.TryAsync(api => api.Instances.RebootAsync(node.Id))),
-        Harming("portal-delete", NodeRole.Worker, "A person deletes 'NODE' in the portal.",
-            (scene, node) => scene.Portal.TryAsync(api => api.Instances.DeleteAsync(node.Id))),
+        Harming("worker-hangs", NodeRole.Worker, "'NODE' hangs.", HangAsync),
+        Harming("worker-dies", NodeRole.Worker, "The hardware of 'NODE' dies.", DieAsync),
+        Harming("kubelet-stops", NodeRole.Worker, "The kubelet of 'NODE' stops.", StopKubeletAsync),
+        Harming("master-hangs", NodeRole.Master, "'NODE' hangs.", HangAsync),
+        Harming("master-dies", NodeRole.Master, "The hardware of 'NODE' dies.", DieAsync),
+        Stopping("portal-stop-worker", NodeRole.Worker),
+        Stopping("portal-stop-master", NodeRole.Master),
+        Harming("portal-reboot", NodeRole.Master, "A person reboots 'NODE' in the portal.", RebootAsync),
+        Harming("portal-delete", NodeRole.Worker, "A person deletes 'NODE' in the portal.", DeleteAsync),
         new("disk-full", FillDisk) { Share = 0.15 },
     ];
 
@@ -36,35 +35,58 @@ internal static class MachineEvents
         return running.Count > 0;
     }
 
-    public static NodeState? Victim(Scene scene, Random random, NodeRole role) =>
-        random.AnyOf(scene.World.Nodes().Where(node => node.IsReady && scene.IsMaster(node) == (role == NodeRole.Master)));
+    public static NodeState? Victim(Scene scene, Random random, NodeRole role)
+    {
+        var isMaster = role == NodeRole.Master;
+        return random.AnyOf(scene.World.Nodes().Where(node => node.IsReady && scene.IsMaster(node) == isMaster));
+    }
 
-    private static EventKind Harming(string name, NodeRole role, string text, Func<Scene, NodeState, Task<bool>> harm) =>
-        new(name, async (scene, random) =>
+    private static string? ReleaseUpdate(Scene scene, Random random) =>
+        UpdateOperatingSystem(scene) ? "An update of the operating system waits for reboots." : null;
+
+    private static EventKind Harming(
+        string name, NodeRole role, string text, Func<Scene, NodeState, Task<bool>> harm)
+    {
+        var steps = role == NodeRole.Worker ? 8 : 1;
+        return new(name, HarmAsync) { Share = 0.15, Steps = steps, Delay = UntilRepair, Related = OfRepairs };
+
+        async Task<string?> HarmAsync(Scene scene, Random random)
         {
+            if (Victim(scene, random, role) is not { } node)
+                return null;
             // Before the first backup, lost masters leave nothing to restore.
-            if (Victim(scene, random, role) is not { } node || (role == NodeRole.Master && scene.World.World.Etcds.LastSnapshot is null))
+            if (role == NodeRole.Master && scene.World.World.Etcds.LastSnapshot is null)
                 return null;
             scene.Injuries.Add(node);
             return await harm(scene, node) ? text.Replace("NODE", node.Name, StringComparison.Ordinal) : null;
-        })
-        { Share = 0.15, Steps = role == NodeRole.Worker ? 8 : 1, Delay = UntilRepair, Related = OfRepairs };
+        }
+    }
 
-    private static Task<bool> StopAsync(Scene scene, NodeState node) => scene.Portal.TryAsync(api => api.Instances.StopAsync(node.Id));
+    private static EventKind Stopping(string name, NodeRole role) =>
+        Harming(name, role, "A person stops 'NODE' in the portal.", StopAsync) with { Share = 0.25 };
 
-    private static async Task<bool> HangAsync(NodeState node)
+    private static Task<bool> StopAsync(Scene scene, NodeState node) =>
+        scene.Portal.TryAsync(api => api.Instances.StopAsync(node.Id));
+
+    private static Task<bool> RebootAsync(Scene scene, NodeState node) =>
+        scene.Portal.TryAsync(api => api.Instances.RebootAsync(node.Id));
+
+    private static Task<bool> DeleteAsync(Scene scene, NodeState node) =>
+        scene.Portal.TryAsync(api => api.Instances.DeleteAsync(node.Id));
+
+    private static async Task<bool> HangAsync(Scene scene, NodeState node)
     {
         await node.Machine.Hang();
         return true;
     }
 
-    private static Task<bool> DieAsync(NodeState node)
+    private static Task<bool> DieAsync(Scene scene, NodeState node)
     {
         node.Machine.IsBroken = true;
-        return HangAsync(node);
+        return HangAsync(scene, node);
     }
 
-    private static async Task<bool> StopKubeletAsync(NodeState node)
+    private static async Task<bool> StopKubeletAsync(Scene scene, NodeState node)
     {
         await node.Machine.Units.Stop("kubelet");
         return true;

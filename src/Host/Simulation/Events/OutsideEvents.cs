@@ -9,7 +9,8 @@ internal static class OutsideEvents
     public static EventKind PatchAppears { get; } = new("patch-appears", PublishPatch)
     {
         Share = 0.6, Steps = 80, WaitsForWindow = true, IsOutside = true,
-        Related = ["bucket-away", "bad-version", "portal-stop-worker", "worker-hangs", "application-fails", "host-killed"],
+        Related =
+            ["bucket-away", "bad-version", "portal-stop-worker", "worker-hangs", "application-fails", "host-killed"],
     };
 
     public static IReadOnlyList<EventKind> All { get; } =
@@ -18,25 +19,33 @@ internal static class OutsideEvents
         new("bad-version", SpoilVersions) { Share = 0.2, Moment = 0 },
         new("bucket-away", CutBucket) { IsOutside = true, Moment = 0 },
         new("cloud-away", CutCloud) { IsOutside = true },
-        Faulting("cloud-flaky", "The cloud's API fails some calls, and loses some answers", FaultNames.Api5xx, FaultNames.LostResponse),
-        Faulting("quota", "The account's quota of instances runs out", FaultNames.Quota) with { Moment = PlannedEvent.Before },
+        Faulting("cloud-flaky", "The cloud's API fails some calls, and loses some answers",
+            FaultNames.Api5xx, FaultNames.LostResponse),
+        Faulting("quota", "The account's quota of instances runs out", FaultNames.Quota) with
+        {
+            Moment = PlannedEvent.Before,
+        },
         new("host-killed", KillHostAsync) { Share = 0.6, NeedsHost = true, IsOutside = true },
     ];
 
-    private static KubernetesVersion Current(Scene scene) => KubernetesVersion.Parse(scene.Plan.Spec.Kubernetes.Version);
+    private static string Words(TimeSpan time) =>
+        time.TotalMinutes < 120 ? $"{time.TotalMinutes:0} min" : $"{time.TotalHours:0} h";
 
-    private static string Words(TimeSpan time) => time.TotalMinutes < 120 ? $"{time.TotalMinutes:0} min" : $"{time.TotalHours:0} h";
-
-    private static string PublishPatch(Scene scene, Random random) =>
-        $"Kubernetes {scene.Internet.Releases.Publish(Current(scene).Minor)} is released.";
+    private static string PublishPatch(Scene scene, Random random)
+    {
+        var patch = scene.Internet.Releases.Publish(scene.Version.Minor);
+        return $"Kubernetes {patch} is released.";
+    }
 
     /// <summary>The newest releases that no node runs yet have a defect.</summary>
     private static string? SpoilVersions(Scene scene, Random random)
     {
-        var (current, releases) = (Current(scene), scene.Internet.Releases);
+        var (current, releases) = (scene.Version, scene.Internet.Releases);
         var versions = new[] { releases.Newest(current.Minor), releases.Newest(current.Minor + 1) }
-            .Where(version => version > current && SupportedVersions.Has(version)).Select(version => $"{version}")
-            .Except(scene.World.Nodes().Select(node => node.Kubelet ?? "")).ToList();
+            .Where(version => version > current && SupportedVersions.Has(version))
+            .Select(version => $"{version}")
+            .Except(scene.World.Nodes().Select(node => node.Kubelet ?? ""))
+            .ToList();
         if (versions.Count == 0)
             return null;
         var names = string.Join(" and ", versions);
@@ -50,8 +59,12 @@ internal static class OutsideEvents
         return $"The kubelets of {names} crash on workers after some minutes.";
     }
 
-    private static string? CutBucket(Scene scene, Random random) =>
-        scene.Internet.Bucket is { } bucket ? Cut(scene, "The bucket", bucket.Endpoint, random.Minutes(20, 600)) : null;
+    private static string? CutBucket(Scene scene, Random random)
+    {
+        if (scene.Internet.Bucket is not { } bucket)
+            return null;
+        return Cut(scene, "The bucket", bucket.Endpoint, random.Minutes(20, 600));
+    }
 
     private static string? CutCloud(Scene scene, Random random) =>
         Cut(scene, "The cloud's API", new(scene.World.Description.Endpoint), random.Minutes(2, 180));
@@ -71,20 +84,21 @@ internal static class OutsideEvents
         return $"{subject} is away for {Words(time)}.";
     }
 
-    private static EventKind Faulting(string name, string text, params string[] faults) => new(name, (scene, random) =>
-    {
-        var (plan, time) = (scene.World.World.Faults, random.Minutes(10, 600));
-        if (faults.Any(plan.IsOn))
-            return null;
-        Array.ForEach(faults, fault => plan.Set(fault, isOn: true));
-        scene.Agenda.After(time, () =>
+    private static EventKind Faulting(string name, string text, params string[] faults) =>
+        new(name, (scene, random) =>
         {
-            Array.ForEach(faults, fault => plan.Set(fault, isOn: false));
-            scene.Story.Add("end", $"The fault '{name}' is over.");
-        });
-        return $"{text}, for {Words(time)}.";
-    })
-    { IsOutside = true };
+            var (plan, time) = (scene.World.World.Faults, random.Minutes(10, 600));
+            if (faults.Any(plan.IsOn))
+                return null;
+            Array.ForEach(faults, fault => plan.Set(fault, isOn: true));
+            scene.Agenda.After(time, () =>
+            {
+                Array.ForEach(faults, fault => plan.Set(fault, isOn: false));
+                scene.Story.Add("end", $"The fault '{name}' is over.");
+            });
+            return $"{text}, for {Words(time)}.";
+        })
+        { IsOutside = true };
 
     private static async Task<string?> KillHostAsync(Scene scene, Random random)
     {

@@ -16,7 +16,8 @@ internal static class SteeringEvents
     {
         if (random.AnyOf(scene.Runs.Active) is not { } run)
             return null;
-        return $"A person runs {await scene.Terminal.TypeAsync($"runs {action} {run.Id}")} for the run of {run.Workflow}.";
+        var typed = await scene.Terminal.TypeAsync($"runs {action} {run.Id}");
+        return $"A person runs {typed} for the run of {run.Workflow}.";
     })
     { NeedsHost = true };
 
@@ -24,7 +25,8 @@ internal static class SteeringEvents
     {
         if (await scene.Terminal.StatusAsync() is not { Approvals: [var approval, ..] })
             return null;
-        return $"A person runs {await scene.Terminal.TypeAsync($"approvals {decision} {approval.Id}")}.";
+        var typed = await scene.Terminal.TypeAsync($"approvals {decision} {approval.Id}");
+        return $"A person runs {typed}.";
     })
     { NeedsHost = true, Share = 0.5, Moment = PlannedEvent.WhenWaiting };
 }
