@@ -72,8 +72,7 @@ public sealed class SpreadAddOns : ClusterActivity
     private static bool IsSpread(JsonObject manifest) => manifest["spec"]?["template"]?["spec"]?["topologySpreadConstraints"] is not null;
 
     private static bool TakesPods(V1Node node) =>
-        node.IsReady() && !node.IsCordoned() && !PendingDrain.Marks(node)
-        && (node.Spec?.Taints ?? []).All(taint => taint.Effect == "PreferNoSchedule");
+        node.IsReady() && !node.IsCordoned() && !PendingDrain.Marks(node) && !NodeFit.BlockingTaints(node).Any();
 }
 
 internal static class Spreading

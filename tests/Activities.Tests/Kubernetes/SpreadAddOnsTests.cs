@@ -43,6 +43,24 @@ public sealed class SpreadAddOnsTests
         host.Kubernetes.Calls.ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData("node.kubernetes.io/unschedulable")]
+    [InlineData("node.kubernetes.io/not-ready")]
+    public async Task A_worker_is_free_before_Kubernetes_has_removed_the_taint_of_its_drain(string taint)
+    {
+        await using var host = await StartAsync("a", "a");
+        host.Kubernetes.Nodes[1].Spec.Taints = [new() { Key = taint, Effect = "NoSchedule" }];
+        host.Kubernetes.OnEvict = _ =>
+        {
+            AddReplica(host, "b");
+            return null;
+        };
+
+        (await SpreadAsync(host)).ShouldBe(WorkflowSubStatus.Finished);
+
+        host.Kubernetes.Calls.ShouldHaveSingleItem();
+    }
+
     [Fact]
     public async Task The_only_ready_replica_is_not_evicted()
     {

@@ -6,15 +6,21 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 internal static class NodeFit
 {
     private const string Hostname = "kubernetes.io/hostname";
+    private static readonly string[] Mirrors =
+        ["node.kubernetes.io/unschedulable", "node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
 
     public static bool Takes(V1Node node, V1Pod pod)
     {
         var terms = pod.Spec.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [];
         return node.IsReady() && !node.IsCordoned()
-            && (node.Spec?.Taints ?? []).All(taint => taint.Effect == "PreferNoSchedule" || Tolerates(pod, taint))
+            && BlockingTaints(node).All(taint => Tolerates(pod, taint))
             && (pod.Spec.NodeSelector ?? new Dictionary<string, string>()).All(label => node.GetLabel(label.Key) == label.Value)
             && (terms.Count == 0 || terms.Any(term => Matches(node, term)));
     }
+
+    /// <summary>Leaves out the taints that mirror a cordon or readiness, because they outlast their cause by a moment.</summary>
+    public static IEnumerable<V1Taint> BlockingTaints(V1Node node) =>
+        (node.Spec?.Taints ?? []).Where(taint => taint.Effect != "PreferNoSchedule" && !Mirrors.Contains(taint.Key));
 
     /// <summary>Whether two such pods cannot share a node.</summary>
     public static bool NeedsOwnNode(V1Pod pod)
