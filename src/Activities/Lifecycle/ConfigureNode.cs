@@ -170,8 +170,8 @@ public sealed class ConfigureNode : NodeActivity
         var disabled = await node.DisabledAsync(names, scope.CancellationToken);
         if (disabled.Count > 0)
             await node.MustRunAsync(scope.CancellationToken, ["systemctl", "enable", "--no-reload", .. disabled]);
-        var inactive = units.Count < names.Count ? await node.InactiveAsync(names, scope.CancellationToken) : [];
-        await scope.RestartAsync(node, [.. changes.Units.Select(unit => unit.Name).Union(inactive).OrderBy(names.IndexOf)]);
+        var stopped = units.Count < names.Count ? await node.StoppedAsync(names, scope.CancellationToken) : [];
+        await scope.RestartAsync(node, [.. changes.Units.Select(unit => unit.Name).Union(stopped).OrderBy(names.IndexOf)]);
         if (units.Count > 0)
             await node.DeleteAsync([.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
         await scope.RemoveAsync(node, await node.StrayPathsAsync(desired, scope.CancellationToken));

@@ -23,12 +23,21 @@ internal static class NodeSystem
     }
 
     /// <summary>An etcd member is 'activating' until its cluster has a quorum.</summary>
-    public static async Task<IReadOnlyList<string>> InactiveAsync(
-        this INode node, IReadOnlyList<string> units, CancellationToken cancellationToken)
+    public static Task<IReadOnlyList<string>> InactiveAsync(
+        this INode node, IReadOnlyList<string> units, CancellationToken cancellationToken) =>
+        node.UnitsOutsideAsync(["active", "activating", "reloading"], units, cancellationToken);
+
+    /// <summary>Leaves out a unit that is still stopping, because that is also the first half of a restart.</summary>
+    public static Task<IReadOnlyList<string>> StoppedAsync(
+        this INode node, IReadOnlyList<string> units, CancellationToken cancellationToken) =>
+        node.UnitsOutsideAsync(["active", "activating", "reloading", "deactivating"], units, cancellationToken);
+
+    private static async Task<IReadOnlyList<string>> UnitsOutsideAsync(
+        this INode node, string[] accepted, IReadOnlyList<string> units, CancellationToken cancellationToken)
     {
-        var states = (await node.RunAsync(new(["systemctl", "is-active", .. units]), cancellationToken)).Output.Split('\n',
-            StringSplitOptions.RemoveEmptyEntries);
-        return [.. units.Where((_, index) => index >= states.Length || states[index] is not ("active" or "activating" or "reloading"))];
+        var answer = await node.RunAsync(new(["systemctl", "is-active", .. units]), cancellationToken);
+        var states = answer.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return [.. units.Where((_, index) => index >= states.Length || !accepted.Contains(states[index]))];
     }
 
     public static async Task<IReadOnlyList<string>> DisabledAsync(
