@@ -54,6 +54,10 @@ public sealed class Pace(double speed, TimeProvider clock)
 
     public TimeSpan ToSimulated(TimeSpan real) => real * Speed;
 
+    /// <summary>The date may stem from a process with a lower speed, so the wait is at most a simulated time.</summary>
+    internal TimeSpan RealTimeUntil(DateTimeOffset due, TimeSpan mostSimulated) =>
+        TimeSpan.FromTicks(Math.Clamp((due - Clock.GetUtcNow()).Ticks, 0, ToReal(mostSimulated).Ticks));
+
     public Task Wait(TimeSpan simulated, CancellationToken cancellationToken = default) =>
         Task.Delay(ToReal(simulated) is var real && real < Longest ? real : Timeout.InfiniteTimeSpan, Clock, cancellationToken);
 }

@@ -44,6 +44,20 @@ public sealed class RehearsalProcessTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_operation_follows_the_speed_of_the_next_process()
+    {
+        var slow = await rehearsal.StartAsync(Start with { Speed = 0.0001 }, Cancellation);
+        using var api = Client(slow with { Speed = 100 });
+        var operation = await api.SecurityGroups.CreateAsync("demo", null, Cancellation);
+
+        await rehearsal.StartAsync(Start, Cancellation);
+
+        var waiter = new OperationWaiter(api.Operations, TimeProvider.System, 100);
+        await waiter.WaitAsync(operation, "The operation", TimeSpan.FromHours(5), cancellationToken: Cancellation);
+        (await api.SecurityGroups.GetAsync(operation.ReferenceId, Cancellation)).Name.ShouldBe("demo");
+    }
+
+    [Fact]
     public async Task Nothing_that_was_acknowledged_is_lost_by_kills_at_any_instant()
     {
         var random = new Random(1);

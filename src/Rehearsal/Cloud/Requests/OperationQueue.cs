@@ -61,7 +61,7 @@ internal sealed class OperationQueue(CloudState state, Pace pace, FaultPlan faul
         {
             // The caller holds the lock, so return to it first.
             await Task.Yield();
-            if (operation.Due - pace.Clock.GetUtcNow() is { Ticks: > 0 } wait)
+            if (pace.RealTimeUntil(operation.Due, Durations.Longest) is { Ticks: > 0 } wait)
                 await Task.Delay(wait, pace.Clock, cancellationToken);
             await before;
             await CompleteAsync(operation, cancellationToken);
@@ -171,6 +171,9 @@ internal static class Durations
     internal static readonly TimeSpan Power = TimeSpan.FromSeconds(8);
     internal static readonly TimeSpan Delete = TimeSpan.FromSeconds(10);
     internal static readonly TimeSpan Template = TimeSpan.FromSeconds(90);
+
+    /// <summary>Of an instance that waits for its template.</summary>
+    internal static readonly TimeSpan Longest = Template + TimeSpan.FromSeconds(30);
 
     internal static TimeSpan Instance(FaultPlan seed, string name) =>
         TimeSpan.FromSeconds(20 + Math.Round(10 * seed.Roll("create-instance", name, 1), 1));

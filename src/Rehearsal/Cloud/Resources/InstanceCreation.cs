@@ -58,7 +58,7 @@ internal sealed partial class InstanceCreation(
         state.Instances.Put(instance.Id, instance);
         if (userData is not null)
             state.UserData.Put(instance.Id, userData);
-        var wait = template.ReadyAt - pace.Clock.GetUtcNow() is { Ticks: > 0 } import ? pace.ToSimulated(import) : TimeSpan.Zero;
+        var wait = template.ReadyAt is { } ready ? pace.ToSimulated(pace.RealTimeUntil(ready, Durations.Template)) : TimeSpan.Zero;
         return queue.Start("create-instance", instance.Id, instance.Name, wait + Durations.Instance(faults, instance.Name),
             InstanceResource.Kind);
     }
