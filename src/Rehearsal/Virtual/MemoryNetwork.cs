@@ -46,10 +46,18 @@ public sealed class MemoryNetwork
             : throw new IOException($"'{address}' is in use.", new SocketException((int)SocketError.AddressAlreadyInUse));
     }
 
-    internal void Close(MemoryListener listener)
+    internal bool IsServing(MemoryListener listener) => _open.Exists(exchange => exchange.Listener == listener);
+
+    /// <summary>Requests that have begun continue.</summary>
+    internal void Refuse(MemoryListener listener)
     {
         if (_listeners.GetValueOrDefault(listener.Address) == listener)
             _listeners.Remove(listener.Address);
+    }
+
+    internal void Close(MemoryListener listener)
+    {
+        Refuse(listener);
         _open.FindAll(exchange => exchange.Listener == listener).ForEach(exchange => exchange.Abort());
     }
 
@@ -57,7 +65,7 @@ public sealed class MemoryNetwork
     {
         foreach (var listener in _listeners.Values.Where(listener => listener.Owner == process).ToList())
             Close(listener);
-        _open.FindAll(exchange => exchange.Client == process).ForEach(exchange => exchange.Abort());
+        _open.FindAll(exchange => exchange.Client == process || exchange.Listener.Owner == process).ForEach(exchange => exchange.Abort());
     }
 
     internal void Begin(MemoryExchange exchange) => _open.Add(exchange);

@@ -10,13 +10,16 @@ namespace Masterplan.Rehearsal.Virtual;
 public sealed class MemoryServer : IServer, IHostLifetime
 {
     private const string Socket = "http://unix:";
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private readonly MemoryNetwork _network;
+    private readonly TimeProvider _clock;
     private readonly string[] _urls;
     private readonly List<MemoryListener> _listeners = [];
 
-    private MemoryServer(MemoryNetwork network, string[] urls)
+    private MemoryServer(VirtualProcess process, string[] urls)
     {
-        (_network, _urls) = (network, urls);
+        (_network, _clock, _urls) = (process.Network, process.Clock, urls);
         var addresses = new ServerAddressesFeature();
         Array.ForEach(urls, addresses.Addresses.Add);
         Features.Set<IServerAddressesFeature>(addresses);
@@ -29,7 +32,7 @@ public sealed class MemoryServer : IServer, IHostLifetime
     {
         if (VirtualProcess.Running is not { } process)
             return;
-        var server = new MemoryServer(process.Network, urls.Split(';'));
+        var server = new MemoryServer(process, urls.Split(';'));
         services.RemoveAll<IServer>().AddSingleton<IServer>(server).AddSingleton<IHostLifetime>(server);
     }
 
@@ -43,10 +46,13 @@ public sealed class MemoryServer : IServer, IHostLifetime
 
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StopAsync(CancellationToken cancellationToken)
+    /// <summary>Answers the requests that have begun, as Kestrel does. Ignores the token, which follows the real clock.</summary>
+    public async Task StopAsync(CancellationToken cancellationToken)
     {
+        _listeners.ForEach(_network.Refuse);
+        for (var waited = TimeSpan.Zero; waited < Grace && _listeners.Exists(_network.IsServing); waited += Pause)
+            await Task.Delay(Pause, _clock, CancellationToken.None);
         Dispose();
-        return Task.CompletedTask;
     }
 
     public void Dispose()
