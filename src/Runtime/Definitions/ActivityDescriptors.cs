@@ -1,12 +1,17 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Masterplan.Runtime.Definitions;
 
 internal static partial class ActivityDescriptors
 {
-    public static ActivityDescriptor Of(Type type)
+    private static readonly ConditionalWeakTable<Type, ActivityDescriptor> Known = [];
+
+    public static ActivityDescriptor Of(Type type) => Known.GetValue(type, Describe);
+
+    private static ActivityDescriptor Describe(Type type)
     {
         var attribute = type.GetCustomAttribute<ActivityAttribute>();
         var typeName = Activity.NameOf(type);

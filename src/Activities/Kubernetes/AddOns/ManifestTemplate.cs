@@ -15,9 +15,11 @@ internal sealed class ManifestTemplate(string name)
             .Where(placeholder => placeholder.StartsWith("images.", StringComparison.Ordinal)).Distinct(),
     ];
 
+    private IReadOnlyList<JsonObject> Objects => field ??= YamlObjects.Parse(_text);
+
     /// <summary>The template is parsed first, so no value can add a field or an object. A value's own braces are never expanded.</summary>
     public List<JsonObject> Fill(Func<string, JsonValue> valueOf) =>
-        [.. YamlObjects.Parse(_text).Select(template => Fill(template, valueOf)!.AsObject())];
+        [.. Objects.Select(template => Fill(template, valueOf)!.AsObject())];
 
     private static string Read(string name)
     {

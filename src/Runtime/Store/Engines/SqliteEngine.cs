@@ -135,6 +135,8 @@ internal sealed class SqliteEngine(string path, bool flushes = true) : StoreEngi
         var connection = new SqliteConnection(ConnectionString);
         connection.Open();
         KeptConnection.SetBusyTimeout(connection);
+        if (!flushes)
+            raw.sqlite3_exec(connection.Handle!, KeptConnection.NoFlush);
         return connection;
     }
 
