@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
@@ -26,13 +25,9 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
     [Fact]
     public async Task A_bootstrap_is_watched_from_first_to_last_step_through_an_incident_that_the_page_retries()
     {
-        using var events = Server.Services.GetRequiredService<IRunEvents>().Subscribe();
+        using var faults = Server.InjectAfter("CheckCloud", "quota", "etcd-port-busy");
         using var started = await Server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Request, await Server.TokenAsync(AccessRole.Operator));
         var run = (string)JsonNode.Parse(await started.Content.ReadAsStringAsync(Token))!["run"]!;
-        await foreach (var happened in events.ReadAllAsync(Token))
-            if (happened is { ActivityId: "CheckCloud", EventName: "Completed" })
-                break;
-        await InjectAsync("quota", "etcd-port-busy");
         await using var viewer = await Window.OpenAsync(chromium, Server, AccessRole.Viewer, 2000, 1400);
         await using var page = await Window.OpenAsync(chromium, Server, AccessRole.Operator, 1280, 900);
         await viewer.Page.GotoAsync($"/studio/workflows/instances/{run}/view");
@@ -40,7 +35,7 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         await page.Page.GotoAsync($"/runs/{run}");
         await page.Page.WaitForSelectorAsync(".incidents li.open:has-text('quota')");
         await page.ShootAsync("run-incident");
-        await InjectAsync("etcd-port-busy");
+        Server.Inject("etcd-port-busy");
         await page.Page.ClickAsync("#actions button:has-text('Retry')");
         await page.Page.WaitForSelectorAsync("#head .state:has-text('succeeded')");
         await page.Page.WaitForSelectorAsync(".incidents li:has-text('retried')");
@@ -132,12 +127,6 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         await viewer.Page.Locator("elsa-workflow-instance-viewer", new() { HasTextRegex = new Regex(@"Attempt \d+: Node 'demo-master-1'.*Next attempt in \d") }).WaitForAsync();
         await viewer.ShootAsync("viewer-retrying");
         viewer.Errors.ShouldBeEmpty();
-    }
-
-    private async Task InjectAsync(params string[] faults)
-    {
-        using var http = new HttpClient { BaseAddress = Server.Rehearsal };
-        (await http.PostAsJsonAsync("/rehearsal/faults", new { names = faults }, Token)).EnsureSuccessStatusCode();
     }
 
     /// <summary>Nodes that refuse connections until the test has seen the retries.</summary>

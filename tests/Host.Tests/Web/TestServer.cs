@@ -8,6 +8,7 @@ using Masterplan.Host.Composition;
 using Masterplan.Host.Setup;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Nodes.Client;
+using Masterplan.Runtime.Execution;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.AspNetCore.Routing;
@@ -103,6 +104,24 @@ internal sealed class TestServer : IAsyncDisposable
             request.Headers.Authorization = new AuthenticationHeaderValue(scheme, token);
         return await Client.SendAsync(request, Token);
     }
+
+    /// <summary>Has the rehearsal inject these faults from now on, and no others.</summary>
+    public void Inject(params string[] faults)
+    {
+        using var http = new HttpClient { BaseAddress = Rehearsal };
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/rehearsal/faults");
+        request.Content = new StringContent(JsonSerializer.Serialize(new { names = faults }), Encoding.UTF8, "application/json");
+        using var answer = http.Send(request);
+        answer.EnsureSuccessStatusCode();
+    }
+
+    /// <summary>Injects the faults when a step has completed. The run waits meanwhile, so it cannot get ahead of them.</summary>
+    public IDisposable InjectAfter(string step, params string[] faults) => Services.GetRequiredService<IRunEvents>().Subscribe(happened =>
+    {
+        if (happened.ActivityId == step && happened.EventName == "Completed")
+            Inject(faults);
+        return false;
+    });
 
     public async ValueTask DisposeAsync()
     {

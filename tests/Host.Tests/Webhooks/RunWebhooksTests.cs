@@ -1,11 +1,9 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Webhooks;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Authoring;
-using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -48,11 +46,8 @@ public sealed class RunWebhooksTests : IAsyncLifetime
     public async Task A_step_that_needs_a_person_is_told_and_so_is_the_end_after_the_retry()
     {
         await using var receiver = await Receiver.StartAsync();
-        using var events = server.Services.GetRequiredService<IRunEvents>().Subscribe(happened => happened is { ActivityId: "CheckCloud", EventName: "Completed" });
+        using var quota = server.InjectAfter("CheckCloud", "quota");
         var run = await BootstrapAsync(receiver, workers: 4);
-        await foreach (var _ in events.ReadAllAsync(Token))
-            break;
-        await InjectAsync("quota");
         var suspended = await receiver.NextAsync();
         suspended.Event.ShouldBe("suspended");
         suspended.Key.ShouldStartWith($"webhook:{run}:");
@@ -67,7 +62,7 @@ public sealed class RunWebhooksTests : IAsyncLifetime
             told.Add(await receiver.NextAsync());
         told.Select(delivery => delivery.Key).ShouldBeUnique();
         told.ShouldAllBe(delivery => delivery.Event == "suspended");
-        await InjectAsync();
+        server.Inject();
         await server.Services.GetRequiredService<IWorkflowRuntime>().RetryAsync(run, cancellationToken: Token);
         var end = await receiver.NextAsync();
         (end.Event, end.Key).ShouldBe(("succeeded", $"webhook:{run}:end"));
@@ -134,11 +129,5 @@ public sealed class RunWebhooksTests : IAsyncLifetime
     {
         using var answer = await server.SendAsync(HttpMethod.Get, path, token: await server.TokenAsync(AccessRole.Viewer));
         return await answer.Content.ReadAsStringAsync(Token);
-    }
-
-    private async Task InjectAsync(params string[] faults)
-    {
-        using var http = new HttpClient { BaseAddress = server.Rehearsal };
-        (await http.PostAsJsonAsync("/rehearsal/faults", new { names = faults }, Token)).EnsureSuccessStatusCode();
     }
 }

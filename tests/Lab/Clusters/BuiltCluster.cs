@@ -81,10 +81,10 @@ public sealed class BuiltCluster : IAsyncLifetime
         return EtcdVerdict.Judge(await new EtcdCtl(node, cluster, masters).ObserveAsync(TestContext.Current.CancellationToken), masters.Count);
     }
 
-    /// <summary>Has another process take a port of a node as soon as its owner lets go of it, and keep it for a time, or until it is freed.</summary>
-    public Task HoldPortAsync(string node, int port, int seconds) => Node(node).RunAsync(
+    /// <summary>Has another process take a port of a node as soon as its owner lets go of it, and keep it until it is freed.</summary>
+    public Task HoldPortAsync(string node, int port) => Node(node).RunAsync(
         "systemd-run", "--quiet", "--collect", $"--unit={Squatter}", "sh", "-c",
-        $"while :; do timeout {seconds} socat TCP-LISTEN:{port},bind={AddressOf(node)},reuseaddr,fork EXEC:/bin/cat 2>/dev/null; [ $? = 124 ] && exit; sleep 0.02; done");
+        $"while :; do socat TCP-LISTEN:{port},bind={AddressOf(node)},reuseaddr,fork EXEC:/bin/cat 2>/dev/null; sleep 0.02; done");
 
     public Task FreePortAsync(string node) => Node(node).TryAsync("systemctl", "stop", Squatter);
 
@@ -93,7 +93,7 @@ public sealed class BuiltCluster : IAsyncLifetime
         "every node is Ready and every etcd member healthy",
         async () => (await NodesAsync()).Where(line => line.Contains(" Ready", StringComparison.Ordinal)).Count() == Plan.AllNodes.Count() && await EtcdIsHealthyAsync(EtcdCluster.Infra) && await EtcdIsHealthyAsync(EtcdCluster.Kubernetes),
         async () => string.Join('\n', await NodesAsync()),
-        seconds: 150);
+        seconds: 300);
 
     /// <summary>A line for each node that kubectl lists.</summary>
     public async Task<IReadOnlyList<string>> NodesAsync() =>

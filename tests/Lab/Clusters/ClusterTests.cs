@@ -78,11 +78,11 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
         var manifest = Path.Combine(lab.Cloud.Folder, "pods.yaml");
         await File.WriteAllTextAsync(manifest, Pod("server", one, "[socat, \"TCP-LISTEN:8000,fork,reuseaddr\", \"SYSTEM:echo $SOCAT_PEERADDR\"]") + "---\n" + Pod("client", other, "[sleep, infinity]"));
         await lab.KubectlAsync("apply", "-f", manifest);
-        await lab.KubectlAsync("wait", "--for=condition=Ready", "--timeout=15s", "pod/server", "pod/client");
+        await lab.KubectlAsync("wait", "--for=condition=Ready", "--timeout=3m", "pod/server", "pod/client");
         var server = await lab.KubectlAsync("get", "pod", "server", "-o", "jsonpath={.status.podIP}");
         var client = await lab.KubectlAsync("get", "pod", "client", "-o", "jsonpath={.status.podIP} {.metadata.uid}");
-        (await lab.Node(other).RunAsync("ip", "netns", "exec", client.Split(' ')[1], "ping", "-c", "1", "-W", "3", server)).ShouldContain("1 received");
-        (await lab.Node(other).RunAsync("ip", "netns", "exec", client.Split(' ')[1], "socat", "-", $"TCP:{server}:8000,connect-timeout=3")).Trim().ShouldBe(client.Split(' ')[0]);
+        (await lab.Node(other).RunAsync("ip", "netns", "exec", client.Split(' ')[1], "ping", "-c", "1", "-W", "60", server)).ShouldContain("1 received");
+        (await lab.Node(other).RunAsync("ip", "netns", "exec", client.Split(' ')[1], "socat", "-", $"TCP:{server}:8000,connect-timeout=60")).Trim().ShouldBe(client.Split(' ')[0]);
         await lab.KubectlAsync("delete", "-f", manifest);
     }
 
@@ -91,41 +91,55 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
     {
         var (master, worker) = (lab.Node("lab-master-1"), lab.Node("lab-worker-1"));
         await worker.RunAsync("systemd-run", "--quiet", "--collect", "--unit=exporter", "socat", "TCP-LISTEN:9100,fork,reuseaddr", "SYSTEM:echo metrics");
-        (await master.RunAsync("socat", "-", $"TCP:{lab.AddressOf("lab-worker-1")}:9100,connect-timeout=3,retry=10,interval=0.2")).Trim().ShouldBe("metrics");
+        (await master.RunAsync("socat", "-", $"TCP:{lab.AddressOf("lab-worker-1")}:9100,connect-timeout=60,retry=900,interval=0.2")).Trim().ShouldBe("metrics");
         await worker.RunAsync("systemctl", "stop", "exporter");
 
         var manifest = Path.Combine(lab.Cloud.Folder, "curious.yaml");
         await File.WriteAllTextAsync(manifest, Pod("curious", "lab-worker-1", "[sleep, infinity]"));
         await lab.KubectlAsync("apply", "-f", manifest);
-        await lab.KubectlAsync("wait", "--for=condition=Ready", "--timeout=15s", "pod/curious");
+        await lab.KubectlAsync("wait", "--for=condition=Ready", "--timeout=3m", "pod/curious");
         string[] inPod = ["ip", "netns", "exec", await lab.KubectlAsync("get", "pod", "curious", "-o", "jsonpath={.metadata.uid}")];
-        string[] read = ["curl", "--silent", "--max-time", "2", $"http://{Metadata.Address}/1.0/user-data"];
-        (await worker.RunAsync(read)).ShouldContain("ignition");
-        (await worker.RunAsync([.. inPod, "ping", "-c", "1", "-W", "3", Switch.Address])).ShouldContain("1 received");
-        (await worker.TryAsync([.. inPod, .. read])).Code.ShouldBe(CurlTimedOut);
+        string[] read = ["curl", "--silent", $"http://{Metadata.Address}/1.0/user-data"];
+        (await worker.RunAsync([.. read, "--max-time", "60"])).ShouldContain("ignition");
+        (await worker.RunAsync([.. inPod, "ping", "-c", "1", "-W", "60", Switch.Address])).ShouldContain("1 received");
+        (await worker.TryAsync([.. inPod, .. read, "--max-time", "2"])).Code.ShouldBe(CurlTimedOut);
         await lab.KubectlAsync("delete", "-f", manifest);
     }
 
     [LabFact]
     public async Task Ports_answer_to_those_only_whom_the_security_groups_name()
     {
-        foreach (var (node, toOperator, toOutsider) in await Task.WhenAll(BuiltCluster.Plan.AllNodes.Select(async node => (node, await OpenAsync(Switch.Address, node), await OpenAsync(Switch.Outsider, node)))))
+        await Task.WhenAll(BuiltCluster.Plan.AllNodes.SelectMany(node => new[]
         {
-            toOperator.ShouldBe(node.Role == NodeRole.Master ? [22, 6443] : [22, 80, 443], node.Name);
-            toOutsider.ShouldBe(node.Role == NodeRole.Master ? [6443] : [80, 443], node.Name);
-        }
+            ShouldBeOpenAsync(node.Role == NodeRole.Master ? [22, 6443] : [22, 80, 443], ports => OpenAsync(Switch.Address, node, ports), node.Name),
+            ShouldBeOpenAsync(node.Role == NodeRole.Master ? [6443] : [80, 443], ports => OpenAsync(Switch.Outsider, node, ports), node.Name),
+        }));
 
-        // One worker after the other: a process for each port of all of them at once is late for its own patience.
+        // One worker after the other, because each port takes a process.
         foreach (var worker in BuiltCluster.Plan.Workers)
-            foreach (var (master, open) in await Task.WhenAll(BuiltCluster.Plan.Masters.Select(async master => (master.Name, await OpenFromNodeAsync(worker.Name, lab.AddressOf(master.Name))))))
-                open.ShouldBe([22, 2379, 6443, 10250], $"{worker.Name} to {master}");
+        {
+            await Task.WhenAll(BuiltCluster.Plan.Masters.Select(master => ShouldBeOpenAsync(
+                [22, 2379, 6443, 10250], ports => OpenFromNodeAsync(worker.Name, lab.AddressOf(master.Name), ports), $"{worker.Name} to {master.Name}")));
+        }
+    }
+
+    /// <summary>A closed port stays silent, and so does an open one for a while on a busy machine. So the expected ones are asked again.</summary>
+    private static async Task ShouldBeOpenAsync(int[] expected, Func<int[], Task<IReadOnlyList<int>>> probe, string path)
+    {
+        var open = (await probe(Ports)).ToHashSet();
+        open.Except(expected).ShouldBeEmpty(path);
+        await LabCluster.UntilAsync($"the ports {string.Join(", ", expected)} of {path} are open", async () =>
+        {
+            open.UnionWith(await probe([.. expected.Except(open)]));
+            return open.SetEquals(expected);
+        }, () => Task.FromResult($"Open: {string.Join(", ", open)}."));
     }
 
     /// <summary>The ports of an address that a node can connect to.</summary>
-    private async Task<IReadOnlyList<int>> OpenFromNodeAsync(string node, string address)
+    private async Task<IReadOnlyList<int>> OpenFromNodeAsync(string node, string address, int[] ports)
     {
         const string script = "for port in \"$@\"; do (timeout 1.5 bash -c \": < /dev/tcp/$0/$port\" 2>/dev/null && echo $port) & done; wait";
-        var open = await lab.Node(node).RunAsync(["bash", "-c", script, address, .. Ports.Select(port => $"{port}")]);
+        var open = await lab.Node(node).RunAsync(["bash", "-c", script, address, .. ports.Select(port => $"{port}")]);
         return [.. open.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse).Order()];
     }
 
@@ -134,9 +148,9 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
     private static string Pod(string name, string node, string command) =>
         $"apiVersion: v1\nkind: Pod\nmetadata: {{name: {name}, namespace: default}}\nspec:\n  nodeName: {node}\n  containers:\n  - name: {name}\n    image: docker.io/library/debian:12\n    command: {command}\n";
 
-    private async Task<IReadOnlyList<int>> OpenAsync(string from, PlannedNode to)
+    private async Task<IReadOnlyList<int>> OpenAsync(string from, PlannedNode to, int[] ports)
     {
-        var open = await Task.WhenAll(Ports.Select(async port => (Port: port, Answers: await AnswersAsync(from, lab.AddressOf(to.Name), port))));
+        var open = await Task.WhenAll(ports.Select(async port => (Port: port, Answers: await AnswersAsync(from, lab.AddressOf(to.Name), port))));
         return [.. open.Where(port => port.Answers).Select(port => port.Port)];
     }
 

@@ -194,7 +194,7 @@ public sealed class EtcdTests(BuiltCluster lab)
     {
         var before = await lab.HealthAsync(cluster);
         before.AllHealthy.ShouldBeTrue(before.Summary);
-        await lab.HoldPortAsync(before.Leader!, cluster.PeerPort, seconds: 300);
+        await lab.HoldPortAsync(before.Leader!, cluster.PeerPort);
         await lab.Node(before.Leader!).RunAsync("systemctl", "kill", "--kill-who=all", "--signal=KILL", unit);
         var left = before;
         await LabCluster.UntilAsync(

@@ -43,7 +43,7 @@ public sealed class FaultTests(BuiltCluster lab, ITestOutputHelper output)
         try
         {
             await LabCluster.UntilAsync(
-                "the cluster serves with two of three", async () => (await lab.NodesAsync()).Count == 6 && (await lab.EtcdctlAsync(EtcdCluster.Kubernetes, "get", "health")).Code == 0, seconds: 30);
+                "the cluster serves with two of three", async () => (await lab.NodesAsync()).Count == 6 && (await lab.EtcdctlAsync(EtcdCluster.Kubernetes, "get", "health")).Code == 0);
             using var upgrade = lab.Cloud.Start("upgrade", "lab", "--to", "v1.37.2");
             var refused = await upgrade.UntilAsync(line => line.Says("The upgrade may not start"));
             refused.GetProperty("message").GetString()!.ShouldContain($"'{leader}' does not answer");

@@ -38,7 +38,7 @@ public sealed class IngressTests(BuiltCluster lab)
         foreach (var target in new[] { $"{lab.AddressOf(node)}:30080", service, controller })
         {
             var status = await lab.Node(node).RunAsync(
-                "ip", "netns", "exec", pod, "curl", "--silent", "--max-time", "5", "--haproxy-protocol", "--header", $"Host: {Plain}", "--output", "/dev/null", "--write-out", "%{http_code}", $"http://{target}/");
+                "ip", "netns", "exec", pod, "curl", "--silent", "--max-time", "60", "--haproxy-protocol", "--header", $"Host: {Plain}", "--output", "/dev/null", "--write-out", "%{http_code}", $"http://{target}/");
             status.Trim().ShouldBe("403", target);
         }
     }

@@ -15,7 +15,7 @@ public sealed class UpgradeTests(BuiltCluster lab)
     [LabFact]
     public async Task Upgrade_brings_every_node_to_the_next_version()
     {
-        (await UpgradeAsync(LabCloud.Program)).ShouldExitWith(0);
+        (await lab.Cloud.RunAsync("upgrade", "lab", "--to", LabCloud.NextVersion)).ShouldExitWith(0);
         (await lab.NodesAsync()).ShouldAllBe(line => line.Contains(LabCloud.NextVersion, StringComparison.Ordinal) && !line.Contains("SchedulingDisabled", StringComparison.Ordinal));
         await lab.UntilHealthyAsync();
     }
@@ -26,9 +26,12 @@ public sealed class UpgradeTests(BuiltCluster lab)
     {
         var program = await ProgramWithDeadlineAsync();
         await DriftAsync("lab-master-1", "lab-master-2");
-        await lab.HoldPortAsync("lab-master-1", EtcdCluster.Kubernetes.PeerPort, seconds: 20);
-        await lab.HoldPortAsync("lab-master-2", EtcdCluster.Kubernetes.PeerPort, seconds: 80);
-        var suspended = (await UpgradeAsync(program)).ShouldExitWith(3);
+        await lab.HoldPortAsync("lab-master-1", EtcdCluster.Kubernetes.PeerPort);
+        await lab.HoldPortAsync("lab-master-2", EtcdCluster.Kubernetes.PeerPort);
+        using var upgrade = lab.Cloud.StartOther(program, "upgrade", "lab", "--to", LabCloud.NextVersion);
+        await upgrade.UntilAsync(line => line.Says("Port 12380 of node 'lab-master-1'") && line.Says("socat"));
+        await lab.FreePortAsync("lab-master-1");
+        var suspended = (await upgrade.EndAsync()).ShouldExitWith(3);
         suspended.Incidents.ShouldHaveSingleItem().ShouldContain("Port 12380 of node 'lab-master-2'");
         suspended.Incidents[0].ShouldContain("socat");
 
@@ -67,17 +70,15 @@ public sealed class UpgradeTests(BuiltCluster lab)
     {
         foreach (var node in nodes)
         {
+            var before = await EtcdProcessAsync(node);
             await lab.Node(node).RunAsync("sh", "-c", "echo '# by hand' >> /etc/kubernetes/manifests/kubernetes-etcd.yaml");
-            await lab.Node(node).RunAsync("sleep", "4");
+            await LabCluster.UntilAsync($"the kubelet of {node} has replaced etcd", async () => await EtcdProcessAsync(node) != before);
             await lab.UntilHealthyAsync();
         }
     }
 
-    private async Task<EndedProgram> UpgradeAsync(string program)
-    {
-        using var running = lab.Cloud.StartOther(program, "upgrade", "lab", "--to", LabCloud.NextVersion);
-        return await running.EndAsync();
-    }
+    private async Task<string> EtcdProcessAsync(string node) =>
+        (await lab.Node(node).TryAsync("pgrep", "--oldest", "--full", $"etcd .*--data-dir={EtcdCluster.Kubernetes.DataFolder}")).Output;
 
     private async Task<IReadOnlyList<string>> AttemptsAsync(string run)
     {
