@@ -25,7 +25,7 @@ public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
         (await _stage.BashAsync($"./masterplan secrets set demo password < {_stage.Write("c0rrect-horse")}")).ShouldSucceed();
         await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.medium", server, bucket), "--speed", "60");
         (await _stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
-        (await _stage.KubectlAsync("apply", "-f", _stage.Write(VolumesTests.Database))).ShouldSucceed();
+        (await _stage.KubectlAsync("apply", "-f", _stage.Write(Workloads.Database))).ShouldSucceed();
         await WaitForDatabaseAsync();
         (await _stage.RunAsync("backup", "demo")).ShouldSucceed();
         await KillAsync(random, "upgrade", "demo", "--to", "v1.37.1");

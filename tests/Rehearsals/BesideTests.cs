@@ -33,9 +33,9 @@ public sealed class BesideTests
     {
         await using var stage = Stage.OfProcesses();
         var spec = stage.Write(Small);
-        using var first = stage.Start("bootstrap", "one", "--spec", spec, "--speed", "20");
+        using var first = stage.Start("bootstrap", "one", "--spec", spec, "--speed", Stage.RealTime);
         await first.NextAsync(line => line.Event == "Completed");
-        using var second = stage.Start("bootstrap", "two", "--spec", spec);
+        using var second = stage.Start("bootstrap", "two", "--spec", spec, "--speed", Stage.Speed);
         await second.NextAsync(line => line.Event == "Completed" && line["activity"] == "CheckCloud");
         await first.KillAsync();
         stage.Note(await second.EndAsync()).ShouldSucceed();
@@ -51,7 +51,7 @@ public sealed class BesideTests
         stage.KeepRehearsalElsewhere();
         var (copy, keys) = (Path.Combine(Path.GetDirectoryName(stage.Data)!, "copy.db"), stage.Keys + ".copy");
         string run;
-        using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", "30"))
+        using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", Stage.RealTime))
         {
             run = (await running.NextAsync(line => line.Event == "Completed" && line["activity"] == "RegisterSshKey"))!["run"];
             // As `sqlite3 masterplan.db ".backup copy.db"` does, beside the host that works.
@@ -70,7 +70,7 @@ public sealed class BesideTests
         stage.Forget();
         Directory.Move(keys, stage.Keys);
         File.Move(copy, Path.Combine(stage.Data, "masterplan.db"));
-        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Run.ShouldBe(run);
+        (await stage.RunAsync("bootstrap", "demo", "--speed", Stage.Speed)).ShouldSucceed().Run.ShouldBe(run);
         await stage.ShouldBeAsPlannedAsync();
     }
 }

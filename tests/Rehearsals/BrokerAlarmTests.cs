@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using Masterplan.Rehearsals.Harness;
 
@@ -26,10 +25,7 @@ public sealed class BrokerAlarmTests(SharedServices services) : IClassFixture<Sh
         await SharedServices.UntilAsync(connection, $"SELECT status = 1 FROM instances WHERE id = '{run}'", Cancelled);
         await stage.ShouldHaveRunEachStepOnceAsync(run, []);
         await stage.ShouldBeAsPlannedAsync();
-        var began = Stopwatch.GetTimestamp();
-        one.Stop();
-        stage.Note(await one.EndAsync()).ShouldExitWith(0);
-        Stopwatch.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromSeconds(10));
+        stage.Note(await one.ShouldStopWithinTenSecondsAsync());
         await services.RabbitMq.ControlAsync(["set_vm_memory_high_watermark", "0.6"], Cancelled);
         await two.UntilReadyAsync((code, text) => text.Contains("\"ready\"", StringComparison.Ordinal), Cancelled);
     }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Services;
 using Npgsql;
@@ -29,11 +29,7 @@ public sealed class DatabaseAwayTests
             await UntilAsync(postgres.ConnectionString, "SELECT count(*) > 8 FROM activityexecutions WHERE completedat IS NOT NULL");
             await postgres.StopAsync();
             await host.UntilReadyAsync((code, text) => code == HttpStatusCode.ServiceUnavailable && text.Contains("since", StringComparison.Ordinal), Cancelled);
-            var began = Stopwatch.GetTimestamp();
-            host.Stop();
-            var ended = stage.Note(await host.EndAsync());
-            ended.ShouldExitWith(0);
-            Stopwatch.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromSeconds(10));
+            stage.Note(await host.ShouldStopWithinTenSecondsAsync());
         }
 
         await postgres.BeginAsync(Cancelled);
@@ -56,10 +52,7 @@ public sealed class DatabaseAwayTests
         await postgres.SignalAsync("STOP");
         try
         {
-            var began = Stopwatch.GetTimestamp();
-            host.Stop();
-            stage.Note(await host.EndAsync()).ShouldExitWith(0);
-            Stopwatch.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromSeconds(10));
+            stage.Note(await host.ShouldStopWithinTenSecondsAsync());
         }
         finally
         {
@@ -81,7 +74,14 @@ public sealed class DatabaseAwayTests
         await using var stage = Stage.OfProcesses();
         stage.Environment["MASTERPLAN_POSTGRES"] = postgres.ConnectionString;
         var starting = ServingHost.StartAsync(stage, Speed, Cancelled);
-        (await Task.WhenAny(starting, Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Cancelled))).ShouldNotBe(starting);
+        using (var closedDoor = new TcpListener(IPAddress.Loopback, postgres.Port))
+        {
+            closedDoor.Start();
+            for (var attempts = 0; attempts < 3; attempts++)
+                (await closedDoor.AcceptSocketAsync().WaitAsync(ProgramUnderTest.Guard, TimeProvider.System)).Dispose();
+        }
+
+        starting.IsCompleted.ShouldBeFalse();
         await postgres.BeginAsync(Cancelled);
         using var host = await starting;
         host.Stop();

@@ -13,10 +13,9 @@ public sealed class ExportTests(SharedServices services, ITestOutputHelper outpu
         await using var stage = NewStage();
         var file = Path.Combine(Path.GetDirectoryName(stage.Data)!, "export");
         Ended killed;
-        using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", "60"))
+        using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", Stage.RealTime))
         {
-            for (var left = 12; left > 0; left--)
-                await running.NextAsync(line => line.IsCheckpoint);
+            await running.NextAsync(line => line.Event == "Completed" && line["activity"] == "RegisterSshKey");
             // Beside the host that works.
             (await stage.RunAsync("export", file)).ShouldSucceed().Summary.Json.GetProperty("runsUnderWay").GetInt32().ShouldBe(1);
             killed = stage.Note(await running.KillAsync());
@@ -31,7 +30,7 @@ public sealed class ExportTests(SharedServices services, ITestOutputHelper outpu
         (await stage.RunAsync("import", file)).ShouldExitWith(2).Errors.ShouldContain("--passphrase-file");
         (await stage.RunAsync("import", file, "--passphrase-file", stage.Write(Passphrase))).ShouldSucceed().Summary.Json.GetProperty("runsUnderWay").GetInt32().ShouldBe(1);
         (await stage.RunAsync("import", file)).ShouldExitWith(10).Errors.ShouldContain("is not empty");
-        var ended = (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+        var ended = (await stage.RunAsync("bootstrap", "demo", "--speed", Stage.Speed)).ShouldSucceed();
         ended.Run.ShouldBe(killed.Lines.First(line => line.IsCheckpoint)["run"]);
         await stage.ShouldHaveRunEachStepOnceAsync(ended.Run, killed.Lines);
         await stage.ShouldBeAsPlannedAsync();

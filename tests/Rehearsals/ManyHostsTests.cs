@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
@@ -12,8 +11,7 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
 {
     private const string Speed = "60";
 
-    /// <summary>A lease of 30 s, and a look around.</summary>
-    private static readonly TimeSpan TakenOver = TimeSpan.FromSeconds(35);
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
 
     private const string Unfinished = """
         SELECT 'runs ' || (SELECT json_agg(i) FROM (SELECT id, definitionid, substatus, isrunnable, leaseowner, leaseuntil, updatedat FROM instances WHERE status = 0) i)
@@ -34,12 +32,13 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
         ServingHost[] hosts = [await ServingHost.StartAsync(stage, Speed, Cancelled), await ServingHost.StartAsync(stage, Speed, Cancelled)];
         var key = await KeyAsync(stage);
         var run = await BootstrapAsync(hosts[0], key, stage, masters: 3, workers: 20);
-        var takeovers = new List<Task<TimeSpan>>();
+        var takeovers = new List<Task>();
         for (var kill = 0; kill < 6; kill++)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1000, 4000)), TimeProvider.System, Cancelled);
             var victim = hosts[kill % 2];
             await victim.KillAsync();
+            await ShouldLoseLeasesInTimeAsync(connection, victim.Name);
             takeovers.Add(TakeOverAsync(connection, victim.Name));
             victim.Dispose();
             if (kill == 2)
@@ -58,9 +57,7 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
         }
 
         await EndAsync(connection, run);
-        foreach (var takeover in takeovers)
-            (await takeover).ShouldBeLessThan(TakenOver, $"seed {seed}");
-        output.WriteLine($"taken over after {string.Join(", ", (await Task.WhenAll(takeovers)).Select(time => $"{time.TotalSeconds:0.0} s"))}");
+        await Task.WhenAll(takeovers);
         await stage.ShouldHaveRunEachStepOnceAsync(run, []);
         await stage.ShouldBeAsPlannedAsync();
         foreach (var host in hosts)
@@ -87,10 +84,7 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
         await UntilAsync(connection, $"SELECT count(*) = 0 FROM instances WHERE leaseuntil IS NOT NULL");
         await stage.ShouldHaveRunEachStepOnceAsync(run, []);
         await stage.ShouldBeAsPlannedAsync();
-        sleeper.Stop();
-        var began = Stopwatch.GetTimestamp();
-        (await sleeper.EndAsync()).ShouldSucceed();
-        Stopwatch.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromSeconds(10));
+        await sleeper.ShouldStopWithinTenSecondsAsync();
     }
 
     [Fact]
@@ -119,16 +113,15 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
     public async Task Folder_with_a_run_under_way_is_carried_over_and_the_run_goes_on()
     {
         await using var stage = Stage.OfProcesses();
-        using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", Speed))
+        using (var running = stage.Start("bootstrap", "demo", "--spec", stage.Spec(), "--speed", Stage.RealTime))
         {
-            for (var left = 12; left > 0; left--)
-                await running.NextAsync(line => line.IsCheckpoint);
+            await running.NextAsync(line => line.Event == "Completed" && line["activity"] == "RegisterSshKey");
             await running.KillAsync();
         }
 
         await services.ConnectAsync(stage);
         (await stage.RunAsync("migrate", "--from", "sqlite", "--to", "postgres")).ShouldSucceed();
-        var ended = (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+        var ended = (await stage.RunAsync("bootstrap", "demo", "--speed", Speed)).ShouldSucceed();
         await stage.ShouldHaveRunEachStepOnceAsync(ended.Run, []);
         await stage.ShouldBeAsPlannedAsync();
         (await stage.RunAsync("migrate", "--from", "sqlite", "--to", "postgres")).ShouldExitWith(10).Errors.ShouldContain("Nothing was changed");
@@ -169,13 +162,16 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
         return host.BootstrapAsync(stage.Spec(masters, workers), Cancelled);
     }
 
-    /// <summary>How long after its death all that a host had leased is in other hands, or done.</summary>
-    private static async Task<TimeSpan> TakeOverAsync(string connection, string host)
+    private static async Task ShouldLoseLeasesInTimeAsync(string connection, string dead)
     {
-        var died = Stopwatch.GetTimestamp();
-        await UntilAsync(connection, $"SELECT count(*) = 0 FROM instances WHERE leaseowner = '{host}' AND leaseuntil IS NOT NULL");
-        return Stopwatch.GetElapsedTime(died);
+        var latest = TimeProvider.System.GetUtcNow() + Lease;
+        var later = $"SELECT count(*) FROM instances WHERE leaseowner = '{dead}' AND leaseuntil > {latest.UtcTicks}";
+        (await SharedServices.ExecuteAsync(connection, later)).ShouldBe(0L);
     }
+
+    /// <summary>Waits until all that a host had leased is in other hands, or done.</summary>
+    private static Task TakeOverAsync(string connection, string host) =>
+        UntilAsync(connection, $"SELECT count(*) = 0 FROM instances WHERE leaseowner = '{host}' AND leaseuntil IS NOT NULL");
 
     private static async Task EndAsync(string connection, string run)
     {

@@ -40,7 +40,7 @@ public sealed class RehearsalTimeTests
         stage.Environment[Shift] = Week;
         var spec = stage.Spec(more: "addOns: { coreDns: false, metricsServer: false, ingress: none, networkPolicies: false }");
         (await stage.RunAsync("bootstrap", "demo", "--spec", spec, "--speed", Stage.Speed)).ShouldSucceed();
-        (await stage.KubectlAsync("apply", "-f", stage.Write(VolumesTests.Database))).ShouldSucceed();
+        (await stage.KubectlAsync("apply", "-f", stage.Write(Workloads.Database))).ShouldSucceed();
         (await stage.KubectlAsync("rollout", "status", "statefulset", "database", "--timeout=120s")).ShouldSucceed();
 
         (await stage.RunAsync("teardown", "demo")).ShouldSucceed().Summary["warnings"].ShouldContain("(10 GiB) stays in zone");

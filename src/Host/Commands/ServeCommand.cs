@@ -3,7 +3,7 @@ namespace Masterplan.Host.Commands;
 internal static class ServeCommand
 {
     /// <summary>Service managers usually kill a process ten seconds after they asked it to stop.</summary>
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(8);
+    internal static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(8);
     private static readonly Option<string> Urls =
         CommonOptions.Of("--urls", "URL", "Where to listen; beyond loopback with https only.", _ => "http://127.0.0.1:5080");
     private static readonly Option<FileInfo?> Certificate =

@@ -14,15 +14,13 @@ public static class EtcdMembers
         var masters = new List<KeyValuePair<string, string>>();
         foreach (var node in (await records.Clusters.PlanAsync("demo")).Masters)
             masters.Add(new(node.Name, (await records.Ledger.FindAsync("demo", ResourceKinds.Instance, node.Name))!.Address!));
-        using var limit = new CancellationTokenSource(ProgramUnderTest.Guard);
         await using var door = await stage.DoorAsync("demo-master-1");
         foreach (var cluster in EtcdCluster.All)
         {
             // A workflow of an earlier release waits only for a quorum.
             var etcd = new EtcdCtl(door, cluster, masters);
-            EtcdObservation seen;
-            while (!EtcdVerdict.Judge(seen = await etcd.ObserveAsync(limit.Token), masters.Count).AllHealthy)
-                await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, limit.Token);
+            EtcdObservation seen = null!;
+            await stage.UntilAsync(async () => EtcdVerdict.Judge(seen = await etcd.ObserveAsync(CancellationToken.None), masters.Count).AllHealthy);
             seen.Members.Select(member => $"{member.Name} {member.PeerUrl}").ShouldBe(masters.Select(master => $"{master.Key} {cluster.PeerUrl(master.Value)}"), ignoreOrder: true);
         }
     }

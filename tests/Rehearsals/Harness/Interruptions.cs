@@ -3,9 +3,6 @@ namespace Masterplan.Rehearsals.Harness;
 /// <summary>A command that is ended on its way, again and again, and started again until it gets to its end.</summary>
 public sealed class Interruptions(Stage stage)
 {
-    /// <summary>Slow enough that a step's deadline outlasts the restarts that others' checkpoints cost it.</summary>
-    public const string Speed = "10";
-
     private const int Most = 3000;
 
     /// <summary>What was printed by all of them, in order.</summary>
@@ -45,7 +42,7 @@ public sealed class Interruptions(Stage stage)
             // A step that has ended its host three times suspends its run, so each second host completes one first.
             var isKilled = Kills < last && await running.NextAsync(line => Kills % 2 == 0 || line.IsCheckpoint) is not null;
             if (isKilled)
-                await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1500)), TimeProvider.System);
+                await Task.Delay(Stage.KillWindow * random.NextDouble(), stage.Clock);
             var isCloudKilled = isKilled && Kills % 3 == 2;
             if (isCloudKilled)
                 await stage.KillRehearsalAsync();

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
+using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
@@ -18,19 +19,27 @@ namespace Masterplan.Rehearsals.Harness;
 public sealed class Records : IAsyncDisposable
 {
     private readonly string keys;
+    private readonly TimeProvider clock;
     private readonly ServiceProvider services;
 
     /// <param name="data">The data folder.</param>
     /// <param name="keys">The key ring's folder.</param>
+    /// <param name="clock">The clock of the stage.</param>
     /// <param name="postgres">The connection string, where hosts share a database.</param>
-    public Records(string data, string keys, string? postgres = null)
+    public Records(string data, string keys, TimeProvider clock, string? postgres = null)
     {
-        this.keys = keys;
+        (this.keys, this.clock) = (keys, clock);
+        var options = new RuntimeOptions
+        {
+            DatabasePath = Path.Combine(data, "masterplan.db"), PostgresConnection = postgres, IsExclusive = postgres is null,
+            WriteTime = clock is VirtualClock ? TimeSpan.Zero : null,
+        };
         services = new ServiceCollection()
+            .AddSingleton(clock)
             .AddSingleton<ClusterRegistry>()
             .AddSingleton<ResourceLedger>()
             .AddSingleton<DisruptionLock>()
-            .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(data, "masterplan.db"), PostgresConnection = postgres, IsExclusive = postgres is null })
+            .AddWorkflowRuntime(options)
             .AddActivities(typeof(ClusterRegistry).Assembly)
             .AddTables<ClusterDatabase>()
             .BuildServiceProvider();
@@ -47,7 +56,7 @@ public sealed class Records : IAsyncDisposable
 
     public IWorkflowInstances Instances => services.GetRequiredService<IWorkflowInstances>();
 
-    public EtcdBackups Backups => new(Databases, OpenSecrets(), TimeProvider.System);
+    public EtcdBackups Backups => new(Databases, OpenSecrets(), clock);
 
     private IDbContextFactory<ClusterDatabase> Databases => services.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
 

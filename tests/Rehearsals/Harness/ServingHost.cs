@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Masterplan.Services;
+using Masterplan.Host.Commands;
 
 namespace Masterplan.Rehearsals.Harness;
 
@@ -24,12 +24,9 @@ public sealed class ServingHost : IDisposable
     /// <summary>Starts one and waits until it answers.</summary>
     public static async Task<ServingHost> StartAsync(Stage stage, string speed, CancellationToken cancellationToken, string? at = null, params string[] more)
     {
-        var address = at ?? $"http://127.0.0.1:{ServerProcess.FreePort()}";
-        var host = new ServingHost(stage.Start(["serve", "--urls", address, "--speed", speed, .. more]), new HttpClient { BaseAddress = new Uri(address) });
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(ProgramUnderTest.Guard);
-        while (!await host.IsReadyAsync(limit.Token))
-            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, limit.Token);
+        var address = at ?? $"http://127.0.0.1:{stage.FreePort()}";
+        var host = new ServingHost(stage.Start(["serve", "--urls", address, "--speed", speed, .. more]), stage.Http(new Uri(address)));
+        await stage.UntilAsync(() => host.IsReadyAsync(cancellationToken));
         return host;
     }
 
@@ -63,6 +60,14 @@ public sealed class ServingHost : IDisposable
 
     /// <summary>SIGTERM.</summary>
     public void Stop() => running.Stop();
+
+    /// <summary>SIGTERM while something holds the host up for good, so that only its own limit can end it.</summary>
+    public async Task<Ended> ShouldStopWithinTenSecondsAsync()
+    {
+        ServeCommand.StopPatience.ShouldBeLessThan(TimeSpan.FromSeconds(10));
+        Stop();
+        return (await EndAsync()).ShouldExitWith(0);
+    }
 
     /// <summary>SIGSTOP, SIGCONT and their like.</summary>
     public void Signal(string name)

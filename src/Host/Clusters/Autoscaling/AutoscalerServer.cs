@@ -16,10 +16,17 @@ internal sealed class AutoscalerServer(HostSetup setup, AutoscaledPools pools, A
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
+        var ofHost = ExecutionContext.Capture()!;
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.ListenAnyIP(setup.AutoscalerPort!.Value, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;
+            // Kestrel starts each connection without the host's surroundings, whose clock decides whether a certificate is valid.
+            listen.Use(next => connection =>
+            {
+                ExecutionContext.Restore(ofHost);
+                return next(connection);
+            });
             listen.UseHttps(
                 new TlsHandshakeCallbackOptions { OnConnection = connection => trust.AuthenticateAsync(connection.CancellationToken) });
         }));

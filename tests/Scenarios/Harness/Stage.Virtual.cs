@@ -1,0 +1,153 @@
+using Masterplan.Rehearsal;
+using Masterplan.Rehearsal.Processes;
+using Masterplan.Rehearsal.Virtual;
+using Microsoft.AspNetCore.Http;
+
+namespace Masterplan.Rehearsals.Harness;
+
+/// <summary>The stage on a virtual clock of its own, with a network in memory. Each command is a virtual process.</summary>
+public sealed partial class Stage
+{
+    /// <summary>A kill at a random instant comes within this time.</summary>
+    public static readonly TimeSpan KillWindow = TimeSpan.FromSeconds(15);
+
+    /// <summary>No wait of a test lasts longer on the virtual clock.</summary>
+    public static readonly TimeSpan Guard = TimeSpan.FromHours(6);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    /// <summary>A Monday. Every test meets the same schedules and windows.</summary>
+    private static readonly DateTimeOffset Beginning = new(2031, 3, 3, 12, 0, 0, TimeSpan.Zero);
+
+    private readonly VirtualClock _clock = new(Beginning);
+    private readonly MemoryNetwork _network = new();
+    private readonly VirtualProcess _test;
+    private readonly Kubectl _kubectl;
+    private Task<RunningRehearsal>? _rehearsal;
+    private string? _kubeconfig;
+    private int _lastSeed;
+    private int _lastPort = 20_000;
+
+    public Stage()
+    {
+        _test = NewProcess();
+        _kubectl = new(_clock, _test, Path.Combine(root, "kubectl"));
+    }
+
+    public TimeProvider Clock => _clock;
+
+    public int FreePort() => ++_lastPort;
+
+    /// <summary>Skips a time, as a machine that is suspended does.</summary>
+    public void Pass(TimeSpan time) => _clock.Sleep(time);
+
+    /// <summary>Serves on the stage's network. Returns the address.</summary>
+    public string Listen(RequestDelegate handler, int? port = null) =>
+        $"http://{Own(_network.Listen($"127.0.0.1:{port ?? FreePort()}", handler)).Address}";
+
+    /// <summary>A new small cluster called demo. An unused stage gets a copy of a prepared one.</summary>
+    public async Task BootstrapAsync(int masters = 1, int workers = 1)
+    {
+        if (Directory.Exists(Data) || Directory.Exists(Keys))
+        {
+            await BuildAsync(masters, workers);
+            return;
+        }
+
+        PreparedCluster prepared;
+        using (_clock.Hold())
+            prepared = await PreparedClusters.FindAsync(masters, workers, PrepareAsync);
+        prepared.CopyTo(root);
+        _clock.Sleep(prepared.Age);
+        _lastSeed = Math.Max(_lastSeed, prepared.LastSeed);
+        await StartRehearsalAsync();
+
+        async Task<PreparedCluster> PrepareAsync(string folder)
+        {
+            await using var stage = new Stage();
+            await stage.BuildAsync(masters, workers);
+            await stage.StopRehearsalAsync();
+            PreparedCluster.Copy(stage.root, folder);
+            return new(folder, stage.Clock.GetUtcNow() - Beginning, stage._lastSeed);
+        }
+    }
+
+    /// <summary>A command as a person types it, without --json.</summary>
+    public Task<Ended> RunPlainAsync(params string[] arguments) => PipeAsync("", arguments);
+
+    /// <summary>A command without --json that reads its standard input.</summary>
+    public async Task<Ended> PipeAsync(string input, params string[] arguments)
+    {
+        using var running = StartMasterplan(arguments, isRemote: false, new() { ["MASTERPLAN_DATA"] = Data }, input);
+        return Note(await running.EndAsync());
+    }
+
+    public async Task<Ended> KubectlAsync(params IEnumerable<string> arguments)
+    {
+        var path = _kubeconfig ?? (await RunAsync("kubeconfig", "demo", "--path")).ShouldSucceed().Output.Trim();
+        _kubeconfig = path;
+        return Note(await _kubectl.RunAsync(path, [.. arguments]));
+    }
+
+    /// <summary>Awaits a request over a real socket. Meanwhile the clock moves in small steps, never faster than the real one.</summary>
+    public async Task<T> OverSocketAsync<T>(Func<Task<T>> ask)
+    {
+        var step = TimeSpan.FromMilliseconds(4);
+        var answer = _test.RunAsync(ask);
+        while (true)
+        {
+            using (_clock.Hold())
+                await Task.WhenAny(answer, Task.Delay(step, TimeProvider.System));
+            if (answer.IsCompleted)
+                return await answer;
+            await Task.Delay(step, _clock);
+        }
+    }
+
+    /// <summary>The next command starts it again, from the state in its folder.</summary>
+    public Task KillRehearsalAsync() => StopRehearsalAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var running in processes)
+            await running.KillAsync();
+        await StopRehearsalAsync();
+        using (_clock.Hold())
+            await _kubectl.DisposeAsync();
+        owned.ForEach(one => one.Dispose());
+        _clock.Dispose();
+        Directory.Delete(root, recursive: true);
+    }
+
+    /// <summary>The virtual clock has no speed, and a command that asks for one would restart the rehearsal.</summary>
+    private static string[] WithoutSpeed(string[] arguments) =>
+        Array.IndexOf(arguments, "--speed") is >= 0 and var option ? [.. arguments[..option], .. arguments[(option + 2)..]] : arguments;
+
+    private VirtualProcess NewProcess() => new(_clock, _network, ++_lastSeed);
+
+    private MemoryHandler Transport() => new(_test);
+
+    private async Task BuildAsync(int masters, int workers) => (await RunAsync("bootstrap", "demo", "--spec", Spec(masters, workers))).ShouldSucceed();
+
+    private Task<RunningRehearsal> StartRehearsalAsync()
+    {
+        var before = _rehearsal is null ? new RehearsalProcess(Data, Clock).Describe() : null;
+        return _rehearsal ??= RunningRehearsal.StartAsync(NewProcess(), new() { DataFolder = Data, Faults = before?.Faults ?? [], Seed = before?.Seed ?? 1 });
+    }
+
+    private async Task StopRehearsalAsync()
+    {
+        if (_rehearsal is not null)
+            await (await _rehearsal).DisposeAsync();
+        _rehearsal = null;
+    }
+
+    private Running StartMasterplan(string[] arguments, bool isRemote, Dictionary<string, string?>? more = null, string input = "")
+    {
+        if (arguments is ["rehearsal", "stop", ..])
+            throw new InvalidOperationException("It would stop this process: write the test in tests/Rehearsals.");
+        _kubeconfig = null;
+        var begun = isRemote ? Task.CompletedTask : StartRehearsalAsync();
+        return Add(new VirtualCommand(NewProcess(), _clock, isRemote ? arguments : WithoutSpeed(arguments), Surroundings(more), input, begun));
+    }
+}

@@ -1,0 +1,45 @@
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Rehearsals.Harness;
+using Masterplan.Runtime.Authoring.State;
+
+namespace Masterplan.Scenarios;
+
+public sealed class IncidentRemedyTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public void Every_step_has_a_remedy_for_its_deadline()
+    {
+        var steps = typeof(PlanCluster).Assembly.GetExportedTypes().Where(type => type.IsAssignableTo(typeof(DurableActivity)) && !type.IsAbstract);
+        foreach (var step in steps)
+        {
+            var incident = new Incident("", "", "", "", "", "", $"Masterplan.{step.Name}", "", "", typeof(NotInTimeException).FullName!, null, default);
+            IncidentRemedy.Of(incident, "demo").ShouldNotStartWith("Check the inputs", customMessage: step.Name);
+        }
+    }
+
+    [Theory]
+    [InlineData("demo-worker-1", "/opt/bin/kubelet", "Last errors of kubelet.service on 'demo-worker-1'")]
+    [InlineData("demo-master-1", "/var/lib/etcd/member/snap/db", "Last errors of kubernetes-etcd on 'demo-master-1'")]
+    public async Task A_wait_shows_the_errors_of_what_does_not_start(string name, string lost, string heading)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        await using (var node = await stage.DoorAsync(name))
+        {
+            await node.DeleteAsync([lost], Token);
+            (await node.RunAsync(new("systemctl", "reboot"), Token)).Succeeded.ShouldBeTrue();
+        }
+
+        await stage.UntilAsync(async () => (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary["health"] != "healthy");
+
+        using var running = stage.Start("upgrade", "demo", "--to", "v1.37.1");
+        (await running.NextAsync(line => line.Event == "Waiting" && line["message"].Contains(heading, StringComparison.Ordinal))).ShouldNotBeNull();
+        var suspended = stage.Note(await running.EndAsync()).ShouldExitWith(3);
+        suspended.Incidents.ShouldHaveSingleItem().ShouldContain(heading);
+        suspended.Summary["next"].ShouldStartWith("Remove each obstacle that `masterplan upgrade demo");
+    }
+}

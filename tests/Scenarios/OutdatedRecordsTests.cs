@@ -1,0 +1,57 @@
+using System.Text;
+using Masterplan.Rehearsals.Harness;
+
+namespace Masterplan.Scenarios;
+
+public sealed class OutdatedRecordsTests
+{
+    [Theory]
+    [InlineData("bootstrap demo")]
+    [InlineData("upgrade demo --to v1.37.1")]
+    [InlineData("restore demo")]
+    public async Task An_older_database_destroys_no_key_and_downgrades_no_node(string command)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        (await stage.RunAsync("backup", "demo")).ShouldSucceed();
+        await ForgetAfterwardsAsync(stage, "certificates demo --rotate-encryption-key", "upgrade demo --to v1.37.1");
+        var key = (await KeysAsync(stage)).ShouldHaveSingleItem();
+
+        (await stage.RunAsync(command.Split(' '))).ShouldSucceed().Summary["warnings"].ShouldContain("newer encryption key");
+
+        (await KeysAsync(stage))[0].ShouldBe(key);
+        (await stage.KubectlAsync("get", "pods", "-A", "-o", "jsonpath={..image}")).ShouldSucceed().Output.ShouldNotContain("v1.36");
+        await stage.ShouldHaveVersionsAsync("v1.37.1", "v1.37.1");
+        var again = (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+        again.Summary["changes"].ShouldBe("0", string.Join('\n', await stage.ChangesAsync(again.Run)));
+    }
+
+    [Fact]
+    public async Task A_teardown_deletes_machines_that_the_database_does_not_know()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await ForgetAfterwardsAsync(stage, "worker-add demo --workers 2");
+        (await stage.RunAsync("teardown", "demo")).ShouldSucceed();
+        await stage.ShouldBeEmptyAsync();
+    }
+
+    private static async Task ForgetAfterwardsAsync(Stage stage, params string[] commands)
+    {
+        var old = Files().ToDictionary(file => file, File.ReadAllBytes);
+        foreach (var command in commands)
+            (await stage.RunAsync(command.Split(' '))).ShouldSucceed();
+        Array.ForEach(Files(), File.Delete);
+        foreach (var (file, content) in old)
+            await File.WriteAllBytesAsync(file, content);
+
+        string[] Files() => Directory.GetFiles(stage.Data, "masterplan.db*");
+    }
+
+    private static async Task<string[]> KeysAsync(Stage stage)
+    {
+        await using var master = await stage.DoorAsync("demo-master-2");
+        var file = Encoding.UTF8.GetString(await master.ReadAsync("/etc/kubernetes/encryption.yaml", 0, 4096));
+        return [.. file.Split('\n').Where(line => line.Contains("secret:", StringComparison.Ordinal))];
+    }
+}

@@ -1,0 +1,51 @@
+using Masterplan.Rehearsals.Harness;
+
+namespace Masterplan.Scenarios;
+
+public sealed class OverviewCommandsTests
+{
+    [Fact]
+    public async Task Status_and_runs_show_a_suspended_run_as_suspended()
+    {
+        await using var stage = new Stage();
+        var run = (await stage.BootstrapIntoQuotaAsync()).Run;
+
+        var all = (await stage.RunPlainAsync("status")).ShouldSucceed().Output;
+        all.ShouldMatch(@"demo +incomplete +\d/5 +v1.36.5 +rehearsal +1 suspended");
+        all.ShouldContain($"Suspended: cluster-bootstrap {run}");
+        (await stage.RunPlainAsync("status", "demo")).ShouldSucceed().Output.ShouldContain($"Suspended: cluster-bootstrap {run}");
+
+        (await stage.RunAsync("runs", "list", "--cluster", "demo", "--status", "suspended")).ShouldSucceed().Summary["id"].ShouldBe(run);
+        (await stage.RunAsync("runs", "--cluster", "other")).ShouldSucceed().Output.Trim().ShouldBeEmpty();
+        (await stage.RunAsync("runs", "--status", "running")).ShouldSucceed().Output.Trim().ShouldBeEmpty();
+        (await stage.RunAsync("runs", "--status", "asleep")).ShouldExitWith(2).Errors.ShouldContain("suspended");
+    }
+
+    [Fact]
+    public async Task Status_shows_health_and_pending_reboots()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
+
+        await stage.ShouldBeAsPlannedAsync();
+        var reboots = (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary.Json.GetProperty("pendingReboots");
+        reboots.GetProperty("nodes").EnumerateArray().Select(name => name.GetString()).ShouldBe(["demo-master-1", "demo-worker-1"]);
+        (await stage.RunAsync("status")).ShouldSucceed().Summary.Json[0].GetProperty("health").GetString().ShouldBe("healthy");
+    }
+
+    [Fact]
+    public async Task A_paused_schedule_stays_paused_and_can_be_run_by_its_name()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+
+        (await stage.RunAsync("schedules", "pause", "cluster-backup")).ShouldSucceed();
+        var run = (await stage.RunAsync("schedules", "run", "Back up a cluster")).ShouldSucceed().Run;
+
+        var listed = (await stage.RunAsync("schedules")).ShouldSucceed().Lines.Single(line => line["id"] == "cluster-backup").Json;
+        listed.GetProperty("isPaused").GetBoolean().ShouldBeTrue();
+        listed.GetProperty("last").GetProperty("id").GetString().ShouldBe(run);
+        (await stage.RunAsync("schedules", "resume", "nightly")).ShouldExitWith(2).Errors.ShouldContain("No schedule is called 'nightly'");
+    }
+}
