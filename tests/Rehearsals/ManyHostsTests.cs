@@ -27,8 +27,11 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
         var seed = int.TryParse(Environment.GetEnvironmentVariable("MASTERPLAN_SEED"), out var asked) ? asked : Random.Shared.Next(10_000);
         output.WriteLine($"MASTERPLAN_SEED={seed}");
         var random = new Random(seed);
+        // The other tests of this class run meanwhile, and must keep their services.
+        await using var own = new SharedServices();
+        await own.InitializeAsync();
         await using var stage = Stage.OfProcesses();
-        var connection = await services.ConnectAsync(stage);
+        var connection = await own.ConnectAsync(stage);
         ServingHost[] hosts = [await ServingHost.StartAsync(stage, Speed, Cancelled), await ServingHost.StartAsync(stage, Speed, Cancelled)];
         var key = await KeyAsync(stage);
         var run = await BootstrapAsync(hosts[0], key, stage, masters: 3, workers: 20);
@@ -41,18 +44,7 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
             await ShouldLoseLeasesInTimeAsync(connection, victim.Name);
             takeovers.Add(TakeOverAsync(connection, victim.Name));
             victim.Dispose();
-            if (kill == 2)
-            {
-                await services.RabbitMq.StopAsync();
-                await services.RabbitMq.BeginAsync(Cancelled);
-            }
-
-            if (kill == 3)
-            {
-                await services.Postgres.StopAsync();
-                await services.Postgres.BeginAsync(Cancelled);
-            }
-
+            await RestartInTurnAsync(own, kill);
             hosts[kill % 2] = await ServingHost.StartAsync(stage, Speed, Cancelled);
         }
 
@@ -144,6 +136,21 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
         var run = (string)(await SharedServices.ExecuteAsync(connection, $"SELECT i.id {leased} LIMIT 1"))!;
         await transaction.RollbackAsync(Cancelled);
         return run;
+    }
+
+    private static async Task RestartInTurnAsync(SharedServices own, int kill)
+    {
+        if (kill == 2)
+        {
+            await own.RabbitMq.StopAsync();
+            await own.RabbitMq.BeginAsync(Cancelled);
+        }
+
+        if (kill == 3)
+        {
+            await own.Postgres.StopAsync();
+            await own.Postgres.BeginAsync(Cancelled);
+        }
     }
 
     private static object Failing() => new

@@ -61,7 +61,7 @@ public sealed class ReleasedClusterTests
                     killed += (await first.KillAsync()).ExitCode == 0 ? 0 : 1;
                 }
 
-                (await stage.RunAsync("runs")).ShouldSucceed().Lines.Select(line => line["id"])
+                (await stage.RunAsync("runs", "--all")).ShouldSucceed().Lines.Select(line => line["id"])
                     .ShouldBe(File.ReadLines(set.PathOf("runs.json")).Select(line => new Line(line)["id"]));
                 (await stage.RunAsync("audit", "--verify")).ShouldSucceed();
                 await using var records = stage.Records;

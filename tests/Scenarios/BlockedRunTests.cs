@@ -58,7 +58,10 @@ public sealed class BlockedRunTests
 
         (await remote.Host.Http.GetStringAsync($"runs/{run}", Token)).ShouldContain("Cancel the run");
         (await remote.Host.Http.GetStringAsync($"elsa/api/workflow-instances/{run}", Token)).ShouldContain(run);
-        (await remote.Host.Http.PostAsync(route.Replace("RUN", run), null, Token)).StatusCode.ShouldBe(HttpStatusCode.OK);
+        var answer = await remote.Host.Http.PostAsync(route.Replace("RUN", run), null, Token);
+        if (answer.Headers.Location is { } page)
+            answer = await remote.Host.Http.GetAsync(page, Token);
+        answer.StatusCode.ShouldBe(HttpStatusCode.OK);
 
         (await remote.Host.Http.GetStringAsync($"api/runs/{run}/events", Token)).ShouldContain("\"status\":\"cancelled\"");
         (await remote.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldExitWith(2).Errors.ShouldContain("shipped version");

@@ -18,6 +18,7 @@ public sealed class NetworkPolicyTests
         plan.Summary.Json.GetProperty("changes").EnumerateArray().Single().GetString().ShouldBe("addOns.networkPolicies: false -> true");
         plan.Output.ShouldContain("These network policies begin to apply: default/deny.");
         (await stage.RunAsync("bootstrap", "demo", "--spec", enforced)).ShouldSucceed().Errors.ShouldContain("begin to apply: default/deny.");
+        await stage.UntilAsync(async () => (await PodsAsync(stage)).Length >= 2);
         (await PodsAsync(stage)).ShouldBe(["demo-master-1", "demo-worker-1"], ignoreOrder: true);
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
 

@@ -69,13 +69,21 @@ public sealed class OsMaintenanceTests(BuiltCluster lab, ITestOutputHelper outpu
     /// <summary>Whether a schedule has started a run that found the cluster's window open, and has ended.</summary>
     private async Task<bool> HasLookedAsync()
     {
-        var scheduled = (await lab.Cloud.RunAsync("runs")).Lines.FirstOrDefault(run => run.GetProperty("definition").GetString() == "os-maintenance" && run.GetProperty("finishedAt").ValueKind == JsonValueKind.String);
+        var scheduled = (await MaintenanceRunsAsync()).FirstOrDefault(HasEnded);
         return scheduled.ValueKind == JsonValueKind.Object
             && (await lab.Cloud.RunAsync("runs", "show", scheduled.GetProperty("id").GetString()!)).Lines.Any(line => line.GetProperty("steps").EnumerateArray().Any(step => step.GetProperty("name").GetString() == "Next node to reboot"));
     }
 
-    private async Task<bool> HaveEndedAsync() =>
-        (await lab.Cloud.RunAsync("runs")).Lines.Where(run => run.GetProperty("definition").GetString() == "os-maintenance").All(run => run.GetProperty("finishedAt").ValueKind == JsonValueKind.String);
+    private async Task<bool> HaveEndedAsync() => await MaintenanceRunsAsync() is [_, ..] runs && runs.TrueForAll(HasEnded);
+
+    private static bool HasEnded(JsonElement run) => run.GetProperty("finishedAt").ValueKind == JsonValueKind.String;
+
+    /// <summary>Also those that found nothing to do. Empty while the server has taken the folder, but does not answer yet.</summary>
+    private async Task<List<JsonElement>> MaintenanceRunsAsync()
+    {
+        var listed = await lab.Cloud.RunAsync("runs", "--all");
+        return listed.Code == 0 ? [.. listed.Lines.Where(run => run.GetProperty("definition").GetString() == "os-maintenance")] : [];
+    }
 
     private bool IsDown(string node) => File.ReadAllLines(lab.Node(node).Root + Record)[^1].StartsWith("down", StringComparison.Ordinal);
 

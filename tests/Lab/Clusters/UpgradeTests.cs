@@ -65,20 +65,13 @@ public sealed class UpgradeTests(BuiltCluster lab)
         return Path.Combine(folder, Path.GetFileName(LabCloud.Program));
     }
 
-    /// <summary>Changes the manifest of etcd by hand, so that the upgrade has to put it right.</summary>
+    /// <summary>Changes the manifest of etcd by hand, so that the upgrade has to put it right. A comment restarts no pod.</summary>
     private async Task DriftAsync(params string[] nodes)
     {
         foreach (var node in nodes)
-        {
-            var before = await EtcdProcessAsync(node);
             await lab.Node(node).RunAsync("sh", "-c", "echo '# by hand' >> /etc/kubernetes/manifests/kubernetes-etcd.yaml");
-            await LabCluster.UntilAsync($"the kubelet of {node} has replaced etcd", async () => await EtcdProcessAsync(node) != before);
-            await lab.UntilHealthyAsync();
-        }
+        await lab.UntilHealthyAsync();
     }
-
-    private async Task<string> EtcdProcessAsync(string node) =>
-        (await lab.Node(node).TryAsync("pgrep", "--oldest", "--full", $"etcd .*--data-dir={EtcdCluster.Kubernetes.DataFolder}")).Output;
 
     private async Task<IReadOnlyList<string>> AttemptsAsync(string run)
     {
