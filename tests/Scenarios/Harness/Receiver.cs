@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Masterplan.Rehearsals.Harness;
 
-/// <summary>A webhook's receiver. It tells what came, and answers only from when the test says so.</summary>
+/// <summary>Records a webhook's requests, and answers them.</summary>
 public sealed class Receiver : IDisposable
 {
     private readonly Stage stage;
@@ -17,7 +17,7 @@ public sealed class Receiver : IDisposable
 
     public string Url { get; }
 
-    /// <summary>False lets requests wait for an answer that never comes.</summary>
+    /// <summary>If false, requests get no answer.</summary>
     public bool Answers { get; set; } = true;
 
     public Task<(string Key, string Body)> NextAsync() => taken.Reader.ReadAsync().AsTask().WaitAsync(Stage.Guard, stage.Clock);
