@@ -29,7 +29,7 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
     private IDisposable? _hold;
     private int _requests;
     private bool _isRunning;
-    private bool _polls;
+    private string[] _arguments = [];
 
     public async Task<Ended> RunAsync(string kubeconfig, string[] arguments)
     {
@@ -55,6 +55,9 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
 
     private static bool IsRolledOut(Ended ended) => ended.ExitCode == 0 && !ended.Output.StartsWith("Waiting", StringComparison.Ordinal);
 
+    private static bool IsWatch(HttpRequestMessage request) =>
+        request.RequestUri!.OriginalString.Contains("watch=true", StringComparison.Ordinal);
+
     private static string Field(string kubeconfig, string name) => Regex.Match(kubeconfig, $@"\b{name}""?: ""?([^\s"",]+)").Groups[1].Value;
 
     private static string Pem(string kubeconfig, string name) => Encoding.UTF8.GetString(Convert.FromBase64String(Field(kubeconfig, name)));
@@ -79,7 +82,7 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
         using (clock.Hold())
             _proxy ??= await StartProxyAsync();
         using var cluster = _cluster = Connect(File.ReadAllText(kubeconfig));
-        _polls = arguments is ["drain", ..];
+        _arguments = arguments;
         return await ExecuteAsync(["--kubeconfig", "/dev/null", "--server", _proxy.Urls.Single(), "--cache-dir", cache, .. arguments]);
     }
 
@@ -127,6 +130,13 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
     private async Task ForwardAsync(HttpContext context)
     {
         using var request = await ReadAsync(context);
+        // `rollout status` opens a watch although it checks once. It ends at once, or the clock would run on meanwhile.
+        if (IsWatch(request) && _arguments is not ["delete", ..])
+        {
+            context.Response.ContentType = "application/json";
+            return;
+        }
+
         Update(() => _requests++);
         (HttpResponseMessage Head, byte[] Body) answer;
         try
@@ -165,15 +175,15 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
 
     private async Task<(HttpResponseMessage Head, byte[] Body)> AskAsync(HttpRequestMessage request)
     {
-        var isWatch = request.RequestUri!.OriginalString.Contains("watch=true", StringComparison.Ordinal);
         // `drain` sleeps on the real clock until each pod has gone.
-        if (_polls && request.RequestUri.OriginalString.Contains("/pods/", StringComparison.Ordinal))
+        if (_arguments is ["drain", ..] && request.RequestUri!.OriginalString.Contains("/pods/", StringComparison.Ordinal))
             await Task.Delay(FirstPause, clock);
         using var answer = await _cluster.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        return (answer, isWatch ? await UntilDeletedAsync(answer).WaitAsync(Patience, clock) : await answer.Content.ReadAsByteArrayAsync());
+        var body = IsWatch(request) ? UntilDeletedAsync(answer).WaitAsync(Patience, clock) : answer.Content.ReadAsByteArrayAsync();
+        return (answer, await body);
     }
 
-    /// <summary>Only `delete` watches, and it ends at this event.</summary>
+    /// <summary>The watch of `delete` ends at this event.</summary>
     private static async Task<byte[]> UntilDeletedAsync(HttpResponseMessage watch)
     {
         using var reader = new StreamReader(await watch.Content.ReadAsStreamAsync());
