@@ -19,6 +19,9 @@ public sealed class DesignerTests(Chromium chromium) : BrowserTests
             (await designer.ContrastAsync()).ShouldBeGreaterThan(4.5, $"{scheme}");
         }
 
+        // The window prefers reduced motion.
+        await Assertions.Expect(designer.Node("ControlPlane")).ToHaveCSSAsync("transition-property", "none");
+
         await designer.Node("ControlPlane").Locator(".activity-label").ClickAsync();
         await window.Page.ClickAsync(".child-link");
         await window.Page.WaitForSelectorAsync("main[data-placed] .x6-node[data-cell-id='InfraQuorum']");

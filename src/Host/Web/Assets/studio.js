@@ -175,10 +175,10 @@
       }
     });
 
-  // Rules for a layout that no page has. To see whether it is there, the browser works out the root's 2,700 variables anew with every element that comes or goes.
+  // These rules style components that no page has. They make the browser recompute many styles whenever an element comes or goes.
   for (const { sheet } of document.querySelectorAll('link[href*="Radzen"]'))
     for (let rule = (sheet?.cssRules.length ?? 0) - 1; rule >= 0; rule--)
-      if (sheet.cssRules[rule].selectorText?.startsWith(':root:has('))
+      if (sheet.cssRules[rule].selectorText?.includes(':has('))
         sheet.deleteRule(rule);
 
   // The code editor is 3.6 MB of script for the thread that draws, and is asked for before there is a drawing. It comes after the first activity.
