@@ -73,7 +73,7 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 
     public Task<IReadOnlyList<NodeRow>> NodesAsync(
         string cluster, CancellationToken cancellationToken = default) => databases.UseAsync<IReadOnlyList<NodeRow>>(
-        async database => await database.Nodes.AsNoTracking().Where(row => row.Cluster == cluster).ToListAsync(cancellationToken),
+        async database => await RecordQueries.Of(database).Nodes(database, cluster).ToListAsync(cancellationToken),
         cancellationToken);
 
     /// <summary>Writes only the changed columns, because other steps may change the rest at the same time.</summary>

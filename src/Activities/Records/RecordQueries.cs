@@ -20,6 +20,13 @@ internal sealed class RecordQueries
         (ClusterDatabase database, string cluster, string kind, string name, CancellationToken _) =>
             database.Ledger.AsNoTracking().FirstOrDefault(row => row.Cluster == cluster && row.Kind == kind && row.Name == name));
 
+    public Func<ClusterDatabase, string, IAsyncEnumerable<LedgerRow>> Resources { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string cluster) =>
+            database.Ledger.AsNoTracking().Where(row => row.Cluster == cluster).OrderBy(row => row.Id).AsQueryable());
+
+    public Func<ClusterDatabase, string, IAsyncEnumerable<NodeRow>> Nodes { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string cluster) => database.Nodes.AsNoTracking().Where(row => row.Cluster == cluster));
+
     public Func<ClusterDatabase, string, IAsyncEnumerable<ArtifactPinRow>> Pins { get; } = EF.CompileAsyncQuery(
         (ClusterDatabase database, string cluster) => database.ArtifactPins.AsNoTracking().Where(row => row.Cluster == cluster));
 

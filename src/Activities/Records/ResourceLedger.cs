@@ -40,8 +40,8 @@ public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases,
 
     public Task<IReadOnlyList<LedgerEntry>> ListAsync(
         string cluster, CancellationToken cancellationToken = default) => databases.UseAsync<IReadOnlyList<LedgerEntry>>(
-        async database => [.. (await database.Ledger.AsNoTracking()
-            .Where(row => row.Cluster == cluster).OrderBy(row => row.Id).ToListAsync(cancellationToken)).Select(Entry)], cancellationToken);
+        async database => await RecordQueries.Of(database).Resources(database, cluster).Select(Entry).ToListAsync(cancellationToken),
+        cancellationToken);
 
     public Task<bool> IsSharedAsync(string cluster, string resourceId, CancellationToken cancellationToken = default) => databases.UseAsync(
         database => database.Ledger.AnyAsync(row => row.Cluster != cluster && row.ResourceId == resourceId, cancellationToken),

@@ -49,8 +49,9 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
         var isNotified = false;
         while (true)
         {
-            // Asked before the lines are read, so that none is missed at the end.
-            var isOver = (await instances.GetAsync(reader.Run, cancellationToken)) is { FinishedAt: not null };
+            // Asked before the lines are read, so that none is missed at the end. An end also completes the wait for a stop.
+            var isOver = stop is not { IsCompleted: false }
+                && await instances.GetAsync(reader.Run, cancellationToken) is { FinishedAt: not null };
             var isNew = await SendNewAsync(reader, cancellationToken);
             if (isOver)
             {

@@ -80,17 +80,8 @@ internal sealed class RunHistory(RuntimeStore store, WorkflowGraphs graphs) : IR
         string rootInstanceId, long afterPosition, int take, CancellationToken cancellationToken = default)
     {
         await using var context = store.Read();
-        var rows = await context.Database.SqlQueryRaw<StoredLine>(store.Engine.JournalLines, rootInstanceId, afterPosition, take)
-            .ToListAsync(cancellationToken);
-        return rows.ConvertAll(row => new JournalLine(
-            row.Position, row.InstanceId, row.EventName, row.Message, row.ActivityInstanceId, row.ActivityId, row.ActivityType,
-            row.DisplayName ?? row.ActivityId, new DateTimeOffset(row.Timestamp, TimeSpan.Zero), row.Payload));
+        return await JournalQuery.ReadAsync(context, store.Engine, rootInstanceId, afterPosition, take, cancellationToken);
     }
-
-    // Times are stored as ticks.
-    private sealed record StoredLine(
-        long Position, string InstanceId, string EventName, string? Message, string ActivityInstanceId, string ActivityId,
-        string ActivityType, string? DisplayName, long Timestamp, string? Payload);
 }
 
 public sealed record ActivityStats(string ActivityId, string ActivityNodeId, int StartedCount, int CompletedCount, bool IsBlocked,

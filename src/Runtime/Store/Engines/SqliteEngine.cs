@@ -34,10 +34,10 @@ internal sealed class SqliteEngine(string path, bool flushes = true) : StoreEngi
         WHERE j.rowid IN (
           -- Near the journal's end, fewer lines follow than a large run has.
           SELECT t.rowid FROM Journal t CROSS JOIN Instances i ON i.Id=t.InstanceId
-          WHERE i.RootInstanceId={0} AND t.rowid>{1} AND (SELECT MAX(rowid) FROM Journal)-{1}<=2000
+          WHERE i.RootInstanceId=@root AND t.rowid>@after AND (SELECT MAX(rowid) FROM Journal)-@after<=2000
           UNION ALL SELECT t.rowid FROM Instances i CROSS JOIN Journal t ON i.Id=t.InstanceId
-          WHERE i.RootInstanceId={0} AND t.rowid>{1} AND (SELECT MAX(rowid) FROM Journal)-{1}>2000)
-        ORDER BY j.rowid LIMIT {2}
+          WHERE i.RootInstanceId=@root AND t.rowid>@after AND (SELECT MAX(rowid) FROM Journal)-@after>2000)
+        ORDER BY j.rowid LIMIT @take
         """;
 
     public override string? NoteDefinitionChange => null;

@@ -21,7 +21,7 @@ internal abstract class StoreEngine
     /// <summary>Leases a run. Parameters: run, host, end of the lease, now.</summary>
     public abstract string Acquire { get; }
 
-    /// <summary>The journal of a run and all that it dispatched, in commit order. Parameters: root run, last position, limit.</summary>
+    /// <summary>The journal of a run and all that it dispatched, in commit order. Parameters: root, after and take.</summary>
     public abstract string JournalLines { get; }
 
     /// <summary>Null for databases with one host.</summary>

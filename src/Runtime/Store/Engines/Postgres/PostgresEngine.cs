@@ -49,14 +49,12 @@ internal sealed class PostgresEngine : StoreEngine
     /// commits late.
     /// </summary>
     public override string JournalLines => $$"""
-        SELECT j.Position AS "Position", j.InstanceId AS "InstanceId", j.EventName AS "EventName", j.Message AS "Message",
-        j.ActivityInstanceId AS "ActivityInstanceId",
-          j.ActivityId AS "ActivityId", j.ActivityType AS "ActivityType", e.DisplayName AS "DisplayName", j.Timestamp AS "Timestamp",
-          j.Payload AS "Payload"
+        SELECT j.Position, j.InstanceId, j.EventName, j.Message, j.ActivityInstanceId, j.ActivityId, j.ActivityType,
+        e.DisplayName, j.Timestamp, j.Payload
         FROM Journal j JOIN Instances i ON i.Id=j.InstanceId LEFT JOIN ActivityExecutions e ON e.Id=j.ActivityInstanceId
-        WHERE i.RootInstanceId={0} AND j.Position>{1} AND j.Position
+        WHERE i.RootInstanceId=@root AND j.Position>@after AND j.Position
         < (pg_snapshot_xmin(pg_current_snapshot())::text::bigint << {{PostgresModel.LineBits}})
-        ORDER BY j.Position LIMIT {2}
+        ORDER BY j.Position LIMIT @take
         """;
 
     public override string NoteDefinitionChange => "SELECT nextval('definition_changes')";
