@@ -3,10 +3,10 @@ using Microsoft.Playwright;
 
 namespace Masterplan.Browser;
 
-/// <summary>Debian's Chromium, started once for all tests.</summary>
+/// <summary>Debian's Chromium, started once for all tests. The full browser needs two seconds more for each window.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
-    private const string Program = "/usr/bin/chromium";
+    private const string Program = "/usr/bin/chromium-headless-shell";
     private IPlaywright playwright = null!;
     private IBrowser browser = null!;
 

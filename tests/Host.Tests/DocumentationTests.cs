@@ -10,6 +10,7 @@ public sealed partial class DocumentationTests
 {
     private const int LongestReadme = 120;
     private const int LongestParagraph = 6;
+    private static readonly System.CommandLine.RootCommand Root = RootCommandFactory.Create();
 
     public static TheoryData<string> Pages => ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", .. ManualPages()];
 
@@ -52,7 +53,7 @@ public sealed partial class DocumentationTests
         foreach (var command in Commands().Matches(Text(page)).Select(match => match.Groups[1].Value))
         {
             var words = Words().Matches(command.Split(" #")[0]).Select(word => word.Value.Trim('\'', '"')).TakeWhile(word => word is not ("|" or "||" or ">" or "…")).ToArray();
-            RootCommandFactory.Create().Parse(words).Errors.Select(error => error.Message).ShouldBeEmpty($"{page}: {command}");
+            Root.Parse(words).Errors.Select(error => error.Message).ShouldBeEmpty($"{page}: {command}");
         }
     }
 

@@ -9,7 +9,9 @@ public sealed class S3Server : IAsyncDisposable
 {
     public const string Key = "test:tester";
     public const string Secret = "for-tests-only";
-    private readonly string _folder = Directory.CreateTempSubdirectory("s3-").FullName;
+
+    // Swift needs extended attributes, which a temporary folder in memory may lack.
+    private readonly string _folder = Directory.CreateDirectory($"/var/tmp/s3-{Guid.NewGuid():n}").FullName;
     private readonly int _port = ServerProcess.FreePort();
     private ServerProcess? _process;
 
