@@ -70,7 +70,7 @@ public sealed class CareTests
         (await ChangedNodesAsync(stage, renewed)).ShouldBe(["demo-master-1", "demo-worker-1"]);
         (await stage.RunAsync("worker-add", "demo", "--workers", "2")).ShouldSucceed();
         (await stage.RunAsync("worker-remove", "demo", "--workers", "1")).ShouldSucceed();
-        (await stage.RunAsync("restore", "demo")).ShouldExitWith(13).Errors.ShouldContain(suspended.Run);
+        (await stage.RunAsync("bootstrap", "demo")).ShouldExitWith(13).Errors.ShouldContain(suspended.Run);
         (await stage.RunAsync("maintenance", "demo", "--now")).ShouldExitWith(3).Run.ShouldBe(suspended.Run);
 
         await WriteSemaphoreAsync(stage, new RebootSemaphore().ToJson());

@@ -14,6 +14,12 @@ public sealed class RebootLock(ClusterRegistry registry, ResourceLedger ledger, 
     public Task ReleaseAsync(string cluster, string machineId, CancellationToken cancellationToken) => ChangeAsync(
         cluster, semaphore => (semaphore.IsHeldBy(machineId) ? semaphore.ReleasedBy(machineId) : semaphore, null), cancellationToken);
 
+    /// <summary>Releases it for all other machines.</summary>
+    internal Task KeepOnlyAsync(string cluster, IReadOnlyList<string> machineIds, CancellationToken cancellationToken) => ChangeAsync(
+        cluster,
+        semaphore => ((semaphore.Holders ?? []).Except(machineIds).Aggregate(semaphore, (held, id) => held.ReleasedBy(id)), null),
+        cancellationToken);
+
     private async Task<IReadOnlyList<string>?> ChangeAsync(string cluster,
         Func<RebootSemaphore, (RebootSemaphore Next, IReadOnlyList<string>? Refusal)> change, CancellationToken cancellationToken)
     {
@@ -126,6 +132,7 @@ public sealed class GiveRebootLockBack : NodeActivity
         var minutes = scope.Tempo.ToCloud(took).TotalMinutes;
         await scope.Registry.RememberAsync(scope.Cluster, name,
             row => (row.RebootRun, row.RebootBegan, row.RebootMinutes) = (null, null, minutes), scope.CancellationToken);
+        await AwaitedReboot.EndAsync(scope, name);
         scope.Context.JournalData["Minutes"] = Math.Round(took.TotalMinutes, 1);
         return Progress.Done;
     }

@@ -55,6 +55,7 @@ public sealed class CheckHealth : ClusterActivity
         var report = await new HealthSurvey(scope).TakeAsync(api);
         report = report with { Problems = [.. await new RequestChecks(scope, api).RunAsync(), .. ofJobs, .. report.Problems] };
         await jobs.DeleteAsync();
+        await RecordedFindings.NoteJobsAsync(scope, ofJobs);
         return await JudgeAsync(scope, watch, report, report.WorseThan(baseline));
     }
 

@@ -18,6 +18,14 @@ internal sealed class HealthSurvey(ClusterScope scope)
             is KubernetesException or NodeException or EtcdException or HttpRequestException or IOException or OperationCanceledException
             or TimeoutException or JsonException;
 
+    /// <summary>With the spec's requests, but without its Jobs.</summary>
+    public async Task<HealthReport> TakeAllAsync()
+    {
+        var api = await scope.FindApiServerAsync();
+        var report = await TakeAsync(api);
+        return report with { Problems = [.. await new RequestChecks(scope, api).RunAsync(), .. report.Problems] };
+    }
+
     public async Task<HealthReport> TakeAsync(KubernetesApi? api)
     {
         var built = await NodeSurvey.BuiltAsync(scope);

@@ -58,6 +58,9 @@ internal sealed class RequestChecks(ClusterScope scope, KubernetesApi? api)
         {
             using var answer = await SendAsync(check, either.Token);
             var body = check is HttpCheckSpec { Contains: "" } ? "" : await ReadAsync(answer, either.Token);
+            // An error may quote a secret. The verdict shortens it, and then it could no longer be recognized.
+            if (!answer.IsSuccessStatusCode && check is PrometheusCheckSpec)
+                body = _secrets.Hide(body);
             return check is HttpCheckSpec http
                 ? CheckVerdict.Of(http, (int)answer.StatusCode, body)
                 : CheckVerdict.Of((PrometheusCheckSpec)check, (int)answer.StatusCode, body);
@@ -85,7 +88,7 @@ internal sealed class RequestChecks(ClusterScope scope, KubernetesApi? api)
                 : throw new HttpRequestException("its secret is no valid value of the header Authorization");
         }
 
-        var sender = scope.Context.GetService<IHealthRequests>() ?? throw new HttpRequestException("this host sends no requests of checks");
+        var sender = scope.FindService<IHealthRequests>() ?? throw new HttpRequestException("this host sends no requests of checks");
         return await sender.SendAsync(request, cancellationToken);
     }
 }
@@ -95,8 +98,10 @@ internal static class CheckVerdict
 {
     private const int LongestQuote = 200;
 
+    public static string KeyOf(HealthCheckSpec check) => $"check/{check.Name}";
+
     public static HealthProblem Failed(HealthCheckSpec check, string why) =>
-        new($"check/{check.Name}", $"Check '{check.Name}' failed: {why.TrimEnd('.')}.");
+        new(KeyOf(check), $"Check '{check.Name}' failed: {why.TrimEnd('.')}.");
 
     public static HealthProblem NoData(HealthCheckSpec check, string why) => Failed(check, why) with { IsMissingData = true };
 

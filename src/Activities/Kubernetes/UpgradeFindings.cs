@@ -22,7 +22,7 @@ public static class UpgradeFindings
                 ? RemovedApis(await server.MetricsAsync(cancellationToken), minor)
                 : [$"The API server '{server.Server}' is not ready, so its requests to removed APIs are unknown. Repair its master."]);
         var webhooks = await WebhooksAsync(api, cancellationToken);
-        return [.. findings.Distinct(), .. webhooks, .. await BudgetsAsync(api, solved, cancellationToken)];
+        return [.. findings.Distinct(), .. webhooks.Select(webhook => webhook.Text), .. await BudgetsAsync(api, solved, cancellationToken)];
     }
 
     /// <summary>API servers count requests to APIs that a later version removes.</summary>
@@ -34,18 +34,20 @@ public static class UpgradeFindings
         select $"Clients use {labels["resource"]} of {labels["group"]}/{labels["version"]}, which Kubernetes "
             + $"1.{removed[1]} removes. The audit log names them (annotation k8s.io/deprecated). Update them first.";
 
-    private static async Task<IReadOnlyList<string>> WebhooksAsync(KubernetesApi api, CancellationToken cancellationToken)
+    internal static async Task<IReadOnlyList<(string Name, string Text)>> WebhooksAsync(
+        KubernetesApi api, CancellationToken cancellationToken)
     {
-        var findings = new List<string>();
+        var findings = new List<(string, string)>();
         foreach (var kind in new[] { "validatingwebhookconfigurations", "mutatingwebhookconfigurations" })
             foreach (var configuration in await api.ItemsAsync($"/apis/admissionregistration.k8s.io/v1/{kind}", cancellationToken))
                 foreach (var webhook in (configuration["webhooks"] as JsonArray ?? []).OfType<JsonObject>()
                     .Where(webhook => (string?)webhook["failurePolicy"] != "Ignore"))
                     if (webhook["clientConfig"]?["service"] is { } service
                         && !await HasEndpointAsync(api, $"{service["namespace"]}", $"{service["name"]}", cancellationToken))
-                        findings.Add($"The webhook '{webhook["name"]}' refuses every request that it should check, because its "
+                        findings.Add(($"{webhook["name"]}",
+                            $"The webhook '{webhook["name"]}' refuses every request that it should check, because its "
                             + $"service '{service["namespace"]}/{service["name"]}' has no endpoint. Repair the service, or "
-                            + $"delete {Described(kind, configuration)}.");
+                            + $"delete {Described(kind, configuration)}."));
         return findings;
     }
 

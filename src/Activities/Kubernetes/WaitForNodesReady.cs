@@ -1,4 +1,5 @@
 using k8s.Models;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Kubernetes;
 
@@ -11,8 +12,11 @@ public sealed class WaitForNodesReady : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var wanted = scope.Context.Get(Nodes) is { Count: > 0 } named ? named : [.. scope.Plan.AllNodes.Select(node => node.Name)];
+        var named = scope.Context.Get(Nodes) ?? [];
+        var wanted = named.Count > 0 ? named : [.. scope.Plan.AllNodes.Select(node => node.Name)];
         var nodes = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
+        if (named.Count == 0 && nodes.Unready(wanted).Count > 0 && await GoesNodeByNodeAsync(scope))
+            return Progress.Done;
         foreach (var missing in wanted.Except(nodes.Select(node => node.Name())))
             await RegisterAgainAsync(scope, missing);
         var unready = nodes.Unready(wanted);
@@ -20,6 +24,10 @@ public sealed class WaitForNodesReady : ClusterActivity
             ? Progress.NotYet($"{wanted.Count - unready.Count} of {wanted.Count} nodes are Ready; '{name}': {why}")
             : Progress.Done;
     }
+
+    /// <summary>A rollback or a repair has seen its own node Ready. The others may be the ones that it is to bring back.</summary>
+    private static async Task<bool> GoesNodeByNodeAsync(ClusterScope scope) =>
+        await scope.FootprintAsync() is { IsRecovery: true, Reach: Reach.Disruptive };
 
     /// <summary>A kubelet registers only when it starts. One that this run has started needs only time.</summary>
     internal static async Task RegisterAgainAsync(ClusterScope scope, string name)

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle;
 

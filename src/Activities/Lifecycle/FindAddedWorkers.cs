@@ -12,10 +12,25 @@ public sealed class FindAddedWorkers : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if ((await scope.OtherRunsAsync()).FirstOrDefault(run => run.Workflow == WorkflowIds.WorkerAdd) is { } adding)
+        if ((await scope.OtherRunsAsync()).FirstOrDefault(run => MayAdd(run, scope)) is { } adding)
             return Progress.NotYet($"Run '{adding.Id}' is adding workers");
         var workers = (await NodeSurvey.BuiltAsync(scope)).Where(node => node.Role == NodeRole.Worker).Select(node => node.Name);
-        scope.Context.Set(Added, workers.Except(scope.Context.Get(Known) ?? []).ToList());
+        var known = (scope.Context.Get(Known) ?? []).Except(await ReplacedAsync(scope));
+        scope.Context.Set(Added, workers.Except(known).ToList());
         return Progress.Done;
+    }
+
+    /// <summary>During a rollback, new machines get the right version by themselves.</summary>
+    private static bool MayAdd(ActiveRun run, ClusterScope scope) =>
+        run.Workflow is WorkflowIds.WorkerAdd or WorkflowIds.WorkerRepair
+        && scope.FindUpgrade() is not { Phase: UpgradePhase.RollingBack };
+
+    /// <summary>A machine that a repair launches during an upgrade starts with the old version.</summary>
+    private static async Task<IEnumerable<string>> ReplacedAsync(ClusterScope scope)
+    {
+        if (scope.FindUpgrade() is not { Phase: UpgradePhase.Upgrading } upgrade)
+            return [];
+        var rows = await scope.NodesAsync();
+        return rows.Where(row => row.ConfiguredAt > upgrade.Since && row.Version != upgrade.To).Select(row => row.Name);
     }
 }

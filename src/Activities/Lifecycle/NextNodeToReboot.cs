@@ -50,9 +50,17 @@ public sealed class NextNodeToReboot : ClusterActivity
         return Progress.Done;
     }
 
-    private bool HasRoom(ClusterScope scope, NodeRole role, TimeSpan expected) =>
-        scope.Context.Get(IgnoreWindows) || MaintenanceWindow.Open(scope.Plan.Spec.Maintenance,
-            role, scope.Clock.GetUtcNow())?.HasRoom(scope.Clock.GetUtcNow(), expected) == true;
+    /// <summary>A measured time counts for half of the window at most, so that the next reboot can correct it.</summary>
+    private bool HasRoom(ClusterScope scope, NodeRole role, TimeSpan expected)
+    {
+        var now = scope.Clock.GetUtcNow();
+        if (scope.Context.Get(IgnoreWindows))
+            return true;
+        if (MaintenanceWindow.Open(scope.Plan.Spec.Maintenance, role, now) is not { } window)
+            return false;
+        var longest = Math.Max((window.Closes - window.Opens).Ticks / 2, Unmeasured.Ticks);
+        return window.HasRoom(now, TimeSpan.FromTicks(Math.Min(expected.Ticks, longest)));
+    }
 
     /// <summary>In the cloud's time.</summary>
     private static TimeSpan Expected(IReadOnlyList<NodeRow> nodes) =>
@@ -156,10 +164,14 @@ public sealed class FindOpenWindows : FindClusters
         foreach (var node in await NodeSurvey.BuiltAsync(scope))
         {
             // The run reports a node that does not answer. Stopping at the first one keeps a silent cluster from delaying the others.
-            if (await NodeSurvey.TakeAsync(scope, [node]) is { Away.Count: > 0 } or { NeedReboot.Count: > 0 })
+            var survey = await NodeSurvey.TakeAsync(scope, [node]);
+            if (survey.NeedReboot.Count > 0)
+                await AwaitedReboot.NoteAsync(scope, node.Name);
+            if (survey is { Away.Count: > 0 } or { NeedReboot.Count: > 0 })
                 return true;
         }
 
+        await AwaitedReboot.NoteAsync(scope, node: null);
         return false;
     }
 }

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters", "Reads, checks and stores a cluster's spec, and lists the nodes and groups that it describes.",
@@ -43,7 +45,9 @@ public sealed class PlanCluster : NamedClusterActivity
         {
             Workers = total, Pool = context.Get(Pool), AdoptsDefaults = context.Get(AdoptDefaults),
         };
-        await registry.AcceptAsync(SpecRevision.Revise(known, name, request), cancellationToken);
+        var next = SpecRevision.Revise(known, name, request);
+        EmulationFlags.Check(next.Spec, known, context.GetRequiredService<ClusterSecrets>());
+        await registry.AcceptAsync(next, cancellationToken);
         if (known is not null && StoredSpec.SupportWarning(name, known.Version) is { } warning)
             context.AddExecutionLogEntry("Warning", warning);
         var plan = await registry.PlanAsync(name, cancellationToken);

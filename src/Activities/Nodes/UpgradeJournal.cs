@@ -21,7 +21,7 @@ internal static class UpgradeJournal
     public static async Task<bool> NoteChangeAsync(ClusterScope scope, string node, KubernetesVersion version)
     {
         var record = scope.FindUpgrade();
-        if (record is { Phase: UpgradePhase.RollingBack } && record.Lower == version)
+        if (record is { Phase: UpgradePhase.RollingBack or UpgradePhase.RolledBack } && record.Lower == version)
             return true;
         if (record is not { Phase: UpgradePhase.Upgrading } || record.Higher != version)
         {

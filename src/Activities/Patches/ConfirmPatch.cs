@@ -1,6 +1,7 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Patches;
 
@@ -54,8 +55,8 @@ public sealed class ConfirmPatch : PatchActivity
         return await EndAsync(new(context, plan, cancellationToken), $"{last.TrimEnd('.')}.", needsAttention: cause is not null);
     }
 
-    private static async Task<ActiveRun?> OtherRunAsync(ClusterScope scope) => (await scope.OtherRunsAsync())
-        .FirstOrDefault(run => scope.Service<IClusterRuns>().Excludes(WorkflowIds.Upgrade, run.Workflow));
+    private static async Task<ActiveRun?> OtherRunAsync(ClusterScope scope) =>
+        (await scope.AskAsync(new Request.Start(WorkflowIds.Upgrade, Footprint.Routine))).Obstacle;
 
     private async Task<string?> BadTimeAsync(ClusterScope scope, PatchAttempt attempt)
     {
@@ -94,10 +95,13 @@ public sealed class ConfirmPatch : PatchActivity
         var attempt = Attempt(scope, PatchOutcome.Postponed, reason);
         await scope.ChangePatchesAsync(record => record with { Last = attempt });
         scope.Warn(attempt.Describe());
-        if (!needsAttention || !scope.Context.Get(WhenDue))
-            return Progress.Done;
+        return needsAttention && scope.Context.Get(WhenDue) ? await ReportAsync(scope, attempt) : Progress.Done;
+    }
 
-        var message = $"{reason}\nNothing was changed. It is tried again in each window. Details: `masterplan runs show {scope.Run}`.";
+    internal static async Task<Progress> ReportAsync(ClusterScope scope, PatchAttempt attempt)
+    {
+        var message = $"{attempt.Reason}\nNothing was changed. It is tried again in each window. "
+            + $"Details: `masterplan runs show {scope.Run}`.";
         var notice = new Notice($"The patch of cluster '{scope.Cluster}' to {attempt.To} is postponed", message)
         {
             Cause = CauseOf(scope.Cluster), Cluster = scope.Cluster, Run = scope.Run,

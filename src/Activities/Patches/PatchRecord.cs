@@ -16,6 +16,10 @@ public sealed record PatchRecord
 
     public PatchAttempt? Last { get; init; }
 
+    /// <summary>The last version that has failed for a reason outside of it.</summary>
+    [JsonInclude]
+    internal ExcusedPatch? Excused { get; init; }
+
     /// <summary>Keeps an earlier rejection of the same or a higher patch version.</summary>
     public PatchRecord Reject(RejectedPatch patch)
     {
@@ -26,6 +30,7 @@ public sealed record PatchRecord
     /// <summary>A version that a person has taken back must not return by itself.</summary>
     public PatchRecord With(UpgradeRecord? upgrade) => upgrade is { Phase: UpgradePhase.RolledBack or UpgradePhase.RollingBack }
         && upgrade.Lower.Minor == upgrade.Higher.Minor
+        && Excused?.Covers(upgrade) != true
             ? Reject(new(upgrade.To, "It was rolled back by hand.", upgrade.Since))
             : this;
 }
@@ -34,6 +39,12 @@ public sealed record PatchRecord
 public sealed record PatchRelease(string Version, DateTimeOffset At);
 
 public sealed record RejectedPatch(string Version, string Reason, DateTimeOffset At);
+
+/// <summary>It is tried once more. The end is that of its run, whose rollback is not one by hand.</summary>
+internal sealed record ExcusedPatch(string Version, string Run, DateTimeOffset? End = null)
+{
+    public bool Covers(UpgradeRecord rollback) => rollback.To == Version && !(rollback.Since > End);
+}
 
 /// <summary>The last run for a patch. The reason says why it was postponed, or has failed.</summary>
 public sealed record PatchAttempt(string Run, string From, string To, PatchOutcome Outcome, DateTimeOffset At, string Reason = "")

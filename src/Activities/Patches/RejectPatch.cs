@@ -1,8 +1,10 @@
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Patches;
 
-[Activity("Masterplan", "Patches", "Records that a patch version has failed, so that it is not tried again, and notifies the channels.",
+[Activity("Masterplan", "Patches", "Records that a patch has failed, and notifies the channels. "
+    + "If anything speaks against the version itself, it is not tried again.",
     DisplayName = "Reject patch")]
 public sealed class RejectPatch : PatchActivity
 {
@@ -10,18 +12,34 @@ public sealed class RejectPatch : PatchActivity
     [Input(DisplayName = "Reason", Description = "Why it has failed, in sentences.", Order = -7)]
     public Input<string> Reason { get; set; } = default!;
 
+    [Input(DisplayName = "Baseline", Description = "The output Health of a check before the patch.", Order = -6)]
+    public Input<string> Baseline { get; set; } = new("");
+
     [Output(DisplayName = "Must roll back", Description = "False if the upgrade changed nothing, or a person has moved on since.")]
     public Output<bool> MustRollBack { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var attempt = Attempt(scope, PatchOutcome.Failed, scope.Context.Get(Reason) ?? "");
-        await scope.ChangePatchesAsync(record => record.Reject(new(attempt.To, attempt.Reason, attempt.At)) with { Last = attempt });
-        var mustRollBack = scope.Secrets.FindUpgrade(scope.Cluster) is { Phase: not UpgradePhase.RolledBack } upgrade
-            && (upgrade.From, upgrade.To) == (attempt.From, attempt.To);
+        var upgrade = scope.Secrets.FindUpgrade(scope.Cluster);
+        var mustRollBack = upgrade is { Phase: not UpgradePhase.RolledBack } && (upgrade.From, upgrade.To) == (attempt.From, attempt.To);
         scope.Context.Set(MustRollBack, mustRollBack);
+        var known = await scope.PatchesAsync();
         if (!mustRollBack)
+        {
+            var hasBegun = known.Last is not { } begun || upgrade?.Since >= begun.At;
+            var postponed = attempt with { Outcome = PatchOutcome.Postponed };
+            await scope.ChangePatchesAsync(record => hasBegun ? Rejecting(record, attempt) : record with { Last = postponed });
             return Progress.Done;
+        }
+
+        if (await FindExcuseAsync(scope, known, upgrade!) is { } excuse)
+        {
+            attempt = attempt with { Reason = $"{attempt.Reason} {excuse}" };
+            await scope.ChangePatchesAsync(record => record with { Last = attempt, Excused = new(attempt.To, scope.Run) });
+        }
+        else
+            await scope.ChangePatchesAsync(record => Rejecting(record, attempt));
 
         // The schedule of notifications sends it if no later step does. A channel that is down must not delay the rollback.
         var message = $"{attempt.Reason}\nIt goes back to {attempt.From}. Details: `masterplan runs show {scope.Run}`.";
@@ -31,5 +49,17 @@ public sealed class RejectPatch : PatchActivity
         };
         await scope.Service<Notifier>().AnnounceAsync(notice, scope.CancellationToken);
         return Progress.Done;
+    }
+
+    private static PatchRecord Rejecting(PatchRecord record, PatchAttempt attempt) =>
+        record.Reject(new(attempt.To, attempt.Reason, attempt.At)) with { Last = attempt };
+
+    /// <summary>A second failure of a version is evidence by itself.</summary>
+    private async Task<string?> FindExcuseAsync(ClusterScope scope, PatchRecord known, UpgradeRecord upgrade)
+    {
+        if (known.Excused is { } earlier && earlier.Version == upgrade.To && earlier.Run != scope.Run)
+            return null;
+        var baseline = HealthReport.Parse(scope.Context.Get(Baseline), "baseline");
+        return await PatchEvidence.FindExcuseAsync(scope, upgrade, baseline);
     }
 }

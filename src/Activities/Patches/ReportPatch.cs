@@ -13,9 +13,19 @@ public sealed class ReportPatch : PatchActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        if ((await scope.PatchesAsync()).Last is { Outcome: PatchOutcome.Postponed } postponed && postponed.Run == scope.Run)
+        {
+            scope.Warn(postponed.Describe());
+            return await ConfirmPatch.ReportAsync(scope, postponed);
+        }
+
         var attempt = await ConcludeAsync(scope);
-        await scope.ChangePatchesAsync(record => record with { Last = attempt });
-        var (subject, advice) = Describe(scope, attempt);
+        var record = await scope.ChangePatchesAsync(known => known with
+        {
+            Last = attempt,
+            Excused = known.Excused?.Run == scope.Run ? known.Excused with { End = attempt.At } : known.Excused,
+        });
+        var (subject, advice) = Describe(scope, attempt, isExcused: record.Excused?.Run == scope.Run);
         if (attempt.Outcome != PatchOutcome.Installed)
             scope.Warn(attempt.Outcome == PatchOutcome.RolledBack ? $"{subject}. {advice}" : $"{attempt.Describe()} {advice}");
 
@@ -42,10 +52,12 @@ public sealed class ReportPatch : PatchActivity
         return attempt;
     }
 
-    private (string Subject, string Advice) Describe(ClusterScope scope, PatchAttempt attempt)
+    private (string Subject, string Advice) Describe(ClusterScope scope, PatchAttempt attempt, bool isExcused)
     {
         var cluster = scope.Cluster;
-        var rejected = $"{attempt.To} is not tried again. `masterplan upgrade {cluster} --to {attempt.To}` installs it by hand.";
+        var rejected = isExcused
+            ? $"Nothing speaks against {attempt.To} itself, so it is tried once more."
+            : $"{attempt.To} is not tried again. `masterplan upgrade {cluster} --to {attempt.To}` installs it by hand.";
         if (attempt.Outcome == PatchOutcome.Installed)
         {
             return ($"Cluster '{cluster}' was patched to {attempt.To}",

@@ -134,6 +134,8 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await database.Documents.Where(row => row.Name == patches).ExecuteDeleteAsync(cancellationToken);
         var drains = DrainsOf(cluster);
         await database.Documents.Where(row => row.Name.StartsWith(drains)).ExecuteDeleteAsync(cancellationToken);
+        var findings = FindingsOf(cluster);
+        await database.Documents.Where(row => row.Name.StartsWith(findings)).ExecuteDeleteAsync(cancellationToken);
         await database.Backups.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await CopyFailures.ClearAsync(database, cluster, cancellationToken);
         await database.Clusters.Where(row => row.Name == cluster).ExecuteDeleteAsync(cancellationToken);
@@ -150,6 +152,9 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 
     /// <summary>The folder of the documents about a cluster's extra replicas and spare workers.</summary>
     internal static string DrainsOf(string cluster) => $"clusters/{cluster}/drains/";
+
+    /// <summary>The folder of the documents in which runs record what `status` cannot see.</summary>
+    internal static string FindingsOf(string cluster) => $"clusters/{cluster}/findings/";
 
     internal static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
 }

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Records;
 
 public interface IClusterRuns
@@ -34,6 +36,13 @@ public sealed record SuspendedRun(string Id, string Cluster, string Cause);
 public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOnlyList<BusyNode> BusyNodes)
 {
     public bool IsBackup => Workflow is WorkflowIds.Backup or WorkflowIds.ScheduledBackup;
+
+    internal Footprint Footprint { get; init; } = Footprint.Routine;
+
+    /// <summary>Whether no step has begun for a while. At a master, such a run still counts as working.</summary>
+    internal bool IsQuiet { get => field || Pace != RunPace.Working; init; }
+
+    internal bool IsAt(string node) => BusyNodes.Any(busy => busy.Name == node);
 }
 
 /// <summary>A node on which a child run of this workflow has begun and not ended.</summary>
@@ -53,21 +62,8 @@ public enum RunPace
 internal static class OtherRuns
 {
     public static Task<IReadOnlyList<ActiveRun>> ActiveRunsAsync(this ClusterScope scope) =>
-        scope.Context.GetRequiredService<IClusterRuns>().ActiveAsync(scope.Cluster, scope.CancellationToken);
+        scope.Service<IClusterRuns>().ActiveAsync(scope.Cluster, scope.CancellationToken);
 
     public static async Task<IReadOnlyList<ActiveRun>> OtherRunsAsync(this ClusterScope scope) =>
         [.. (await scope.ActiveRunsAsync()).Where(run => run.Id != scope.Run)];
-
-    /// <summary>Takes the disruption lock, also from another run that waits or is halted. A master's turn is never taken away.</summary>
-    public static async Task<LockHolding> TakeLockAsync(this ClusterScope scope, string owner, string purpose)
-    {
-        var holding = await scope.DisruptionLock.TakeAsync(scope.Cluster, owner, purpose, scope.CancellationToken);
-        if (holding.Owner == scope.Run || holding.Owner.Contains('/', StringComparison.Ordinal))
-            return holding;
-        var holder = (await scope.OtherRunsAsync()).FirstOrDefault(run => run.Id == holding.Owner);
-        if (holder is null or { Pace: RunPace.Working })
-            return holding;
-        await scope.DisruptionLock.ReleaseAsync(scope.Cluster, holding.Owner, scope.CancellationToken);
-        return await scope.DisruptionLock.TakeAsync(scope.Cluster, owner, purpose, scope.CancellationToken);
-    }
 }

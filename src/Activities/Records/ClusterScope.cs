@@ -5,12 +5,17 @@ namespace Masterplan.Activities.Records;
 public sealed class ClusterScope
 {
     private readonly ActivityExecutionContext? _context;
+    private readonly IServiceProvider? _services;
 
     public ClusterScope(ActivityExecutionContext context, ClusterPlan plan, CancellationToken cancellationToken) =>
         (_context, Plan, Run, CancellationToken) = (context, plan, RunOf(context), cancellationToken);
 
     internal ClusterScope(Preview preview, ClusterPlan plan, CancellationToken cancellationToken) =>
-        (Preview, Plan, Run, CancellationToken) = (preview, plan, "", cancellationToken);
+        (Preview, _services, Plan, Run, CancellationToken) = (preview, preview.Services, plan, "", cancellationToken);
+
+    /// <summary>For work outside of a step. Changes are recorded for the run.</summary>
+    internal ClusterScope(IServiceProvider services, string run, ClusterPlan plan, CancellationToken cancellationToken) =>
+        (_services, Plan, Run, CancellationToken) = (services, plan, run, cancellationToken);
 
     public ActivityExecutionContext Context => _context ?? throw new InvalidOperationException("A preview executes no activity.");
 
@@ -57,7 +62,9 @@ public sealed class ClusterScope
     public ClusterSecrets Secrets => Preview?.Secrets ?? Service<ClusterSecrets>();
 
     internal T Service<T>() where T : notnull =>
-        Preview is null ? Context.GetRequiredService<T>() : Preview.Services.GetRequiredService<T>();
+        _services is null ? Context.GetRequiredService<T>() : _services.GetRequiredService<T>();
+
+    internal T? FindService<T>() where T : class => _services is null ? Context.GetService<T>() : _services.GetService<T>();
 
     /// <summary>A step with the retired input "Node" means one node. An empty value is an error, and never means all.</summary>
     internal IReadOnlyList<PlannedNode> NamedOrAll(Input<string>? node, IEnumerable<PlannedNode> all) =>

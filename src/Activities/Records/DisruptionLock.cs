@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Records;
 
 /// <summary>Upgrades, reboots, removals and renewals exclude each other. The holder extends the lock by taking it again.</summary>
@@ -6,6 +8,8 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
     public static readonly TimeSpan Lease = TimeSpan.FromHours(1);
 
     public static string Turn(string run, string node) => $"{run}/{node}";
+
+    internal static string RunOf(string owner) => owner.Split('/')[0];
 
     /// <summary>Returns the current holder, which may be another run.</summary>
     public async Task<LockHolding> TakeAsync(string cluster, string owner, string purpose, CancellationToken cancellationToken = default)
@@ -64,10 +68,14 @@ public sealed class AcquireDisruptionLock : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        var isFirstOfRun = scope.Run == scope.Context.WorkflowExecutionContext.Id;
+        if (isFirstOfRun && await scope.SupersedeAsync() is { } cancelling)
+            return cancelling;
+
         var holding = await scope.TakeLockAsync(scope.Run, scope.Context.Get(Purpose) ?? "");
-        return holding.Owner == scope.Run
-            ? Progress.Done
-            : Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, for {holding.Purpose}");
+        if (holding.Owner == scope.Run || (await scope.AskAsync(new Request.WorkWithoutLock(scope.Run, holding.Owner))).IsYes)
+            return Progress.Done;
+        return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, for {holding.Purpose}");
     }
 }
 

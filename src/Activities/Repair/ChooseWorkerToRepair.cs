@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair",
@@ -11,7 +13,7 @@ public sealed class ChooseWorkerToRepair : ClusterActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var record = await scope.RepairsAsync();
-        if (record.Current is null && await IsAloneAsync(scope))
+        if (record.Current is null && await MayBeginAsync(scope))
         {
             var health = await ClusterHealth.ReadAsync(scope, record);
             record = await scope.ChangeRepairsAsync(record => Begin(scope, record, health));
@@ -22,8 +24,13 @@ public sealed class ChooseWorkerToRepair : ClusterActivity
     }
 
     /// <summary>Another run may have started since the check. Later ones are refused. Of two repairs, the record admits one.</summary>
-    private static async Task<bool> IsAloneAsync(ClusterScope scope) =>
-        (await scope.OtherRunsAsync()).All(run => run.IsBackup || run.Workflow == WorkflowIds.WorkerRepair);
+    private static async Task<bool> MayBeginAsync(ClusterScope scope)
+    {
+        var situation = await scope.SituationAsync();
+        var start = new Request.Start(WorkflowIds.WorkerRepair, situation.Find(scope.Run)?.Footprint ?? Footprint.Routine);
+        var others = situation.Runs.Where(run => run.Workflow != WorkflowIds.WorkerRepair);
+        return Arbiter.Decide(start, situation with { Runs = [.. others] }).IsYes;
+    }
 
     private static void Begin(ClusterScope scope, RepairRecord record, ClusterHealth health)
     {

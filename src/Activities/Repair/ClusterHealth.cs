@@ -2,6 +2,7 @@ using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Repair;
 
@@ -36,13 +37,16 @@ internal sealed record ClusterHealth(IReadOnlyList<UnhealthyNode> Masters, IRead
         return null;
     }
 
-    /// <summary>Nodes that were never configured do not count, unless a repair has left them so.</summary>
+    /// <summary>Nodes that were never configured do not count, unless a repair has left them so.
+    /// Neither do those that another run takes away on purpose.</summary>
     public static async Task<ClusterHealth> ReadAsync(ClusterScope scope, RepairRecord record)
     {
         var registered = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
         var built = (await NodeSurvey.BuiltAsync(scope)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         var watched = scope.Plan.AllNodes.Where(node => built.Contains(node.Name) || record.HasTouched(node.Name));
-        return Of(watched, registered);
+        var situation = await scope.SituationAsync();
+        return Of(watched.Where(node => Arbiter.Decide(new Request.Repair(scope.Run, node.Name, Replaces: false), situation).IsYes),
+            registered);
     }
 
     public static ClusterHealth Of(IEnumerable<PlannedNode> watched, IEnumerable<V1Node> registered)

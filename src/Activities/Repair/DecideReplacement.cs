@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair",
@@ -25,7 +27,9 @@ public sealed class DecideReplacement : NodeActivity
         // A machine that was spared the reboot is spared the replacement too.
         var hasMachine = await worker.IsConfiguredAsync() && await worker.FindInstanceAsync() is not null;
         var earlier = record.Current?.Run == scope.Run ? record.Current.Obstacle : null;
-        if ((earlier ?? scope.Policy().ObstacleToReplace(health, hasMachine)) is { } obstacle)
+        var verdict = await scope.AskAsync(new Request.Repair(scope.Run, name, Replaces: true));
+        var claimed = verdict.IsYes ? null : $"{verdict.Refusal}.";
+        if ((earlier ?? scope.Policy().ObstacleToReplace(health, hasMachine) ?? claimed) is { } obstacle)
         {
             scope.Warn($"'{name}' is not replaced. {obstacle}");
             await scope.NoteAsync(repair => repair with { Obstacle = obstacle });

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Repair;
 
@@ -54,17 +55,30 @@ public sealed class FindClustersToRepair : DurableActivity
         if (areAllReady == true && known.IsCalm())
             return new();
 
-        // A run takes nodes away on purpose.
-        if (!await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.WorkerRepair, scope.Cluster, scope.CancellationToken))
+        var runs = await scope.ActiveRunsAsync();
+        if (runs.Any(run => Explains(run, isApiSilent: areAllReady is null)))
             return Finding.Skipped(null);
-        if (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken) is { } holding)
+        var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
+        if (holding is not null && runs.All(run => run.Id != DisruptionLock.RunOf(holding.Owner)))
             return Finding.Skipped($"Cluster '{scope.Cluster}' was skipped: run '{holding.Owner}' holds its disruption lock.");
         if (!(await NodeSurvey.BuiltAsync(scope)).Any(node => node.Role == NodeRole.Master))
             return Finding.Skipped(null);
 
         var health = areAllReady is null ? null : await ClusterHealth.ReadAsync(scope, known);
-        return await JudgeAsync(scope, known.Current?.Run, health);
+        var finding = await JudgeAsync(scope, known.Current?.Run, health);
+        var mayStart = finding.IsDue
+            && await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.WorkerRepair, scope.Cluster, scope.CancellationToken);
+        return finding with { IsDue = mayStart };
     }
+
+    /// <summary>Whether the run accounts for the state of the whole cluster. A repair reports its own result.</summary>
+    private static bool Explains(ActiveRun run, bool isApiSilent) => run.Footprint.Reach switch
+    {
+        Reach.Final => true,
+        Reach.Alone => run.Pace != RunPace.Halted,
+        Reach.Disruptive => run.Workflow == WorkflowIds.WorkerRepair || (isApiSilent && run.Pace == RunPace.Working),
+        _ => false,
+    };
 
     /// <summary>The ended run is that of a repair which was cancelled before its last step.</summary>
     private static async Task<Finding> JudgeAsync(ClusterScope scope, string? endedRun, ClusterHealth? health)

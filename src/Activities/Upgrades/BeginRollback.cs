@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Upgrades;
 
@@ -25,30 +27,41 @@ public sealed class BeginRollback : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if (await WaitingUpgrade.CancelAsync(scope) is { } cancelling)
+        await WaitingUpgrade.CancelSoakAsync(scope);
+        if (await scope.SupersedeAsync() is { } cancelling)
             return cancelling;
         var rollback = await PlanRollback.ReadAsync(scope, scope.Context.Get(TargetVersion) ?? "");
         var nodes = await NodeSurvey.BuiltAsync(scope);
-        var due = rollback.ChangesNodes ? await DueAsync(scope, nodes, rollback.Target) : [];
+        var failed = rollback.ChangesNodes ? await FailedWorkersAsync(scope, nodes) : [];
+        var due = rollback.ChangesNodes ? await DueAsync(scope, nodes, failed, rollback.Target) : [];
         scope.Save(await PinAsync(scope, nodes, rollback));
         await scope.Registry.SetVersionAsync(scope.Cluster, rollback.Target, scope.CancellationToken);
 
         var names = nodes.Where(node => due.ContainsKey(node.Name)).ToLookup(node => node.Role, node => node.Name);
         scope.Context.Set(Masters, names[NodeRole.Master].ToList());
-        scope.Context.Set(Workers, names[NodeRole.Worker].ToList());
+        scope.Context.Set(Workers, names[NodeRole.Worker].OrderByDescending(failed.Contains).ToList());
         scope.Context.Set(MaxUnavailable, scope.Plan.Spec.Maintenance.MaxUnavailable);
         scope.Context.Set(NodesFirst, due.Values.Any(kubelet => kubelet.Minor > rollback.Target.Minor));
         return Progress.Done;
     }
 
+    /// <summary>They go back first, so that they have room for the pods of the others.</summary>
+    private static async Task<List<string>> FailedWorkersAsync(ClusterScope scope, IEnumerable<PlannedNode> nodes)
+    {
+        if (await scope.FindApiServerAsync() is not { } api)
+            return [];
+        var workers = nodes.Where(node => node.Role == NodeRole.Worker).Select(node => node.Name);
+        return [.. (await api.NodesAsync(scope.CancellationToken)).Unready(workers).Select(node => node.Name)];
+    }
+
     /// <summary>With the versions of their kubelets. A cancelled upgrade may have changed more of a node than its record says.</summary>
     private static async Task<ConcurrentDictionary<string, KubernetesVersion>> DueAsync(
-        ClusterScope scope, IReadOnlyList<PlannedNode> nodes, KubernetesVersion target)
+        ClusterScope scope, IReadOnlyList<PlannedNode> nodes, List<string> failed, KubernetesVersion target)
     {
         var due = new ConcurrentDictionary<string, KubernetesVersion>(StringComparer.Ordinal);
         foreach (var node in nodes)
         {
-            if (await scope.VersionAsync(node.Name) is var version && version != target)
+            if (await scope.VersionAsync(node.Name) is var version && (version != target || failed.Contains(node.Name)))
                 due[node.Name] = version;
         }
 

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Lifecycle.Settings;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Upgrades;
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle;
 
 namespace Masterplan.Activities.Upgrades;
@@ -20,9 +21,19 @@ public sealed class FinishRollback : ClusterActivity
         }
 
         if (left.Count > 0)
+            left = [.. left.Except(await AwayAsync(scope, left))];
+        if (left.Count > 0)
             throw new ConfigurationException($"The rollback of cluster '{scope.Cluster}'", "", "Steps were skipped, so parts of "
                 + $"{string.Join(", ", left)} do not have {record.From}. Cancel this run, and repeat the rollback.");
         scope.Save(new(UpgradePhase.RolledBack, record.From, record.To, scope.Clock.GetUtcNow()));
         return Progress.Done;
+    }
+
+    /// <summary>The repair of such a worker takes it back.</summary>
+    private static async Task<IEnumerable<string>> AwayAsync(ClusterScope scope, List<string> nodes)
+    {
+        var workers = nodes.Where(node => scope.Plan.Node(node).Role == NodeRole.Worker);
+        var registered = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
+        return registered.Unready(workers).Select(node => node.Name);
     }
 }

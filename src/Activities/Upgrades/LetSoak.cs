@@ -17,6 +17,9 @@ public sealed class LetSoak : ClusterActivity
     [Output(DisplayName = "Plan", Description = "What completing the upgrade means, for the person who approves it.")]
     public Output<string> Plan { get; set; } = default!;
 
+    [Output(DisplayName = "Was rejected", Description = "Whether a person has rejected the completion. Then it needs an approval.")]
+    public Output<bool> WasRejected { get; set; } = default!;
+
     protected override Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var text = scope.Context.Get(Duration) ?? "";
@@ -24,7 +27,10 @@ public sealed class LetSoak : ClusterActivity
             throw new ConfigurationException($"The soak of cluster '{scope.Cluster}'", "", "Put 'Begin soak' before this step.");
         var now = scope.Clock.GetUtcNow();
         var ends = record.SoakEnds ?? now + time;
-        scope.Save(record with { SoakEnds = ends, NeedsApproval = scope.Context.Get(NeedsApproval), WaitingRun = scope.Run });
+        var wasRejected = record.ReportedRejection is not null;
+        var needsApproval = wasRejected || scope.Context.Get(NeedsApproval);
+        scope.Save(record with { SoakEnds = ends, NeedsApproval = needsApproval, WaitingRun = scope.Run });
+        scope.Context.Set(WasRejected, wasRejected);
         var back = record.Lower.Minor == record.Higher.Minor ? ""
             : $" After that, a rollback is possible only while {record.From} can read all data.";
         // A soak is no shorter in a rehearsal, where steps count the time of its cloud.

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Upgrades;
 
 /// <summary>The way from a cluster's newest programs to an older version.</summary>
@@ -59,5 +61,10 @@ public sealed record Rollback(KubernetesVersion Newest, KubernetesVersion Target
             yield return new("version", $"{target} is not supported; use {SupportedVersions.Range}.");
         if (!SupportedVersions.EtcdFor(target).Contains(KubernetesVersion.Parse(spec.Etcd.Version).Minor))
             yield return new("etcd.version", $"Kubernetes {target} does not work with etcd {spec.Etcd.Version}, and etcd never goes back.");
+        foreach (var (path, value) in EmulationFlags.Of(spec))
+        {
+            if (Version.TryParse(value.Split('=')[^1], out var emulated) && emulated.Minor > target.Minor)
+                yield return new(path, $"Kubernetes {target} does not start with {value}. Remove the flag with a bootstrap first.");
+        }
     }
 }

@@ -1,9 +1,9 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Upgrades;
 
 public static class SoakRules
 {
-    private static readonly string[] OwnFlags = ["emulated-version", "min-compatibility-version"];
-
     public static IEnumerable<ConfigurationFault> Check(ClusterRow cluster, UpgradeRecord? record, string version, string duration)
     {
         if (SoakTime.Parse(duration) is null)
@@ -12,13 +12,7 @@ public static class SoakRules
             yield return new("soak", $"The cluster has {version} already, so there is nothing to soak.");
         if (record is { Phase: UpgradePhase.Upgrading or UpgradePhase.RollingBack } && record.From == cluster.Version)
             yield return new("soak", $"The cluster is between {record.From} and {record.To}. Upgrade without a soak, or roll back first.");
-        var kubernetes = cluster.ReadSpec().Spec.Kubernetes;
-        (string Name, ComponentSpec Own)[] programs =
-            [("apiServer", kubernetes.ApiServer), ("controllerManager", kubernetes.ControllerManager), ("scheduler", kubernetes.Scheduler)];
-        foreach (var (name, own) in programs)
-        {
-            foreach (var flag in OwnFlags.Where(own.Flags.ContainsKey))
-                yield return new($"kubernetes.{name}.flags.{flag}", "With this flag, a soak has no safe way back. Remove it first.");
-        }
+        foreach (var (path, _) in EmulationFlags.Of(cluster.ReadSpec().Spec))
+            yield return new(path, "With this flag, a soak has no safe way back. Remove it first.");
     }
 }

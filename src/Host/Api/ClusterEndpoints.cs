@@ -168,11 +168,19 @@ internal static class ClusterEndpoints
 
     private static async Task<IResult> CheckUpgradeAsync(string name, [Description("The version to reach, as v1.37.1.")] string? version,
         UpgradeCheck check, CancellationToken cancellationToken) =>
-        Results.Ok((await check.ReadAsync(name, version ?? "", soak: null, cancellationToken)).Findings);
+        Results.Ok((await check.ReadAsync(RunInput.Of(name, (UpgradeOperation.Version, version)), cancellationToken)).Findings);
 
     private static Task<UpgradeOutlook> UpgradeOutlookAsync(string name, [Description("The version to reach, as v1.37.1.")] string? version,
-        [Description("The time of a soak, as 2d. It is checked too.")] string? soak, UpgradeCheck check,
-        CancellationToken cancellationToken) => check.ReadAsync(name, version ?? "", soak, cancellationToken);
+        [Description("The time of a soak, as 2d. It is checked too.")] string? soak,
+        [Description("true if the soak would wait for an approval. It is checked too.")] string? approval,
+        [Description("The address that the run would notify. It is checked too.")] string? webhook,
+        UpgradeCheck check, CancellationToken cancellationToken)
+    {
+        var input = RunInput.Of(name,
+            (UpgradeOperation.Version, version), (UpgradeOperation.Soak, soak), (UpgradeOperation.Approval, approval));
+        input.Values[RunInput.WebhookName] = webhook;
+        return check.ReadAsync(input, cancellationToken);
+    }
 
     private static async Task<IResult> CertificatesAsync(string name, ClusterRegistry registry, CertificateInventory certificates,
         CancellationToken cancellationToken) =>

@@ -4,7 +4,8 @@ using Masterplan.Host.Elsa.Definitions.Shipped;
 namespace Masterplan.Host.Api;
 
 /// <summary>The names of workflows, and the clusters of users' own ones. The store has only ids.</summary>
-internal sealed class WorkflowNames(IWorkflowDefinitions definitions, IWorkflowInstances instances, ShippedWorkflows shipped)
+internal sealed class WorkflowNames(
+    IWorkflowDefinitions definitions, IWorkflowInstances instances, ShippedWorkflows shipped, ActiveRuns active)
 {
     private KnownWorkflows? _known;
 
@@ -18,13 +19,19 @@ internal sealed class WorkflowNames(IWorkflowDefinitions definitions, IWorkflowI
         return run with { Workflow = workflow?.Name, Cluster = cluster };
     }
 
-    /// <summary>A filter for a cluster then also finds the runs of users' workflows whose steps name it.</summary>
+    /// <summary>A filter for a cluster then also finds its scheduled runs, and those of users' workflows that name it.</summary>
     public async Task<InstanceFilter> WidenAsync(InstanceFilter filter, CancellationToken cancellationToken)
     {
         if (filter.CorrelationId is not { } cluster)
             return filter;
         var naming = (await AllAsync(cancellationToken)).Where(workflow => workflow.Value.Cluster == cluster);
-        return filter with { CorrelatedDefinitionIds = [.. naming.Select(workflow => workflow.Key)] };
+        var unfinished = filter.HasIncidents is null ? [] : await active.LinesAsync(cluster, cancellationToken);
+        return filter with
+        {
+            CorrelatedDefinitionIds = [.. naming.Select(workflow => workflow.Key)],
+            RootDefinitionIds = ClusterWorkflows.Ids,
+            SuspendedIds = [.. unfinished.Where(run => run.Incidents > 0).Select(run => run.Id)],
+        };
     }
 
     /// <summary>By definition id.</summary>

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Host.Clusters;
 
 /// <summary>The unfinished runs of clusters, and what may start beside them.</summary>
@@ -9,7 +11,7 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
 
     /// <summary>Oldest first, with the runs that schedules dispatched, and without soaks. Without a cluster, those of all.</summary>
     public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken) =>
-        [.. (await UnfinishedAsync(cluster, RunConflicts.Workflows, cancellationToken)).Where(run => !IsSoaking(run))];
+        [.. (await UnfinishedAsync(cluster, ClusterWorkflows.Ids, cancellationToken)).Where(run => !IsSoaking(run))];
 
     public async Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken) =>
         (await UnfinishedAsync(cluster, [WorkflowIds.Upgrade], cancellationToken)).FirstOrDefault(IsSoaking)?.Id;
@@ -31,7 +33,7 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
     public async Task<bool> IsHaltedAsync(string run, CancellationToken cancellationToken) =>
         (await DescribeAsync(await instances.GetAsync(run, cancellationToken), [], cancellationToken)).Pace == RunPace.Halted;
 
-    public bool Excludes(string starting, string active) => RunConflicts.Excludes(starting, active);
+    public bool Excludes(string starting, string active) => ClusterWorkflows.Excludes(starting, active);
 
     public bool IsAttended(string run) =>
         services.GetRequiredService<HostSetup>().IsServing || services.GetRequiredService<FollowedRuns>().Contains(run);
@@ -48,13 +50,13 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
 
     public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken) =>
         (await ListAsync(cluster, cancellationToken))
-            .Any(run => run.DefinitionId != WorkflowIds.ScheduledBackup && !RunConflicts.OnlyWatches(run.DefinitionId));
+            .Any(run => run.DefinitionId != WorkflowIds.ScheduledBackup && !ClusterWorkflows.OnlyWatches(run.DefinitionId));
 
     public async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken) =>
         (await ReadAsync(cluster, cancellationToken)).Obstacle(workflow) is null;
 
     public async Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
-        [.. (await ReadAsync(cluster, cancellationToken)).Runs.Where(run => !RunConflicts.OnlyWatches(run.Workflow))];
+        [.. (await ReadAsync(cluster, cancellationToken)).Runs.Where(run => !ClusterWorkflows.OnlyWatches(run.Workflow))];
 
     public async Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken)
     {
@@ -82,11 +84,10 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         foreach (var run in active)
             runs.Add(await DescribeAsync(run, masters, cancellationToken));
         if (plan is null)
-            return new(runs, masters, new(HasMasters: false, HasWorkers: false));
+            return new(new(runs) { HasMasters = false, HasWorkers = false });
 
         var nodes = await registry.NodesAsync(cluster, cancellationToken);
-        var built = nodes.Where(node => node.ConfiguredAt is not null).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-        return new(runs, masters, new(built.IsSupersetOf(masters), plan.Workers.All(worker => built.Contains(worker.Name))))
+        return new(Situation.Of(runs, plan, nodes, clock.GetUtcNow()))
         {
             RenewsEveryNode = runs.Exists(run => run.BusyNodes.Count > 0) && await RenewsEveryNodeAsync(cancellationToken),
         };
@@ -129,13 +130,14 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         // The runtime names a child run after its input "Node". The outermost one says what happens to the node.
         var busy = unfinished.Skip(1).Where(child => child.Name is not null).DistinctBy(child => child.Name)
             .Select(child => new BusyNode(child.Name!, child.DefinitionId));
-        var described = new ActiveRun(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
+        var described = ClusterWorkflows.RunOf(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
         if (unfinished.Exists(member => member.IsPaused || member.IncidentCount > 0))
             return described with { Pace = RunPace.Halted };
-        // A defragmentation, and a step on a master, continue without taking the disruption lock again.
-        if (described.IsBackup || described.BusyNodes.Any(node => masters.Contains(node.Name)))
+        if (described.IsBackup || !await IsQuietAsync(tree, cancellationToken))
             return described;
-        return await IsQuietAsync(tree, cancellationToken) ? described with { Pace = RunPace.Waiting } : described;
+
+        // A defragmentation, and a step on a master, continue without taking the disruption lock again.
+        return masters.Exists(described.IsAt) ? described with { IsQuiet = true } : described with { Pace = RunPace.Waiting };
     }
 
     private async Task<bool> IsQuietAsync(List<WorkflowInstance> tree, CancellationToken cancellationToken)

@@ -50,7 +50,7 @@ internal sealed record BootstrapPreview(string Cluster, string Zone, string Vers
 /// <summary>Among a shipped workflow and its descendants, those whose published version is a user's edit.</summary>
 internal delegate Task<IReadOnlyList<string>> EditedWorkflows(string id);
 
-internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedger ledger, ClusterObservations observations,
+internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedger ledger,
     IKubernetesClients kubernetes, BootstrapPlanner planner, EditedWorkflows edited)
 {
     private const string Incomparable =
@@ -149,11 +149,9 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
 
     private async Task<IReadOnlyList<string>> PoliciesAsync(ClusterPlan plan, CancellationToken cancellationToken)
     {
-        var seen = await observations.LookAsync(plan, await ledger.ListAsync(plan.Name, cancellationToken), cancellationToken);
-        if (seen.ApiServer is null)
+        if (await kubernetes.FindReadyAsync(plan, await ledger.ListAsync(plan.Name, cancellationToken), cancellationToken) is not { } api)
             return ["unknown, as no API server answers"];
-        var found = await kubernetes.At(plan.Name, new Uri(seen.ApiServer).Host, plan.Spec.Kubernetes.ApiPort)
-            .GetAsync("/apis/networking.k8s.io/v1/networkpolicies", cancellationToken);
+        var found = await api.GetAsync("/apis/networking.k8s.io/v1/networkpolicies", cancellationToken);
         return [.. (found?["items"] as JsonArray ?? [])
             .Select(policy => $"{policy!["metadata"]!["namespace"]}/{policy["metadata"]!["name"]}")];
     }

@@ -1,59 +1,60 @@
+using k8s.Models;
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using k8s.Models;
+using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Host.Clusters;
 
 /// <summary>Leaves out what does not answer in time. A process without a cloud has neither connectors nor clouds.</summary>
 internal sealed class ClusterObservations(ClusterSecrets secrets, IKubernetesClients kubernetes, IEnumerable<INodeConnector> connectors,
-    IEnumerable<IClouds> clouds, TimeProvider clock)
+    IEnumerable<IClouds> clouds, TimeProvider clock, IServiceProvider services, ClusterDiagnosis diagnoses)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
-    public async Task<ClusterObservation> LookAsync(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, CancellationToken cancellationToken)
+    /// <summary>Unless the look is fresh, its diagnosis may be that of an earlier one.</summary>
+    public async Task<ClusterObservation> LookAsync(
+        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, bool isFresh, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(Patience, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        var hurried = new ClusterScope(services, "", plan, either.Token);
         var etcd = Task.WhenAll(EtcdCluster.All.Select(cluster => EtcdAsync(plan, cluster, held, either.Token)));
-        var unknown = UnknownMachinesAsync(plan, held, either.Token);
-        var (server, nodes) = await NodesAsync(plan, held, either.Token);
-        return new(server, nodes, [.. (await etcd).OfType<EtcdView>()]) { UnknownMachines = await unknown };
+        var listing = TryAsync(() => InstancesAsync(plan, either.Token));
+        var finding = TryAsync(() => kubernetes.FindReadyAsync(plan, held, either.Token));
+        var diagnosing = TryAsync<Diagnosis>(async () => (isFresh ? null : diagnoses.FindRecent(plan.Name))
+            ?? await diagnoses.ReadAsync(hurried, finding, cancellationToken));
+
+        var api = await finding;
+        var nodes = api is null ? null : await TryAsync<IReadOnlyList<V1Node>>(async () => await api.NodesAsync(either.Token));
+        var (instances, diagnosis) = (await listing, await diagnosing ?? Diagnosis.None);
+        var absent = instances is null ? [] : AbsentMachines.Of(plan, held, instances);
+        var byName = (nodes ?? []).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
+        return new(nodes is null ? null : api!.Server, byName, [.. (await etcd).OfType<EtcdView>()])
+        {
+            UnknownMachines = UnknownMachines.Of(plan, held, instances ?? []),
+            Findings = [.. MachineFindings.OfOutage(plan, absent, diagnosis.SilentMasters, api is not null), .. diagnosis.Findings],
+        };
     }
 
-    private async Task<IReadOnlyList<string>> UnknownMachinesAsync(
-        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, CancellationToken cancellationToken)
+    /// <summary>Null without an answer. The next look may get one.</summary>
+    private static async Task<T?> TryAsync<T>(Func<Task<T?>> ask) where T : class
     {
         try
         {
-            foreach (var cloud in clouds)
-                return UnknownMachines.Of(plan, held,
-                    await cloud.Zone(plan.Spec.Zone).Instances.ListAsync(cancellationToken: cancellationToken));
+            return await ask();
         }
         catch (Exception exception) when (IsNoAnswer(exception) || exception is ExoscaleException)
         {
-            // The cloud may answer the next time.
+            return null;
         }
-
-        return [];
     }
 
-    private async Task<(string? Server, IReadOnlyDictionary<string, V1Node> Nodes)> NodesAsync(
-        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (await kubernetes.FindReadyAsync(plan, held, cancellationToken) is { } api)
-                return (api.Server, (await api.NodesAsync(cancellationToken))
-                    .ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal));
-        }
-        catch (Exception exception) when (IsNoAnswer(exception))
-        {
-            // The next look may get an answer.
-        }
-
-        return (null, ClusterObservation.Nothing.Nodes);
-    }
+    private async Task<IReadOnlyList<Instance>?> InstancesAsync(ClusterPlan plan, CancellationToken cancellationToken) =>
+        clouds.FirstOrDefault() is { } cloud
+            ? await cloud.Zone(plan.Spec.Zone).Instances.ListAsync(cancellationToken: cancellationToken)
+            : null;
 
     private async Task<EtcdView?> EtcdAsync(ClusterPlan plan, EtcdCluster cluster, IReadOnlyList<LedgerEntry> held,
         CancellationToken cancellationToken)
@@ -87,14 +88,17 @@ internal sealed class ClusterObservations(ClusterSecrets secrets, IKubernetesCli
     private static EtcdView View(EtcdCluster cluster, EtcdObservation seen, int masters)
     {
         var health = EtcdVerdict.Judge(seen, masters);
-        return new(cluster.Id, health.HasQuorum, health.Summary,
+        // Without a quorum, etcd lists no members, so even a living one has no status.
+        var isUnlisted = masters > 1 && seen.Members.All(member => member.Status is null);
+        var summary = isUnlisted ? $"0 of {masters} members are healthy; without a quorum, none can be asked" : health.Summary;
+        return new(cluster.Id, health.HasQuorum, summary,
             [.. seen.Members.Select(
                 member => new EtcdView.Member(member.Name, member.Name == health.Leader, member.Status is not null,
                     member.Status?.Version ?? ""))])
         { IsNearlyFull = health.IsNearlyFull, AllHealthy = health.AllHealthy };
     }
 
-    private static bool IsNoAnswer(Exception exception) =>
+    public static bool IsNoAnswer(Exception exception) =>
         exception is MasterplanException or OperationCanceledException || Transience.IsTransient(exception);
 }
 
@@ -128,8 +132,8 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
         try
         {
             if (isFresh)
-                return await reader.ReadAsync(cluster, await reader.LookAsync(cluster, cancellationToken), cancellationToken);
-            var last = _looks.GetOrAdd(cluster, _ => new LastLook(() => reader.LookAsync(cluster, CancellationToken.None), clock));
+                return await reader.ReadAsync(cluster, await reader.LookAsync(cluster, isFresh, cancellationToken), cancellationToken);
+            var last = _looks.GetOrAdd(cluster, _ => new LastLook(() => reader.LookAsync(cluster, isFresh: false, default), clock));
             var status = await reader.ReadAsync(cluster, await last.GetAsync(cancellationToken), cancellationToken);
             if (!last.HasRunEnded(isRunning: status.Run is not null))
                 return status;
@@ -221,6 +225,8 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
 internal sealed record ClusterObservation(string? ApiServer, IReadOnlyDictionary<string, V1Node> Nodes, IReadOnlyList<EtcdView> Etcd)
 {
     public IReadOnlyList<string> UnknownMachines { get; init; } = [];
+
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
 
     public static ClusterObservation Nothing { get; } = new(null, new Dictionary<string, V1Node>(), []);
 }

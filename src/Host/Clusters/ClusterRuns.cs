@@ -23,7 +23,17 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
             await checks.SecretsAsync();
 
         var scope = new OperationScope(services, input, cancellationToken);
-        IReadOnlyList<ConfigurationFault> faults = [.. await LackingAsync(operation, scope), .. webhooks.Faults(input.Webhook)];
+        await CheckInputAsync(operation, scope);
+        if (work.Ask(definitionId, await operation.NodesAsync(scope)).Obstacle is { } busy)
+            throw new AlreadyRunningException(definitionId, input.Cluster, busy.Id, busy.Workflow);
+        if (!isAdmin)
+            await checks.GuardedAsync();
+    }
+
+    /// <summary>Refuses what a start would refuse, whichever runs are active.</summary>
+    public async Task CheckInputAsync(Operation operation, OperationScope scope)
+    {
+        IReadOnlyList<ConfigurationFault> faults = [.. await LackingAsync(operation, scope), .. webhooks.Faults(scope.Input.Webhook)];
         try
         {
             await operation.CheckAsync(scope);
@@ -33,11 +43,7 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
             faults = [.. refused.Faults, .. faults];
         }
 
-        Refuse(definitionId, faults);
-        if (await operation.FindObstacleAsync(scope, work) is { } busy)
-            throw new AlreadyRunningException(definitionId, input.Cluster, busy.Id, busy.Workflow);
-        if (!isAdmin)
-            await checks.GuardedAsync();
+        Refuse(operation.Id, faults);
     }
 
     public void CheckForAll(string definitionId, RunInput input) => Refuse(definitionId, webhooks.Faults(input.Webhook));
@@ -100,11 +106,13 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         string definitionId, string cluster, CancellationToken cancellationToken)
     {
         var work = await active.ReadAsync(cluster, cancellationToken);
-        var tolerated = work.Runs.Where(run => !RunConflicts.Excludes(definitionId, run, work.Built)).Select(run => run.Workflow);
+        var tolerated = work.Runs
+            .Where(run => new ClusterWork(work.Situation with { Runs = [run] }).Ask(definitionId).IsYes)
+            .Select(run => run.Workflow);
         // Two upgrades that start at the same time during a soak still take turns at the disruption lock.
         if (await active.FindSoakingAsync(cluster, cancellationToken) is not null)
             tolerated = tolerated.Append(WorkflowIds.Upgrade);
-        var excluded = RunConflicts.Workflows.Where(other => RunConflicts.Excludes(definitionId, other)).Except(tolerated);
+        var excluded = ClusterWorkflows.Ids.Where(other => ClusterWorkflows.Excludes(definitionId, other)).Except(tolerated);
         return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
     }
 

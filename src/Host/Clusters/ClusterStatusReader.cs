@@ -1,4 +1,5 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
 using Masterplan.Host.Clusters.Operations;
@@ -8,19 +9,18 @@ namespace Masterplan.Host.Clusters;
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
     ActiveRuns runs, ClusterObservations observer, CopyFailures copyFailures, ClusterSecrets secrets, DrillReports drills,
-    PatchRecords patches, ApprovalDesk approvals, TimeProvider clock, DrainLeftovers leftovers)
+    PatchRecords patches, ApprovalDesk approvals, TimeProvider clock, DrainLeftovers leftovers, IServiceProvider services)
 {
-    public async Task<ClusterObservation> LookAsync(string cluster, CancellationToken cancellationToken) =>
+    public async Task<ClusterObservation> LookAsync(string cluster, bool isFresh, CancellationToken cancellationToken) =>
         await observer.LookAsync(await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken),
-            cancellationToken);
+            isFresh, cancellationToken);
 
     public async Task<ClusterStatus> ReadAsync(string cluster, ClusterObservation look, CancellationToken cancellationToken)
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         var held = await ledger.ListAsync(cluster, cancellationToken);
         var row = (await registry.FindAsync(cluster, cancellationToken))!;
-        var stored = row.ReadSpec();
-        var spares = plan.SparesAmong(held.Select(entry => entry.Name));
+        var (stored, spares) = (row.ReadSpec(), plan.SparesAmong(held.Select(entry => entry.Name)));
         var (days, unreadable) = ReadCertificateDays(plan, cancellationToken);
         return new()
         {
@@ -37,6 +37,7 @@ internal sealed class ClusterStatusReader(
                 entry => entry.Kind == ResourceKinds.ElasticIp && entry.Name == plan.ElasticIpDescription)?.Address,
             Nodes = [.. plan.AllNodes.Concat(spares).Select(node => Describe(node, held, look))],
             Leftovers = await leftovers.WarningsAsync(cluster, cancellationToken),
+            Findings = unreadable is null ? await FindingsAsync(plan, held, look, cancellationToken) : look.Findings,
             Etcd = look.Etcd,
             UnknownMachines = look.UnknownMachines,
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
@@ -78,6 +79,22 @@ internal sealed class ClusterStatusReader(
             DisruptionLock = await disruptionLock.FindAsync(row.Name, cancellationToken),
             Runs = await runs.LinesAsync(row.Name, cancellationToken),
         };
+    }
+
+    private async Task<IReadOnlyList<Finding>> FindingsAsync(
+        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, ClusterObservation look, CancellationToken cancellationToken)
+    {
+        List<Finding> findings =
+        [
+            .. look.Findings,
+            .. MachineFindings.Surplus(plan, held),
+            .. LiveFindings.OfNodes(plan, look.Nodes.Values, secrets.FindUpgrade(plan.Name)),
+            .. await RecordedFindings.ReadAsync(new(services, "", plan, cancellationToken)),
+        ];
+        if (findings.Count == 0)
+            return [];
+        var work = await runs.ReadAsync(plan.Name, cancellationToken);
+        return findings.ConvertAll(finding => BlockedRemedies.Clear(finding, work));
     }
 
     private async Task<UpgradeView?> UpgradeAsync(ClusterRow row, CancellationToken cancellationToken)
@@ -166,6 +183,9 @@ internal sealed record ClusterStatus
 
     /// <summary>For example, a version that is past its support.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The causes of trouble that were found. With any of them, the cluster is not healthy.</summary>
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
 
     /// <summary>Spare workers and extra replicas that no run is going to remove.</summary>
     public IReadOnlyList<string> Leftovers { get; init; } = [];

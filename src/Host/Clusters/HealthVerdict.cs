@@ -17,11 +17,11 @@ internal static class HealthVerdict
             return Broken;
 
         var isEtcdWell = cluster.Etcd.All(etcd => etcd is { HasQuorum: true, AllHealthy: true, IsNearlyFull: false });
-        if (isEtcdWell && cluster.Nodes.All(node => node.IsReady))
+        if (isEtcdWell && cluster.Findings.Count == 0 && cluster.Nodes.All(node => node.IsReady))
             return Healthy;
 
         // A run takes nodes and etcd members away on purpose, unless it only reads.
-        var run = cluster.Runs.Where(run => !RunConflicts.OnlyWatches(run.Definition))
+        var run = cluster.Runs.Where(run => !ClusterWorkflows.OnlyWatches(run.Definition))
             .FirstOrDefault(run => run.Definition is not (WorkflowIds.Backup or WorkflowIds.ScheduledBackup));
         if (run is not null)
             return run.Status == RunLine.UnderWay ? Changing : Incomplete;

@@ -21,7 +21,10 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
                 advice.Add(new(first.Message, IncidentRemedy.DataOf(first, status.Cluster, run)) { Run = run });
         }
 
-        return [.. advice, .. OfCluster(status)];
+        // Causes come first, because a run may be suspended for one of them.
+        var causes = status.Findings.Where(finding => finding.Remedies.Count > 0)
+            .Select(finding => new StatusAdvice(finding.Text, finding.Remedies));
+        return [.. causes, .. advice, .. OfCluster(status)];
     }
 
     private static StatusAdvice Always(string subject, string command) =>

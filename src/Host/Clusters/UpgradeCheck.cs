@@ -7,10 +7,11 @@ namespace Masterplan.Host.Clusters;
 /// <summary>Shows what the run's preflight would see.</summary>
 internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry registry, DisruptionLock disruptionLock)
 {
-    public async Task<UpgradeOutlook> ReadAsync(string cluster, string version, string? soak, CancellationToken cancellationToken)
+    public async Task<UpgradeOutlook> ReadAsync(RunInput input, CancellationToken cancellationToken)
     {
-        var input = RunInput.Of(cluster, (UpgradeOperation.Version, version), (UpgradeOperation.Soak, soak));
-        await Operation.Of<UpgradeOperation>().CheckAsync(new(services, input, cancellationToken));
+        var (cluster, version) = (input.Cluster, input.Text(UpgradeOperation.Version));
+        var scope = new OperationScope(services, input, cancellationToken);
+        await scope.Get<ClusterRuns>().CheckInputAsync(Operation.Of<UpgradeOperation>(), scope);
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         // Resolved on use, because a host that only reads has no connections to nodes.
         var report = await services.GetRequiredService<UpgradeReview>().ReadAsync(plan, version, cancellationToken);

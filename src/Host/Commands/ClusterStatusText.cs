@@ -35,6 +35,8 @@ internal static class ClusterStatusText
     private static void WriteState(ClusterStatus status)
     {
         Console.WriteLine(Heading(status));
+        foreach (var finding in status.Findings)
+            Console.WriteLine(Printable.Line($"Attention: {finding.Text}"));
         foreach (var machine in status.UnknownMachines)
             Console.WriteLine($"Attention: {machine}");
         WriteRuns(status);

@@ -13,9 +13,11 @@ internal static class UpgradeCheckCommand
     private static async Task<int> CheckAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
-        var version = parsed.GetValue(InputOption.Option<string>(UpgradeOperation.Version))!;
-        var soak = parsed.GetValue(InputOption.Option<string>(UpgradeOperation.Soak)) ?? "";
-        var path = parsed.ClusterPath($"/upgrade-outlook?version={Uri.EscapeDataString(version)}&soak={Uri.EscapeDataString(soak)}");
+        var query = QueryString.Create("version", parsed.GetValue(InputOption.Option<string>(UpgradeOperation.Version))!)
+            .Add("soak", parsed.GetValue(InputOption.Option<string>(UpgradeOperation.Soak)) ?? "")
+            .Add("approval", parsed.GetValue(InputOption.Option<bool>(UpgradeOperation.Approval)) ? "true" : "")
+            .Add("webhook", parsed.GetValue(CommonOptions.Webhook) ?? "");
+        var path = parsed.ClusterPath($"/upgrade-outlook{query}");
         var outlook = await host.GetAsync<UpgradeOutlook>(path, cancellationToken);
         var (findings, losses) = outlook;
         foreach (var workload in outlook.Workloads)

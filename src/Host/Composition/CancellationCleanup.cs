@@ -1,5 +1,6 @@
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Composition;
@@ -12,7 +13,7 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
 
     /// <summary>Child runs share the locks of their parent, except those that a schedule dispatched for a cluster.</summary>
     private static bool MayHoldLocks(WorkflowInstance instance) =>
-        instance.ParentInstanceId is null || (instance.CorrelationId is not null && RunConflicts.Workflows.Contains(instance.DefinitionId));
+        instance.ParentInstanceId is null || (instance.CorrelationId is not null && ClusterWorkflows.Ids.Contains(instance.DefinitionId));
 
     private DrainLeftovers Leftovers => services.GetRequiredService<DrainLeftovers>();
 
@@ -41,6 +42,8 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
             await Cleanup.CleanAsync(instance.Id, cancellationToken);
         if (MayHoldLocks(instance))
             await UndoDrainsAsync(instance, cancellationToken);
+        if (instance.CorrelationId is { } cluster && ClusterWorkflows.Ids.Contains(instance.DefinitionId))
+            await services.GetRequiredService<UnclaimedChanges>().UndoAsync(instance, cluster, cancellationToken);
         if (instance is { ParentInstanceId: null, CorrelationId: not null })
             Operation.Find(instance.DefinitionId)?.OnEnded(ScopeOf(instance, cancellationToken));
     }
@@ -57,7 +60,11 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     private async Task UndoDrainsAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
         var id = Operation.Of<DrainCleanupOperation>().Id;
-        if (instance.CorrelationId is not { } cluster || await Leftovers.TryUndoAsync(cluster, instance.Id, cancellationToken))
+        if (instance.CorrelationId is not { } cluster)
+            return;
+        var isUndone = await Leftovers.TryUndoAsync(cluster, instance.Id, cancellationToken);
+        var mayHaveCancelledCleanup = ClusterWorkflows.FootprintOf(instance.DefinitionId).Takes != Parts.None;
+        if (isUndone && !(mayHaveCancelledCleanup && await Leftovers.HasSparesAsync(cluster, cancellationToken)))
             return;
         await services.GetRequiredService<IWorkflowRuntime>().StartAsync(new(id)
         {

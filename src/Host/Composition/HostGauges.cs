@@ -27,6 +27,8 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
         _meter.CreateObservableGauge("masterplan.runs", () => _runs, null, "Runs that people or schedules started, by state.");
         _meter.CreateObservableGauge("masterplan.cluster.broken", () => Of(cluster => cluster.Problem is null ? 0 : 1), null,
             "1 while the spec or a secret of a cluster cannot be read.");
+        _meter.CreateObservableGauge("masterplan.cluster.findings", () => Of(cluster => cluster.Findings.Count), null,
+            "How many causes of trouble the status of a cluster names.");
         _meter.CreateObservableGauge("masterplan.certificates.days_left", () => Of(cluster => cluster.CertificateDays), null,
             "Days until the first certificate of a cluster ends.");
         _meter.CreateObservableGauge("masterplan.backup.overdue_hours",

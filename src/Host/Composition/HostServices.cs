@@ -76,6 +76,7 @@ internal static class HostServices
         .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ActiveRuns>())
         .AddSingleton<IOperations, WorkflowOperations>()
         .AddSingleton<ClusterObservations>()
+        .AddSingleton<ClusterDiagnosis>()
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()
         .AddSingleton<ClusterWatch>()
@@ -88,6 +89,7 @@ internal static class HostServices
         .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()
         .AddSingleton<ClusterLocks>()
+        .AddSingleton<UnclaimedChanges>()
         .AddSingleton<BootstrapPreviews>()
         .AddSingleton<EditedWorkflows>(provider => provider.GetRequiredService<ShippedWorkflows>().EditedAsync)
         .AddSingleton<RunSummaries>();

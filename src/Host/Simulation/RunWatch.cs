@@ -54,7 +54,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     private void Notice(RunEvent happened)
     {
         var isOperation =
-            happened.CorrelationId == cluster && RunConflicts.Workflows.Contains(happened.DefinitionId);
+            happened.CorrelationId == cluster && ClusterWorkflows.Ids.Contains(happened.DefinitionId);
         if (isOperation && _seen.Add(happened.InstanceId))
             _active.Add(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId));
         var run = Find(happened.InstanceId) ?? _active.FindLast(one => one.Root == happened.RootInstanceId);

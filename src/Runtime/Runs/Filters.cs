@@ -40,6 +40,12 @@ public sealed record InstanceFilter
     /// <summary>Excludes runs that another run dispatched.</summary>
     public bool RootsOnly { get; init; }
 
+    /// <summary>Dispatched runs of these definitions count as roots.</summary>
+    public IReadOnlyCollection<string> RootDefinitionIds { get; init; } = [];
+
+    /// <summary>The runs among those whose descendants have open incidents.</summary>
+    public IReadOnlyCollection<string> SuspendedIds { get; init; } = [];
+
     public IdleFilter? Idle { get; init; }
 
     /// <summary>Part of the id, name or correlation id. A root run also matches by its descendants and by incidents' messages.</summary>
@@ -116,11 +122,11 @@ internal static class InstanceSelection
         if (filter.SubStatuses.Count > 0) rows = rows.Where(row => filter.SubStatuses.Contains(row.SubStatus));
         if (filter.IsPaused is { } isPaused)
             rows = rows.Where(row => row.IsPaused == isPaused && row.SubStatus != WorkflowSubStatus.Interrupted);
-        if (filter.HasIncidents is { } hasIncidents) rows = WithIncidents(context, rows, hasIncidents, filter.RootsOnly);
+        if (filter.HasIncidents is { } hasIncidents) rows = WithIncidents(context, rows, hasIncidents, filter);
         if (filter.ParentInstanceId is { } parent) rows = rows.Where(row => row.ParentInstanceId == parent);
         if (filter.RootInstanceId is { } root) rows = rows.Where(row => row.RootInstanceId == root);
         if (filter.IdempotencyKey is { } key) rows = rows.Where(row => row.IdempotencyKey == key);
-        if (filter.RootsOnly) rows = rows.Where(row => row.ParentInstanceId == null);
+        if (filter.RootsOnly) rows = Roots(rows, filter.RootDefinitionIds);
         if (filter.Idle is { } idle)
             rows = rows.Where(row => idle.IsIdle == (row.CorrelationId == null && idle.DefinitionIds.Contains(row.DefinitionId)
                 && row.SubStatus == WorkflowSubStatus.Finished && !context.Instances.Any(child => child.ParentInstanceId == row.Id)));
@@ -152,18 +158,23 @@ internal static class InstanceSelection
         return filter.Ascending ? ordered.ThenBy(row => row.Id) : ordered.ThenByDescending(row => row.Id);
     }
 
+    private static IQueryable<InstanceRow> Roots(IQueryable<InstanceRow> rows, IReadOnlyCollection<string> definitions) =>
+        definitions.Count == 0
+            ? rows.Where(row => row.ParentInstanceId == null)
+            : rows.Where(row => row.ParentInstanceId == null || definitions.Contains(row.DefinitionId));
+
     private static IQueryable<InstanceRow> Correlated(IQueryable<InstanceRow> rows, string id, IReadOnlyCollection<string> definitions) =>
         definitions.Count == 0
             ? rows.Where(row => row.CorrelationId == id)
             : rows.Where(row => row.CorrelationId == id || (row.CorrelationId == null && definitions.Contains(row.DefinitionId)));
 
     private static IQueryable<InstanceRow> WithIncidents(
-        RuntimeDbContext context, IQueryable<InstanceRow> rows, bool hasIncidents, bool includesDescendants)
+        RuntimeDbContext context, IQueryable<InstanceRow> rows, bool hasIncidents, InstanceFilter filter)
     {
-        if (!includesDescendants)
+        if (!filter.RootsOnly)
             return rows.Where(row => row.IncidentCount > 0 == hasIncidents);
         var roots = context.Incidents.Where(incident => incident.ResolvedAt == null).Select(incident => incident.RootInstanceId);
-        return rows.Where(row => (row.IncidentCount > 0 || roots.Contains(row.Id)) == hasIncidents);
+        return rows.Where(row => (row.IncidentCount > 0 || roots.Contains(row.Id) || filter.SuspendedIds.Contains(row.Id)) == hasIncidents);
     }
 
     private static IQueryable<InstanceRow> Where(IQueryable<InstanceRow> rows, TimeFilter filter)

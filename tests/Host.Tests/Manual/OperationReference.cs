@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters;
 using Masterplan.Host.Clusters.Operations;
 
@@ -5,8 +6,6 @@ namespace Masterplan.Host.Tests.Manual;
 
 internal static class OperationReference
 {
-    private static readonly ClusterProgress Complete = new(HasMasters: true, HasWorkers: true);
-
     public static Markdown Generate()
     {
         var page = new Markdown();
@@ -25,7 +24,7 @@ internal static class OperationReference
     public static Markdown Conflicts()
     {
         var page = new Markdown();
-        page.Table(["this run", "starts beside", "also starts beside a resting"], Operation.All.Select(Neighbours));
+        page.Table(["this run", "starts beside", "also starts beside a resting", "cancels a resting"], Operation.All.Select(Neighbours));
         return page;
     }
 
@@ -69,10 +68,16 @@ internal static class OperationReference
 
     private static string[] Neighbours(Operation starting)
     {
-        var excluded = Operation.All.Where(active => RunConflicts.Excludes(starting.Id, active.Id)).ToList();
-        var resting = excluded.Where(active => starting.StartsBesideResting(active, Complete)).Select(active => Resting(starting, active));
-        return [Markdown.Code(starting.Id), AllExcept(excluded), string.Join(", ", resting)];
+        var excluded = Operation.All.Where(active => ClusterWorkflows.Excludes(starting.Id, active.Id)).ToList();
+        var yielding = excluded.FindAll(active => Resting(active).Ask(starting.Id).IsYes);
+        var cancelled = yielding.FindAll(active => Resting(active).Ask(starting.Id).Cancels.Count > 0);
+        var resting = yielding.Except(cancelled).Select(active => Describe(starting, active));
+        var cancels = cancelled.Count == 0 ? "" : AllExcept([.. Operation.All.Except(cancelled)]);
+        return [Markdown.Code(starting.Id), AllExcept(excluded), string.Join(", ", resting), cancels];
     }
+
+    private static ClusterWork Resting(Operation active, bool hasWorkers = true) =>
+        new(new([ClusterWorkflows.RunOf("1", active.Id, RunPace.Halted, [])]) { HasWorkers = hasWorkers });
 
     private static string AllExcept(List<Operation> excluded)
     {
@@ -84,8 +89,8 @@ internal static class OperationReference
         return "all except " + Markdown.Codes(excluded.Select(operation => operation.Id));
     }
 
-    private static string Resting(Operation starting, Operation active) =>
-        starting.StartsBesideResting(active, Complete with { HasWorkers = false })
+    private static string Describe(Operation starting, Operation active) =>
+        Resting(active, hasWorkers: false).Ask(starting.Id).IsYes
             ? Markdown.Code(active.Id)
             : $"`{active.Id}` that has configured all workers";
 }

@@ -13,6 +13,41 @@ public sealed class DrainAndUpgradeNode : NodeActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         var version = KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "");
+        try
+        {
+            return await AdvanceAsync(scope, name, version);
+        }
+        catch (NodeException exception) when (exception.IsTransient && IsRollbackOfWorker(scope, name, version))
+        {
+            if (!await IsNotReadyAsync(scope, name) || await AnswersAsync(scope, name))
+                throw;
+            scope.Warn($"Worker '{name}' does not answer, and was skipped. Its repair gives it {version}, "
+                + $"and so does another `masterplan rollback {scope.Cluster}`.");
+            return Progress.Done;
+        }
+    }
+
+    private static bool IsRollbackOfWorker(ClusterScope scope, string name, KubernetesVersion version) =>
+        scope.Plan.Node(name).Role == NodeRole.Worker
+        && scope.FindUpgrade() is { Phase: UpgradePhase.RollingBack } rollback
+        && rollback.Lower == version;
+
+    private static async Task<bool> AnswersAsync(ClusterScope scope, string name)
+    {
+        try
+        {
+            await using var machine = await scope.OpenAsync(name);
+            await machine.InspectAsync(["/etc/machine-id"], scope.CancellationToken);
+            return true;
+        }
+        catch (NodeException exception) when (exception.IsTransient)
+        {
+            return false;
+        }
+    }
+
+    private static async Task<Progress> AdvanceAsync(ClusterScope scope, string name, KubernetesVersion version)
+    {
         var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
         var isDue = memory.Version != version.ToString();
         await using var machine = await scope.OpenAsync(name);
@@ -28,6 +63,9 @@ public sealed class DrainAndUpgradeNode : NodeActivity
             await UpgradeKubeletAsync(scope, machine, desired, version);
             return Progress.NotYet($"The kubelet {version} of '{name}' is starting");
         }
+
+        if (isDue && await DrainAdmission.WaitAsync(scope, name) is { } limited)
+            return limited;
 
         // An only master has no API server meanwhile, so nothing before this may need one.
         var stopping = isDue ? await StaticPodChange.ReplaceAsync(scope, machine, desired.StaticPods) : null;

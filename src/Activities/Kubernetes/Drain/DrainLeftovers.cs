@@ -14,6 +14,9 @@ public sealed class DrainLeftovers(IServiceProvider services)
         return !await _records.HasAnyOfAsync(cluster, run, cancellationToken);
     }
 
+    internal async Task<bool> HasSparesAsync(string cluster, CancellationToken cancellationToken) =>
+        (await _records.SparesAsync(cluster, cancellationToken)).Count > 0;
+
     /// <summary>Removes the extra replicas for the drain of one node.</summary>
     public Task UndoDrainAsync(string cluster, string node, CancellationToken cancellationToken) =>
         RestoreAsync(cluster, extra => extra.Node == node, cancellationToken);

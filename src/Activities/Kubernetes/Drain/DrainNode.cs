@@ -15,6 +15,8 @@ public sealed class DrainNode : NodeActivity
         // A drained master is rebooted or deleted next.
         if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
             return needed;
+        if (await DrainAdmission.WaitAsync(scope, name) is { } limited)
+            return limited;
         var forGood = scope.Context.Get(ForGood);
         var api = await scope.AnyApiServerAsync();
         var node = forGood ? await api.NodeAsync(name, scope.CancellationToken) : await NodeDrain.RegisteredAsync(scope, api, name);

@@ -49,13 +49,17 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         return held;
     }
 
-    /// <summary>Undoes what other runs have left. They are over or rest, because drains hold the disruption lock.</summary>
+    /// <summary>Undoes what ended runs have left. The drains of active runs share their extra replicas.</summary>
     private async Task<List<ExtraReplica>> AdoptAsync()
     {
-        var extras = (await _records.ReplicasAsync(scope.Cluster, _token)).ToLookup(extra => extra.Run == scope.Run);
-        foreach (var left in extras[false])
+        var extras = await _records.ReplicasAsync(scope.Cluster, _token);
+        if (extras.All(extra => extra.Run == scope.Run))
+            return [.. extras];
+        var active = (await scope.OtherRunsAsync()).Select(run => run.Id).Append(scope.Run).ToList();
+        var byClaim = extras.ToLookup(extra => active.Contains(extra.Run));
+        foreach (var left in byClaim[false])
             await RestoreAsync(scope, api, left);
-        return [.. extras[true]];
+        return [.. byClaim[true]];
     }
 
     /// <summary>A pod that is not ready serves nobody, so its eviction leaves no gap.</summary>

@@ -25,6 +25,15 @@ internal sealed record RaisedField(string Path, string Uid, string Name, int Fro
         return [.. limits.Where(limit => limit.From < wanted), replicas with { IsAutoscaled = true }];
     }
 
+    /// <summary>Null unless a drain was the last to set the Deployment's replicas. Their earlier owners are unknown.</summary>
+    public static RaisedField? FindReplicas(WorkloadId id, JsonObject live)
+    {
+        if (FieldOwners.Managers(live, Replicas) is not [FieldOwners.Drain] || (int?)live["spec"]![Replicas] is not (> 1 and var raised))
+            return null;
+        var path = $"/apis/apps/v1/namespaces/{id.Namespace}/deployments/{id.Name}";
+        return new(path, $"{live["metadata"]!["uid"]}", Replicas, raised - 1, raised, []);
+    }
+
     /// <summary>Does nothing if somebody else has changed the number since it was read.</summary>
     public Task RaiseAsync(KubernetesApi api, CancellationToken cancellationToken) =>
         ChangeAsync(api, live => ValueOf(live) == From ? Setting(To) : null, cancellationToken);

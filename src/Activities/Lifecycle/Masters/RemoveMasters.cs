@@ -1,4 +1,5 @@
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle.Settings;
 
@@ -20,6 +21,12 @@ public sealed class ApplySettings : ClusterActivity
         if (trials.Count > 0)
             return await ContinueAsync(scope, accepted, trials);
         SafePoint.Reach(scope.Context);
+        if (behind.Count > 0 && (await scope.FootprintAsync()).IsRecovery)
+        {
+            scope.Warn($"Nodes keep the settings that last worked. `masterplan bootstrap {scope.Cluster}` tries those of the spec.");
+            return Progress.Done;
+        }
+
         if (behind.Count > 0)
             return await BeginAsync(scope, accepted, Next(scope.Plan, behind));
         Complete(scope, accepted);

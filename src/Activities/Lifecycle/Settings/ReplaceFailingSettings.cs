@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Lifecycle.Settings;
 
 /// <summary>A setting can pass its trial and fail later. Without this step, a bootstrap would wait for that node forever.</summary>
@@ -8,7 +10,10 @@ public sealed class ReplaceFailingSettings : ClusterActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var accepted = scope.Secrets.AcceptedSettings(scope.Cluster);
-        foreach (var node in accepted.Behind(scope.Plan).Where(node => !accepted.Of(node).IsSameAs(NodeSettings.None)))
+        var behind = accepted.Behind(scope.Plan).FindAll(node => !accepted.Of(node).IsSameAs(NodeSettings.None));
+        if (behind.Count == 0 || (await scope.FootprintAsync()).IsRecovery)
+            return Progress.Done;
+        foreach (var node in behind)
         {
             var current = accepted.Of(node);
             var next = await WithoutFailingAsync(scope, node, current);

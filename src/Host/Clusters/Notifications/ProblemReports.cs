@@ -2,7 +2,7 @@ using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Host.Clusters.Notifications;
 
-/// <summary>Finds the problems that the store shows. It asks no cluster, so it costs little.</summary>
+/// <summary>Finds the problems of runs in the store, and those of clusters in their status.</summary>
 internal sealed class ProblemReports(
     Notifier notifier, IWorkflowInstances instances, ClusterRegistry registry, ClusterStatusReader reader, TimeProvider clock)
     : IProblemReports
@@ -10,6 +10,7 @@ internal sealed class ProblemReports(
     private const string Suspended = "suspended/";
     private const string Failed = "failed/";
     private const string Care = "cluster/";
+    private const string Found = "found/";
 
     /// <summary>Renewals begin 30 days before the end, so a certificate that gets this far is not being renewed.</summary>
     private const int CertificateDays = 21;
@@ -27,13 +28,32 @@ internal sealed class ProblemReports(
     {
         var clusters = await registry.ListAsync(cancellationToken);
         var current = new List<Notice>();
+        var changing = new List<string>();
         foreach (var cluster in clusters)
-            current.AddRange(Problems(await ReadAsync(cluster, cancellationToken)));
+        {
+            var status = await ReadAsync(cluster, cancellationToken);
+            current.AddRange(Problems(status));
+            if (status.Health == HealthVerdict.Changing)
+                changing.Add(cluster.Name);
+            else
+                current.AddRange(Findings(status));
+        }
 
         // Any problem of a cluster ends with its teardown.
         var known = clusters.Select(cluster => cluster.Name).ToHashSet(StringComparer.Ordinal);
-        await notifier.ReconcileAsync(current, problem => Is(problem, Care) || IsOfGoneCluster(problem, known), cancellationToken);
+        await notifier.ReconcileAsync(current, WasChecked, cancellationToken);
+
+        bool WasChecked(Notice problem) =>
+            Is(problem, Care) || (Is(problem, Found) && !changing.Contains(problem.Cluster!)) || IsOfGoneCluster(problem, known);
     }
+
+    private static IEnumerable<Notice> Findings(ClusterStatus status) =>
+        from finding in status.Findings
+        where !finding.IsOfFailedNode
+        select new Notice($"{finding.Title} in cluster '{status.Cluster}'", finding.Text)
+        {
+            Cause = $"{Found}{status.Cluster}/{finding.Key}", Cluster = status.Cluster, Remedies = finding.Remedies,
+        };
 
     private static bool Is(Notice problem, string kind) => problem.Cause!.StartsWith(kind, StringComparison.Ordinal);
 
@@ -65,7 +85,7 @@ internal sealed class ProblemReports(
     }
 
     /// <summary>A user's workflow may have any correlation id, and thousands of them.</summary>
-    private static string? ClusterOf(WorkflowInstance run) => RunConflicts.Workflows.Contains(run.DefinitionId) ? run.CorrelationId : null;
+    private static string? ClusterOf(WorkflowInstance run) => ClusterWorkflows.Ids.Contains(run.DefinitionId) ? run.CorrelationId : null;
 
     private static Notice OfRun(string kind, WorkflowInstance run, string happened, string message)
     {
@@ -78,7 +98,8 @@ internal sealed class ProblemReports(
     {
         try
         {
-            return await reader.ReadAsync(cluster.Name, ClusterObservation.Nothing, cancellationToken);
+            var look = await reader.LookAsync(cluster.Name, isFresh: true, cancellationToken);
+            return await reader.ReadAsync(cluster.Name, look, cancellationToken);
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
         {

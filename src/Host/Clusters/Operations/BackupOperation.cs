@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(BackupOperation))]
@@ -18,7 +19,7 @@ internal sealed class BackupOperation : Operation
 
     public override bool ServesAll => true;
 
-    public override Sharing Sharing => Sharing.Harmless;
+    public override Footprint Footprint => Footprint.Harmless;
 
     public override IReadOnlyList<string> Effects => ["Both etcd clusters are saved. The cluster is not changed."];
 

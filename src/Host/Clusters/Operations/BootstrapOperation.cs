@@ -1,5 +1,6 @@
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Ignition;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(BootstrapOperation))]
@@ -45,6 +46,9 @@ internal sealed class BootstrapOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Spec, AdoptDefaults, StartEmpty];
 
+    public override Footprint Footprint =>
+        Footprint.Routine with { Keeps = Parts.WorkerList, KeepsUntilBuilt = Parts.WorkerCount };
+
     public override Consent Consent => Consent.Plan;
 
     public static SpecRequest RequestOf(RunInput input) => new(input.Text(Spec)) { AdoptsDefaults = input.Flag(AdoptDefaults) };
@@ -63,6 +67,7 @@ internal sealed class BootstrapOperation : Operation
         var spec = SpecRevision.Revise(known, scope.Cluster, request).Spec;
         var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
+        EmulationFlags.Check(spec, known, scope.Get<ClusterSecrets>());
         scope.Get<HealthRequests>().Check(spec, known?.ReadSpec().LastKnown);
         await scope.Get<PlanChecks>().CheckAsync(plan, scope.CancellationToken);
         if (known is null)

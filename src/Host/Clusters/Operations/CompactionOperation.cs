@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(CompactionOperation))]
@@ -15,7 +16,7 @@ internal sealed class CompactionOperation : Operation
     public override string Label => "Compact etcd";
 
     /// <summary>A full etcd stops every other run, so its repair must not wait for them.</summary>
-    public override Sharing Sharing => Sharing.Harmless;
+    public override Footprint Footprint => Footprint.Harmless;
 
     public override IReadOnlyList<string> Effects =>
         ["Both etcd clusters drop their history and return the space, one member at a time. Every object stays."];

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
@@ -16,6 +17,9 @@ internal sealed class DrainCleanupOperation : Operation
     public override string Label => "Clean up drains";
 
     public override int Rank => 110;
+
+    public override Footprint Footprint =>
+        Footprint.Routine with { Priority = Priority.Background, Keeps = Parts.WorkerList | Parts.Drains };
 
     public override IReadOnlyList<string> Effects =>
         ["Deployments lose the extra replica of an interrupted drain.", "Spare workers are drained and deleted."];

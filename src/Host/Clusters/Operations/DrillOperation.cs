@@ -1,4 +1,5 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(DrillOperation))]
@@ -55,7 +56,7 @@ internal sealed class DrillOperation : ReportingOperation
 /// <summary>An operation that changes nothing, and whose run fails if its report has a problem.</summary>
 internal abstract class ReportingOperation : Operation
 {
-    public override Sharing Sharing => Sharing.Harmless;
+    public override Footprint Footprint => Footprint.Harmless;
 
     protected abstract DrillKind Kind { get; }
 

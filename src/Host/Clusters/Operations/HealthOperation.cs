@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(HealthOperation))]
@@ -14,7 +15,7 @@ internal sealed class HealthOperation : Operation
 
     public override string Label => "Check health";
 
-    public override Sharing Sharing => Sharing.Watching;
+    public override Footprint Footprint => Footprint.Watching;
 
     public override IReadOnlyList<string> Effects => ["The requests of the spec's health checks are sent, and their Jobs run once."];
 

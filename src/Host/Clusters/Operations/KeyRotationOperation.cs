@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(KeyRotationOperation))]
@@ -20,6 +21,8 @@ internal sealed class KeyRotationOperation : Operation
     public override string Page => "encryption";
 
     public override int Rank => 75;
+
+    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.None };
 
     public override IReadOnlyList<string> Effects =>
         ["A new key encrypts every Kubernetes Secret. Masters restart three times, one at a time. Pods continue."];

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
@@ -27,6 +28,8 @@ internal sealed class MaintenanceOperation : Operation
     public override IReadOnlyList<OperationInput> Inputs => [IgnoreWindows];
 
     public override bool ServesAll => true;
+
+    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.Drains };
 
     public override IReadOnlyList<string> Effects =>
         ["Nodes that wait for an update of their operating system are drained and rebooted one by one."];

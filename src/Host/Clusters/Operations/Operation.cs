@@ -1,4 +1,5 @@
 using System.Reflection;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Host.Clusters.Operations;
@@ -45,7 +46,8 @@ internal abstract class Operation
 
     public virtual bool NeedsSecrets => true;
 
-    public virtual Sharing Sharing => Sharing.Disruptive;
+    /// <summary>What its runs claim. The arbiter derives from it which runs may work side by side.</summary>
+    public virtual Footprint Footprint => Footprint.Routine;
 
     public virtual Consent Consent => Consent.None;
 
@@ -71,11 +73,8 @@ internal abstract class Operation
     /// <summary>Refuses bad input before a run exists.</summary>
     public virtual Task CheckAsync(OperationScope scope) => scope.KnownAsync();
 
-    /// <summary>Whether it may start while a run of <paramref name="other"/> waits or is halted.</summary>
-    public virtual bool StartsBesideResting(Operation other, ClusterProgress built) => false;
-
-    /// <summary>The active run that prevents a start with this input, although its workflow does not.</summary>
-    public virtual Task<ActiveRun?> FindObstacleAsync(OperationScope scope, ClusterWork work) => Task.FromResult<ActiveRun?>(null);
+    /// <summary>The nodes that a run with this input changes, whichever other run is at them.</summary>
+    public virtual Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>The things that a run would destroy, in sentences. The input has passed the checks.</summary>
     public virtual Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
@@ -116,22 +115,6 @@ internal abstract class Operation
 internal sealed class OperationAttribute(Type type) : Attribute
 {
     public Type Type { get; } = type;
-}
-
-/// <summary>Which other runs of the cluster may work at the same time.</summary>
-internal enum Sharing
-{
-    /// <summary>Only harmless ones.</summary>
-    Disruptive,
-
-    /// <summary>All but those that work alone, and another run of the same workflow.</summary>
-    Harmless,
-
-    /// <summary>None.</summary>
-    Alone,
-
-    /// <summary>All but a teardown, and another run of the same workflow. It changes the cluster only through other runs.</summary>
-    Watching,
 }
 
 /// <summary>What a person is asked before the start.</summary>

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Patches;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(PatchOperation))]
@@ -31,7 +32,7 @@ internal sealed class PatchOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Version, WhenDue];
 
-    public override Sharing Sharing => Sharing.Watching;
+    public override Footprint Footprint => Footprint.Watching;
 
     public override string CancelNotice => "An upgrade or rollback that this run has started continues, but nothing watches health.";
 

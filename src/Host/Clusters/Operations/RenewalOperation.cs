@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
@@ -32,9 +33,7 @@ internal sealed class RenewalOperation : Operation
 
     public override IReadOnlyList<string> Effects => ["Masters restart one at a time. Pods continue."];
 
-    public override bool StartsBesideResting(Operation other, ClusterProgress built) => other
-        is BootstrapOperation or MaintenanceOperation or KeyRotationOperation or UpgradeOperation
-        or RollbackOperation or WorkerAddOperation or WorkerRemoveOperation;
+    public override Footprint Footprint => Footprint.Routine with { Needs = Parts.MasterList, Keeps = Parts.WorkerList };
 
     public override string? ClosingText(RunSummary summary) =>
         summary is { IsSuccess: true, Warnings.Count: > 0 } ? summary.SeeWarnings : null;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(RestoreOperation))]
@@ -36,7 +37,7 @@ internal sealed class RestoreOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Backup];
 
-    public override Sharing Sharing => Sharing.Alone;
+    public override Footprint Footprint => new(Reach.Alone) { Priority = Priority.Recovery, Takes = Parts.Turn };
 
     public override Consent Consent => Consent.Losses;
 
@@ -57,7 +58,10 @@ internal sealed class RestoreOperation : Operation
         var version = (await scope.KnownAsync()).Version;
         string[] unreadable = KubernetesVersion.Parse(backup.Version).Minor > KubernetesVersion.Parse(version).Minor
             ? [$"The cluster was rolled back to {version}, which cannot read objects and fields that only {backup.Version} knows."] : [];
-        return [$"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.", .. unreadable, .. Interruptions];
+        var work = await scope.Get<ActiveRuns>().ReadAsync(scope.Cluster, scope.CancellationToken);
+        var cancels = work.Ask(Id).Cancels.Select(run => $"Run '{run.Id}' of '{run.Workflow}' is cancelled.");
+        var loss = $"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.";
+        return [loss, .. cancels, .. unreadable, .. Interruptions];
     }
 
     public override string? ClosingText(RunSummary summary)

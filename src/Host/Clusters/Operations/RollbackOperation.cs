@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Upgrades;
 using Masterplan.Host.Clusters.Operations;
 
@@ -32,7 +33,13 @@ internal sealed class RollbackOperation : Operation
 
     public override string CancelNotice => "The cluster may stay between two versions, until a rollback or an upgrade succeeds.";
 
-    public override bool StartsBesideResting(Operation other, ClusterProgress built) => other is UpgradeOperation;
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Priority = Priority.Recovery,
+        Needs = Parts.MasterList,
+        Takes = Parts.Drains,
+        Keeps = Parts.WorkerList,
+    };
 
     public override async Task CheckAsync(OperationScope scope)
     {

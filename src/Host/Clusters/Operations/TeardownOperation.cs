@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
@@ -30,7 +31,7 @@ internal sealed class TeardownOperation : Operation
 
     public override bool NeedsSecrets => false;
 
-    public override Sharing Sharing => Sharing.Alone;
+    public override Footprint Footprint => new(Reach.Final);
 
     public override Consent Consent => Consent.LossesByName;
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Upgrades;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
@@ -49,6 +50,8 @@ internal sealed class UpgradeOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Version, Soak, Approval];
 
+    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.WorkerList | Parts.Drains };
+
     public override string BackupReason => "before an upgrade";
 
     public override string? StartNotice(RunInput input) => SoakTime.Parse(input.Text(Soak)) is null ? null
@@ -98,7 +101,7 @@ internal sealed class UpgradeOperation : Operation
     {
         var plan = await base.PlanAsync(scope, form);
         var version = plan.Input.Text(Version);
-        var outlook = await scope.Get<UpgradeCheck>().ReadAsync(scope.Cluster, version, soak: null, scope.CancellationToken);
+        var outlook = await scope.Get<UpgradeCheck>().ReadAsync(plan.Input, scope.CancellationToken);
         string[] soaking = plan.Input.Text(Soak) is { Length: > 0 } soak
             ? [$"Only the control plane gets {version} now. For {soak}, a rollback loses nothing. The rest follows after that."] : [];
         return plan with

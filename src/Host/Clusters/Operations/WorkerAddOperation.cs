@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(WorkerAddOperation))]
@@ -37,6 +38,9 @@ internal sealed class WorkerAddOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Workers, Pool];
 
+    public override Footprint Footprint =>
+        Footprint.Routine with { Needs = Parts.WorkerCount, Keeps = Parts.WorkerCount | Parts.WorkerList };
+
     /// <summary>Null if the pool has the number of workers that the input names.</summary>
     public static async Task<string?> MissedTotalAsync(OperationScope scope)
     {
@@ -56,13 +60,6 @@ internal sealed class WorkerAddOperation : Operation
         await scope.KnownAsync();
         await BootstrapOperation.CheckSpecAsync(scope, new("") { Workers = workers, Pool = scope.Input.Text(Pool) });
     }
-
-    public override bool StartsBesideResting(Operation other, ClusterProgress built) => other switch
-    {
-        // Both would launch the workers that are missing.
-        BootstrapOperation => built.HasWorkers,
-        _ => other is MaintenanceOperation or RenewalOperation or KeyRotationOperation or UpgradeOperation,
-    };
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
     {

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
@@ -38,6 +39,12 @@ internal sealed class WorkerRemoveOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Workers, WorkerAddOperation.Pool, Nodes];
 
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Needs = Parts.WorkerCount | Parts.WorkerList,
+        Keeps = Parts.WorkerCount | Parts.WorkerList,
+    };
+
     public override Consent Consent => Consent.Losses;
 
     public static IReadOnlyList<string> Leaving(ClusterPlan plan, RunInput input) =>
@@ -62,15 +69,7 @@ internal sealed class WorkerRemoveOperation : Operation
         }
     }
 
-    /// <summary>The other workflows keep a list of workers, and would fail at one that is gone.</summary>
-    public override bool StartsBesideResting(Operation other, ClusterProgress built) =>
-        other is MaintenanceOperation or KeyRotationOperation;
-
-    public override async Task<ActiveRun?> FindObstacleAsync(OperationScope scope, ClusterWork work)
-    {
-        var leaving = Leaving(await scope.PlanAsync(), scope.Input);
-        return work.Runs.FirstOrDefault(run => run.BusyNodes.Any(node => leaving.Contains(node.Name)));
-    }
+    public override async Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) => Leaving(await scope.PlanAsync(), scope.Input);
 
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {

@@ -80,7 +80,16 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         var open = (await instances.OpenIncidentsAsync(cancellationToken))
             .ToLookup(incident => incident.RootInstanceId, StringComparer.Ordinal);
         var idle = await IdleAsync(instances, runs.Items, cancellationToken);
-        return new([.. runs.Items.Select(run => Of(run, open[run.Id].Count()) with { IsIdle = idle.Contains(run.Id) })], runs.TotalCount);
+        var lines = new List<RunLine>();
+        foreach (var run in runs.Items)
+        {
+            var incidents = run is { ParentInstanceId: not null, FinishedAt: null }
+                ? (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count
+                : open[run.Id].Count();
+            lines.Add(Of(run, incidents) with { IsIdle = idle.Contains(run.Id) });
+        }
+
+        return new(lines, runs.TotalCount);
     }
 
     private static async Task<HashSet<string>> IdleAsync(

@@ -60,7 +60,8 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
         if (settings.Archive is { } archive)
             await WriteAsync(Path.Combine(archive, $"{run.FinishedAt:yyyy-MM}"), run, cancellationToken);
         var dispatched = await instances.DescendantsAsync(run.Id, cancellationToken);
-        await changes.DeleteAsync(run.Id, cancellationToken);
+        foreach (var owner in dispatched.Where(child => child.CorrelationId is not null).Append(run))
+            await changes.DeleteAsync(owner.Id, cancellationToken);
         await instances.DeleteAsync([.. dispatched.Select(child => child.Id)], cancellationToken);
         await instances.DeleteAsync([run.Id], cancellationToken);
     }

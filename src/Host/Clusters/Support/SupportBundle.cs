@@ -78,7 +78,7 @@ internal sealed class SupportBundle(IServiceProvider services, string cluster, C
         var instances = Get<IWorkflowInstances>();
         var filter = new InstanceFilter { CorrelationId = cluster, Take = Runs };
         var own = await instances.ListAsync(filter with { RootsOnly = true }, cancellationToken);
-        var dispatched = await instances.ListAsync(filter with { DefinitionIds = RunConflicts.Workflows }, cancellationToken);
+        var dispatched = await instances.ListAsync(filter with { DefinitionIds = ClusterWorkflows.Ids }, cancellationToken);
         var runs = new List<WorkflowInstance>();
         foreach (var id in own.Items.Concat(dispatched.Items).Select(run => run.Id).Distinct())
             runs.Add(await instances.GetAsync(id, cancellationToken));

@@ -63,6 +63,8 @@ internal static class ClusterHealth
         else if (away.Count > 0)
             yield return (Status.Warn("Nodes are not ready"), Words.Some(away));
 
+        foreach (var finding in cluster.Findings)
+            yield return (Status.Warn(finding.Title), finding.Text);
         foreach (var etcd in cluster.Etcd)
         {
             var summary = $"{etcd.Id}-etcd: {etcd.Summary}";

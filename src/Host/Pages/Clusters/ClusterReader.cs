@@ -90,7 +90,7 @@ internal sealed class ClusterReader(ClusterRegistry registry, ClusterWatch watch
     private async Task<IReadOnlyList<NamedRun>> HistoryAsync(ClusterRow cluster, CancellationToken cancellationToken)
     {
         var ofCluster = new InstanceFilter { CorrelationId = cluster.Name, Take = RunsShown };
-        List<InstanceFilter> filters = [ofCluster with { RootsOnly = true }, ofCluster with { DefinitionIds = RunConflicts.Workflows }];
+        List<InstanceFilter> filters = [ofCluster with { RootsOnly = true }, ofCluster with { DefinitionIds = ClusterWorkflows.Ids }];
         if (await names.OwnWorkflowsAsync(cancellationToken) is { Count: > 0 } own)
             filters.Add(new() { DefinitionIds = own, RootsOnly = true, Take = OwnRunsSearched });
         var found = new List<WorkflowInstance>();

@@ -44,12 +44,14 @@ internal sealed class Attention(Scene scene)
     private bool NeedsCare(NodeState? node) =>
         node is null || !(scene.IsWell(node) || node is { IsCordoned: true, HasOurCordon: false });
 
+    /// <summary>The incident of a suspended run does not count, because it proves no attempt at a repair.</summary>
     private bool WasReported(string node, DateTimeOffset since)
     {
         var recent = scene.Internet.Inbox.Where(notice => notice.At >= since && notice.Kind == "problem");
-        return recent.Concat(scene.Internet.OpenProblems).Any(notice =>
-            notice.Cause == $"repair/{scene.Name}/api"
-            || $"{notice.Subject} {notice.Message}".Contains(node, StringComparison.Ordinal));
+        return recent.Concat(scene.Internet.OpenProblems)
+            .Where(notice => notice.Cause!.StartsWith("repair/", StringComparison.Ordinal))
+            .Any(notice => notice.Cause == $"repair/{scene.Name}/api"
+                || $"{notice.Subject} {notice.Message}".Contains(node, StringComparison.Ordinal));
     }
 
     private void BreakCare(string node, DateTimeOffset since)

@@ -1,4 +1,5 @@
 using Masterplan.Host.Simulation.Actors;
+using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
 
@@ -66,7 +67,7 @@ internal sealed class Unattended
         var (now, spec) = (_scene.Now, _scene.Plan.Spec.Maintenance);
         var isSequel = now - _lastDisruption < Sequel;
         _lastDisruption = now;
-        if (now - _lastCommand < Attendance || _scene.Runs.Has(WorkflowIds.Rollback) || IsCertificateUrgent())
+        if (now - _lastCommand < Attendance || IsRolledBack(change.Before) || IsCertificateUrgent())
             return;
         var disruption = change.WasCordoned ? "drained" : "restarted";
         var what = $"'{change.Before.Name}' was {disruption}";
@@ -81,6 +82,11 @@ internal sealed class Unattended
         else if (!isSequel && !_scene.Runs.HasSoaked && !WasAnyOpen(Sequel))
             _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {runs}.");
     }
+
+    /// <summary>The repair of a worker that was away during a rollback finishes that rollback.</summary>
+    private bool IsRolledBack(NodeState node) =>
+        _scene.Runs.Has(WorkflowIds.Rollback)
+        || (_scene.Runs.Has(WorkflowIds.WorkerRepair) && IsNewer(node.Kubelet, _scene.Plan.Spec.Kubernetes.Version));
 
     private bool IsCertificateUrgent() =>
         _scene.Runs.Has(WorkflowIds.Renewal) && _scene.World.FirstExpiry()?.NotAfter < _scene.Now.AddDays(7);

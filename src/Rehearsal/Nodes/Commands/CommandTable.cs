@@ -25,6 +25,7 @@ public sealed class CommandTable
         _programs["curl"] = invocation => Task.FromResult(AskWebhook(invocation));
         _programs["ss"] = _ => Task.FromResult(ListPorts());
         _programs["df"] = invocation => Task.FromResult(ShowFreeDisk(invocation));
+        _programs["date"] = invocation => Task.FromResult(ShowTime(invocation));
         _programs["systemctl"] = new SystemctlCommand(machine).Run;
         _programs["systemd-run"] = Transients.Run;
         _programs["nsenter"] = Transients.Enter;
@@ -130,8 +131,12 @@ public sealed class CommandTable
 
     /// <summary>The system and the images take 5 GiB.</summary>
     private CommandResult ShowFreeDisk(Invocation invocation) => invocation.Arguments is ["--block-size=1", "--output=avail", _]
-        ? Ok($"Avail\n{(_machine.Hardware.DiskGib - 5L) << 30}\n")
+        ? Ok($"Avail\n{(_machine.IsDiskFull ? 0 : (_machine.Hardware.DiskGib - 5L) << 30)}\n")
         : Fail(1, "df: a simulated node knows only 'df --block-size=1 --output=avail PATH'");
+
+    private CommandResult ShowTime(Invocation invocation) => invocation.Arguments is ["+%s"]
+        ? Ok($"{_machine.World.Now.ToUnixTimeSeconds()}\n")
+        : Fail(1, "date: a simulated node knows only 'date +%s'");
 
     private static CommandResult AskWebhook(Invocation invocation) =>
         invocation.Arguments is [.., "--url", var url] && AdmissionWebhooks.Answers(url) ? Ok() : Fail(7, "curl: (7) Failed to connect");

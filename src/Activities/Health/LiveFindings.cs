@@ -1,0 +1,59 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>Causes that show in the Kubernetes API, or in the answers to the spec's own checks.</summary>
+internal static class LiveFindings
+{
+    public static async Task<IEnumerable<Finding>> OfChecksAsync(ClusterScope scope, KubernetesApi? api) =>
+        (await new RequestChecks(scope, api).RunAsync())
+            .Select(problem => new Finding(problem.Key, "A health check fails", problem.Text, []));
+
+    public static async Task<IEnumerable<Finding>> OfWebhooksAsync(KubernetesApi api, CancellationToken cancellationToken)
+    {
+        var remedy = Remedy.Work(Remedy.WebhookDown, "Repair or delete the webhook.");
+        return (await UpgradeFindings.WebhooksAsync(api, cancellationToken)).Select(webhook =>
+            new Finding($"webhook/{webhook.Name}", "A webhook refuses requests", webhook.Text, [remedy]));
+    }
+
+    /// <summary>A cancel between the removal and the return of a manifest leaves a Ready master without its API server.</summary>
+    public static async Task<IEnumerable<Finding>> OfApiServersAsync(ClusterScope scope, IReadOnlyList<string> answering)
+    {
+        var command = $"bootstrap {scope.Cluster}";
+        var findings = new List<Finding>();
+        foreach (var master in answering)
+        {
+            if (await (await scope.ApiServerAsync(master)).IsReadyAsync(scope.CancellationToken))
+                continue;
+            var text = $"'{master}' runs, but its API server is not ready. `masterplan {command}` restores its files.";
+            findings.Add(new($"api/{master}", "An API server is not ready", text, [Remedy.Run(Remedy.Always, command)]));
+        }
+
+        return findings;
+    }
+
+    public static IEnumerable<Finding> OfNodes(ClusterPlan plan, IEnumerable<V1Node> nodes, UpgradeRecord? upgrade)
+    {
+        foreach (var node in nodes.Where(node => node.IsReady() && plan.FindNode(node.Name()) is not null))
+        {
+            if (node.Status.Conditions.Any(condition => condition is { Type: "DiskPressure", Status: "True" }))
+                yield return UnderPressure(node.Name());
+            if (upgrade is { Phase: UpgradePhase.RolledBack } && node.KubeletVersion() == upgrade.To)
+                yield return LeftBehind(plan.Name, node.Name(), upgrade);
+        }
+    }
+
+    private static Finding UnderPressure(string node) => new(
+        $"pressure/{node}",
+        "A node's disk is nearly full",
+        $"'{node}' is short of disk space, and evicts pods. Make room there, or raise its pool's diskGib.",
+        [Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.")]);
+
+    private static Finding LeftBehind(string cluster, string node, UpgradeRecord rollback) => new(
+        $"version/{node}",
+        "A node has missed a rollback",
+        $"'{node}' still has {rollback.To}. `masterplan rollback {cluster}` takes it back to {rollback.From}.",
+        [Remedy.Run(Remedy.Always, $"rollback {cluster}")]);
+}

@@ -1,0 +1,93 @@
+using k8s.Models;
+using Masterplan.Activities.Records.Claims;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+/// <summary>Every drain claims its node here, so that no workflow drains more nodes than allowed.</summary>
+internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1Node node)
+{
+    private const string AdmittedProperty = "Admitted";
+
+    /// <summary>A claim without its cordon ends after this time, in case its run was cancelled.</summary>
+    private static readonly TimeSpan Reservation = TimeSpan.FromMinutes(5);
+
+    private readonly IDbContextFactory<ClusterDatabase> _databases =
+        scope.Service<IDbContextFactory<ClusterDatabase>>();
+
+    private readonly string _document = $"{ClusterRegistry.DrainsOf(scope.Cluster)}nodes";
+
+    /// <summary>Null if the drain may begin, or has begun. Without an API server, a rollback must still proceed.</summary>
+    public static async Task<Progress?> WaitAsync(ClusterScope scope, string name)
+    {
+        if (scope.Context.GetProperty<bool>(AdmittedProperty) || await scope.FindApiServerAsync() is not { } api)
+            return null;
+        if (await api.NodeAsync(name, scope.CancellationToken) is not { } node)
+            return null;
+        if (await new DrainAdmission(scope, api, node).ClaimAsync() is { } refusal)
+            return Progress.NotYet(refusal);
+        scope.Context.SetProperty(AdmittedProperty, true);
+        return null;
+    }
+
+    private static bool HasOurCordon(V1Node node) => node.GetAnnotation(Cordon.Annotation) is not null;
+
+    private async Task<string?> ClaimAsync()
+    {
+        var situation = await scope.SituationAsync();
+        if (!CostsAvailability(situation))
+            return null;
+
+        var ended = await EndedAsync(situation);
+        var claim = new DrainClaim(node.Name(), scope.Run, situation.Now);
+        var verdict = Verdict.Yes;
+        await ChangeAsync(claims =>
+        {
+            claims.RemoveAll(ended.Contains);
+            verdict = Arbiter.Decide(new Request.Drain(claim.Run, claim.Node), situation with { Drains = claims });
+            return verdict.IsYes ? Replaced(claims, claim) : claims;
+        });
+        if (!verdict.IsYes)
+            return verdict.Refusal;
+
+        await Cordon.AddAsync(scope, api, node);
+        await ChangeAsync(claims => Replaced(claims, claim with { IsCordoned = true }));
+        return null;
+    }
+
+    /// <summary>Not if the node is out of service already, is a spare one, or leaves at a person's request.</summary>
+    private bool CostsAvailability(Situation situation)
+    {
+        if (!node.IsReady() || (node.IsCordoned() && !HasOurCordon(node)))
+            return false;
+        var isRemoval = situation.Find(scope.Run)?.Workflow is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove;
+        return !isRemoval && scope.Plan.SpareCalled(node.Name()) is null;
+    }
+
+    /// <summary>The claims are read before the nodes, so that each cordon which they report is seen.</summary>
+    private async Task<List<DrainClaim>> EndedAsync(Situation situation)
+    {
+        var claims = await _databases.FindDocumentAsync<List<DrainClaim>>(_document, scope.CancellationToken) ?? [];
+        var ended = new List<DrainClaim>();
+        foreach (var claim in claims)
+        {
+            var isOfActiveRun = claim.Run == scope.Run || situation.Find(claim.Run) is not null;
+            var isReserved = !claim.IsCordoned && situation.Now - claim.Since < Reservation;
+            if (!isOfActiveRun || !(isReserved || await IsAwayAsync(claim.Node)))
+                ended.Add(claim);
+        }
+
+        return ended;
+    }
+
+    /// <summary>A planned node without a Node object is being replaced.</summary>
+    private async Task<bool> IsAwayAsync(string name) => await api.NodeAsync(name, scope.CancellationToken) is { } found
+        ? HasOurCordon(found)
+        : scope.Plan.FindNode(name) is not null;
+
+    private static List<DrainClaim> Replaced(List<DrainClaim> claims, DrainClaim claim) =>
+        [.. claims.Where(other => other.Node != claim.Node), claim];
+
+    private Task<List<DrainClaim>?> ChangeAsync(Func<List<DrainClaim>, List<DrainClaim>> change) =>
+        _databases.ChangeDocumentAsync<List<DrainClaim>>(
+            _document, claims => change(claims ?? []), scope.CancellationToken);
+}

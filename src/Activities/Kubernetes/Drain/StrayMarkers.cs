@@ -1,0 +1,70 @@
+using k8s.Models;
+using Masterplan.Activities.Etcd;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+/// <summary>
+/// Removes the temporary changes that no run claims. A cancel leaves them if the cluster does not answer,
+/// and a restore brings back those of the backup.
+/// </summary>
+internal sealed class StrayMarkers(ClusterScope scope, KubernetesApi api, Func<string, Task<bool>> isClaimedBy)
+{
+    private readonly CancellationToken _token = scope.CancellationToken;
+    private readonly DrainRecords _records = scope.Service<DrainRecords>();
+
+    public async Task RemoveAsync()
+    {
+        var hasSpares = (await _records.SparesAsync(scope.Cluster, _token)).Count > 0;
+        foreach (var node in await api.NodesAsync(_token))
+            await RemoveFromAsync(node, keepsTaint: hasSpares);
+
+        foreach (var extra in await _records.ReplicasAsync(scope.Cluster, _token))
+        {
+            if (!await isClaimedBy(extra.Run))
+                await ExtraReplicas.RestoreAsync(scope, api, extra);
+        }
+
+        foreach (var node in await scope.NodesAsync())
+        {
+            if (node is { RebootRun: { } run, MachineId: { } machine } && !await isClaimedBy(run))
+                await ReleaseRebootLockAsync(node.Name, machine);
+        }
+    }
+
+    /// <summary>The records know nothing of these, because they ended after the backup.</summary>
+    public async Task RemoveRestoredAsync()
+    {
+        var recorded = (await _records.ReplicasAsync(scope.Cluster, _token)).Select(extra => extra.Workload).ToList();
+        foreach (var deployment in await api.ItemsAsync("/apis/apps/v1/deployments", _token))
+        {
+            var metadata = deployment["metadata"]!;
+            var workload = new WorkloadId(WorkloadId.Deployment, $"{metadata["namespace"]}", $"{metadata["name"]}");
+            if (!recorded.Contains(workload) && RaisedField.FindReplicas(workload, deployment) is { } raised)
+                await scope.ChangeAsync([ExtraReplicas.Removing(workload)], () => raised.RestoreAsync(api, _token));
+        }
+
+        var rebooting = (await scope.NodesAsync()).Where(node => node.RebootRun is not null);
+        await scope.Service<RebootLock>().KeepOnlyAsync(scope.Cluster, [.. rebooting.Select(node => node.MachineId!)], _token);
+    }
+
+    /// <summary>A node that is not Ready keeps its cordon, because its volumes may depend on the taint beside it.</summary>
+    private async Task RemoveFromAsync(V1Node node, bool keepsTaint)
+    {
+        if (node.GetAnnotation(Cordon.Annotation) is not { } run)
+        {
+            if (!keepsTaint)
+                await PendingDrain.RemoveAsync(scope, api, node);
+        }
+        else if (node.IsReady() && !await isClaimedBy(run))
+        {
+            var change = new Change(ChangeKind.Api, $"Uncordoning node '{node.Name()}'");
+            await scope.ChangeAsync([change], () => Cordon.RemoveAsync(api, node, _token));
+        }
+    }
+
+    private async Task ReleaseRebootLockAsync(string node, string machine)
+    {
+        await scope.Service<RebootLock>().ReleaseAsync(scope.Cluster, machine, _token);
+        await scope.RememberAsync(node, row => (row.RebootRun, row.RebootBegan) = (null, null));
+    }
+}

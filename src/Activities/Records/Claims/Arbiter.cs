@@ -1,0 +1,152 @@
+namespace Masterplan.Activities.Records.Claims;
+
+/// <summary>
+/// Decides whether a run may start, and whether a step may take something down.
+/// docs/explanation/concurrent-runs.md explains the rules.
+/// </summary>
+internal static class Arbiter
+{
+    public static Verdict Decide(Request request, Situation situation) => request switch
+    {
+        Request.Start start => Start(start, situation),
+        Request.Continue resume => Continue(resume, situation),
+        Request.BorrowLock borrow => BorrowLock(borrow, situation),
+        Request.WorkWithoutLock work => WorkWithoutLock(work, situation),
+        Request.Drain drain => Drain(drain, situation),
+        Request.Repair repair => Repair(repair, situation),
+        Request.Disrupt disrupt => Disrupt(disrupt, situation),
+        Request.CleanUp cleanup => CleanUp(cleanup, situation),
+        _ => throw new ArgumentOutOfRangeException(nameof(request)),
+    };
+
+    private static Verdict Start(Request.Start start, Situation situation)
+    {
+        var rivals = situation.Runs.Where(run => Excludes(start, run)).ToList();
+        var cancels = rivals.FindAll(run => Supersedes(start, run, situation));
+        if (rivals.Except(cancels).FirstOrDefault(run => !Tolerates(start, run, situation)) is { } rival)
+            return Verdict.WaitFor(rival, rival.Pace == RunPace.Halted ? "is suspended or paused" : "is under way");
+
+        var holder = situation.Runs.Except(cancels).FirstOrDefault(run => start.Nodes.Any(run.IsAt));
+        if (holder is not null)
+            return Verdict.WaitFor(holder, "is at one of the same nodes");
+        return Verdict.Yes with { Cancels = cancels };
+    }
+
+    /// <summary>Whether the two exclude each other while the active run is working.</summary>
+    private static bool Excludes(Request.Start start, ActiveRun run)
+    {
+        var (own, other) = (start.Footprint.Reach, run.Footprint.Reach);
+        var isSame = run.Workflow == start.Workflow;
+
+        // It gives way by itself. Nobody attends it, so a suspended one must not be the last.
+        if (run.Footprint is { Reach: Reach.Harmless, Priority: Priority.Background })
+            return isSame && run.Pace != RunPace.Halted;
+        if (isSame || own == Reach.Final || other == Reach.Final)
+            return true;
+        if (own == Reach.Watching || other == Reach.Watching)
+            return false;
+        if (own == Reach.Alone || other == Reach.Alone)
+            return true;
+        return own == Reach.Disruptive && other == Reach.Disruptive;
+    }
+
+    private static bool GivesWay(ActiveRun run) => run.IsQuiet || run.Footprint.Priority == Priority.Background;
+
+    private static bool Supersedes(Request.Start start, ActiveRun run, Situation situation)
+    {
+        if (run.Workflow == start.Workflow || run.Footprint.Reach is Reach.Alone or Reach.Final)
+            return false;
+        if (run.Footprint.IsRecovery && start.Footprint.Reach != Reach.Alone)
+            return false;
+        return GivesWay(run) && (situation.KeptBy(run) & start.Footprint.Takes) != Parts.None;
+    }
+
+    /// <summary>A waiting run blocks only what it keeps.</summary>
+    private static bool Tolerates(Request.Start start, ActiveRun run, Situation situation)
+    {
+        if (run.Workflow == start.Workflow || run.Footprint.Reach == Reach.Final)
+            return false;
+        if (NeedsNothing(start.Footprint))
+            return run.Footprint.Reach == Reach.Alone ? run.Pace == RunPace.Halted : GivesWay(run);
+        if (run.Pace == RunPace.Working || !situation.HasMasters)
+            return false;
+        return (situation.KeptBy(run) & start.Footprint.Needs) == Parts.None;
+    }
+
+    /// <summary>Such a run changes only what has failed already.</summary>
+    private static bool NeedsNothing(Footprint footprint) => footprint.Needs == Parts.None;
+
+    /// <summary>A run that is halted at a master may have lent the lock, and would continue without it.</summary>
+    private static Verdict Continue(Request.Continue resume, Situation situation)
+    {
+        if (situation.Find(resume.Run) is not { } own || !situation.IsAtMaster(own))
+            return Verdict.Yes;
+        var restarting = situation.Except(own.Id)
+            .FirstOrDefault(run => run is { Pace: not RunPace.Halted, Footprint.Needs: Parts.MasterList });
+        return restarting is null ? Verdict.Yes : Verdict.WaitFor(restarting, "may restart masters");
+    }
+
+    /// <summary>A master that is half configured keeps the lock.</summary>
+    private static Verdict BorrowLock(Request.BorrowLock borrow, Situation situation) =>
+        situation.Find(borrow.Owner) is { Pace: not RunPace.Working } ? Verdict.Yes : Locked(borrow.Owner);
+
+    private static Verdict WorkWithoutLock(Request.WorkWithoutLock work, Situation situation)
+    {
+        var isHolderQuiet = situation.Find(DisruptionLock.RunOf(work.Owner)) is { IsQuiet: true };
+        var needsNothing = situation.Find(work.Run) is { } own && NeedsNothing(own.Footprint);
+        return isHolderQuiet && needsNothing ? Verdict.Yes : Locked(work.Owner);
+    }
+
+    private static Verdict Locked(string owner) => new($"Run '{owner}' holds the disruption lock");
+
+    private static Verdict Drain(Request.Drain drain, Situation situation)
+    {
+        var isMaster = situation.Masters.Contains(drain.Node);
+        var limit = isMaster ? 1 : situation.Calendar.MaxUnavailable;
+        var drained = situation.Drains
+            .Select(claim => claim.Node)
+            .Where(node => node != drain.Node && situation.Masters.Contains(node) == isMaster)
+            .ToList();
+        if (drained.Count < limit)
+            return Verdict.Yes;
+
+        var rule = isMaster ? "Masters are drained one at a time" : $"maintenance.maxUnavailable is {limit}";
+        var names = string.Join(", ", drained.Select(node => $"'{node}'"));
+        return new($"The drain of '{drain.Node}' waits for the return of {names}. {rule}");
+    }
+
+    private static Verdict Repair(Request.Repair repair, Situation situation)
+    {
+        foreach (var run in situation.Except(repair.Run))
+        {
+            if (run.IsAt(repair.Node) && (repair.Replaces || run.Pace != RunPace.Halted))
+                return Verdict.WaitFor(run, $"is changing '{repair.Node}'");
+            if (!repair.Replaces || run.Footprint.Reach is Reach.Harmless or Reach.Watching)
+                continue;
+            if (situation.KeptBy(run).HasFlag(Parts.WorkerCount))
+                return Verdict.WaitFor(run, "is adding or removing nodes");
+        }
+
+        return Verdict.Yes;
+    }
+
+    /// <summary>An approval that was given during a freeze overrides it.</summary>
+    private static Verdict Disrupt(Request.Disrupt disrupt, Situation situation)
+    {
+        var isOverridden = disrupt.ApprovedAt is { } time && MaintenanceCalendar.IsFrozen(situation.Calendar, time);
+        if (MaintenanceCalendar.IsFrozen(situation.Calendar, situation.Now) && !isOverridden)
+            return new("Today is among maintenance.freezes");
+        var others = situation with { Runs = [.. situation.Except(disrupt.Run)] };
+        return Start(new("", Footprint.Routine), others);
+    }
+
+    /// <summary>Of two runs of one workflow, the older one continues.</summary>
+    private static Verdict CleanUp(Request.CleanUp cleanup, Situation situation)
+    {
+        var own = situation.Find(cleanup.Run);
+        var later = situation.Runs.SkipWhile(run => run != own).Where(run => run.Workflow == own?.Workflow);
+        var other = situation.Runs.Except(later)
+            .FirstOrDefault(run => !run.IsBackup && (run.Pace != RunPace.Halted || run.BusyNodes.Count > 0));
+        return other is null ? Verdict.Yes : Verdict.WaitFor(other, "is active");
+    }
+}

@@ -1,0 +1,36 @@
+namespace Masterplan.Activities.Records.Claims;
+
+/// <summary>An unfinished upgrade owns these flags. With other values, the older version may not start again.</summary>
+internal static class EmulationFlags
+{
+    private static readonly string[] Names = ["emulated-version", "min-compatibility-version"];
+
+    /// <summary>The paths and values of those that the spec sets.</summary>
+    public static IEnumerable<(string Path, string Value)> Of(ClusterSpec spec)
+    {
+        (string Name, ComponentSpec Own)[] programs =
+        [
+            ("apiServer", spec.Kubernetes.ApiServer),
+            ("controllerManager", spec.Kubernetes.ControllerManager),
+            ("scheduler", spec.Kubernetes.Scheduler),
+        ];
+        return
+            from program in programs
+            from flag in Names.Where(program.Own.Flags.ContainsKey)
+            select ($"kubernetes.{program.Name}.flags.{flag}", program.Own.Flags[flag]);
+    }
+
+    /// <summary>Refuses a spec that changes them before the upgrade is completed or rolled back.</summary>
+    public static void Check(ClusterSpec next, ClusterRow? known, ClusterSecrets secrets)
+    {
+        if (!Of(next).Any() || known?.ReadSpec().LastKnown is not { } current)
+            return;
+        var changed = Of(next).Except(Of(current)).ToList();
+        if (changed.Count == 0 || secrets.FindUpgrade(next.Name) is not { IsUnfinished: true } upgrade)
+            return;
+        var message = $"With this flag, the upgrade to {upgrade.To} has no safe way back. "
+            + "Complete the upgrade or roll it back first.";
+        var faults = changed.ConvertAll(flag => new ConfigurationFault(flag.Path, message));
+        throw new ConfigurationException($"The spec of cluster '{next.Name}'", faults);
+    }
+}

@@ -1,0 +1,77 @@
+namespace Masterplan.Activities.Records.Claims;
+
+/// <summary>What the runs of a workflow claim. It names no other workflow.</summary>
+internal sealed record Footprint(Reach Reach)
+{
+    public static Footprint Routine { get; } = new(Reach.Disruptive);
+
+    public static Footprint Harmless { get; } = new(Reach.Harmless);
+
+    public static Footprint Watching { get; } = new(Reach.Watching);
+
+    /// <summary>It does not start beside a resting run that keeps one of these.</summary>
+    public Parts Needs { get; init; } = Parts.All;
+
+    /// <summary>What it still holds while it rests, besides its turn and the nodes that it is at.</summary>
+    public Parts Keeps { get; init; } = Parts.All;
+
+    /// <summary>What it also holds until every worker is configured.</summary>
+    public Parts KeepsUntilBuilt { get; init; }
+
+    /// <summary>It cancels the resting runs that keep one of these.</summary>
+    public Parts Takes { get; init; }
+
+    public Priority Priority { get; init; } = Priority.Routine;
+
+    public bool IsRecovery => Priority == Priority.Recovery;
+}
+
+/// <summary>Which other runs of the cluster may work at the same time.</summary>
+internal enum Reach
+{
+    /// <summary>Only harmless and watching ones.</summary>
+    Disruptive,
+
+    /// <summary>All but those that work alone.</summary>
+    Harmless,
+
+    /// <summary>Only watching ones.</summary>
+    Alone,
+
+    /// <summary>None. The cluster is gone afterwards.</summary>
+    Final,
+
+    /// <summary>All but a final one. It changes the cluster only through other runs.</summary>
+    Watching,
+}
+
+internal enum Priority
+{
+    /// <summary>A later run does the same work, so a recovery waits for it not even while it works.</summary>
+    Background,
+    Routine,
+    Recovery,
+}
+
+[Flags]
+internal enum Parts
+{
+    None = 0,
+
+    /// <summary>Every disruptive run keeps its turn, so that routine changes happen one after another.</summary>
+    Turn = 1,
+
+    /// <summary>The run adds or removes workers.</summary>
+    WorkerCount = 2,
+
+    /// <summary>The run has a list of workers, and would fail at one that is gone.</summary>
+    WorkerList = 4,
+
+    /// <summary>The run changes the members of etcd.</summary>
+    MasterList = 8,
+
+    /// <summary>The run's cordons, extra replicas and spare workers, which its cancel undoes.</summary>
+    Drains = 16,
+
+    All = Turn | WorkerCount | WorkerList | MasterList,
+}

@@ -1,0 +1,41 @@
+namespace Masterplan.Activities.Records.Claims;
+
+/// <summary>How steps ask the arbiter.</summary>
+internal static class ScopeClaims
+{
+    public static async Task<Situation> SituationAsync(this ClusterScope scope) =>
+        Situation.Of(await scope.ActiveRunsAsync(), scope.Plan, await scope.NodesAsync(), scope.Clock.GetUtcNow());
+
+    public static async Task<Verdict> AskAsync(this ClusterScope scope, Request request) =>
+        Arbiter.Decide(request, await scope.SituationAsync());
+
+    /// <summary>That of the step's own run. A user's workflow counts as routine.</summary>
+    public static async Task<Footprint> FootprintAsync(this ClusterScope scope) =>
+        (await scope.ActiveRunsAsync()).FirstOrDefault(run => run.Id == scope.Run)?.Footprint ?? Footprint.Routine;
+
+    /// <summary>Takes the disruption lock, also from a run that lends it. Returns its holder.</summary>
+    public static async Task<LockHolding> TakeLockAsync(this ClusterScope scope, string owner, string purpose)
+    {
+        var (locks, token) = (scope.DisruptionLock, scope.CancellationToken);
+        var holding = await locks.TakeAsync(scope.Cluster, owner, purpose, token);
+        if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
+            return holding;
+        if (!(await scope.AskAsync(new Request.BorrowLock(holding.Owner))).IsYes)
+            return holding;
+        await locks.ReleaseAsync(scope.Cluster, holding.Owner, token);
+        return await locks.TakeAsync(scope.Cluster, owner, purpose, token);
+    }
+
+    /// <summary>Cancels the runs that the step's own run supersedes. Null once none is left.</summary>
+    public static async Task<Progress?> SupersedeAsync(this ClusterScope scope)
+    {
+        var situation = await scope.SituationAsync();
+        if (situation.Find(scope.Run) is not { } own)
+            return null;
+        var others = situation with { Runs = [.. situation.Except(own.Id)] };
+        if (Arbiter.Decide(new Request.Start(own.Workflow, own.Footprint), others).Cancels is not [var run, ..])
+            return null;
+        await scope.Service<IClusterRuns>().CancelAsync(run.Id, scope.CancellationToken);
+        return Progress.NotYet($"Run '{run.Id}' of '{run.Workflow}' is being cancelled");
+    }
+}

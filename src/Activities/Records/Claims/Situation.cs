@@ -1,0 +1,46 @@
+namespace Masterplan.Activities.Records.Claims;
+
+/// <summary>All that the arbiter sees of one cluster. The runs are the unfinished ones, oldest first.</summary>
+internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
+{
+    public IReadOnlyList<string> Masters { get; init; } = [];
+
+    /// <summary>Whether all masters of the spec are configured.</summary>
+    public bool HasMasters { get; init; } = true;
+
+    /// <summary>Whether all workers of the spec are configured.</summary>
+    public bool HasWorkers { get; init; } = true;
+
+    /// <summary>The nodes that drains have taken out of service.</summary>
+    public IReadOnlyList<DrainClaim> Drains { get; init; } = [];
+
+    public MaintenanceSpec Calendar { get; init; } = new();
+
+    public DateTimeOffset Now { get; init; }
+
+    public static Situation Of(
+        IReadOnlyList<ActiveRun> runs, ClusterPlan plan, IEnumerable<NodeRow> nodes, DateTimeOffset now)
+    {
+        var built = nodes.Where(node => node.ConfiguredAt is not null).Select(node => node.Name).ToHashSet();
+        return new(runs)
+        {
+            Masters = [.. plan.Masters.Select(master => master.Name)],
+            HasMasters = plan.Masters.All(master => built.Contains(master.Name)),
+            HasWorkers = plan.Workers.All(worker => built.Contains(worker.Name)),
+            Calendar = plan.Spec.Maintenance,
+            Now = now,
+        };
+    }
+
+    public ActiveRun? Find(string run) => Runs.FirstOrDefault(one => one.Id == run);
+
+    public IEnumerable<ActiveRun> Except(string run) => Runs.Where(one => one.Id != run);
+
+    public Parts KeptBy(ActiveRun run)
+    {
+        var building = HasWorkers ? Parts.None : run.Footprint.KeepsUntilBuilt;
+        return Parts.Turn | run.Footprint.Keeps | building;
+    }
+
+    public bool IsAtMaster(ActiveRun run) => run.BusyNodes.Any(node => Masters.Contains(node.Name));
+}

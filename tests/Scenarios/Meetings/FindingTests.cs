@@ -1,0 +1,92 @@
+using Masterplan.Rehearsals.Harness;
+
+namespace Masterplan.Scenarios.Meetings;
+
+public sealed class FindingTests
+{
+    private const string Webhook = """
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingWebhookConfiguration
+        metadata: { name: guard }
+        webhooks:
+        - name: guard.example.org
+          sideEffects: None
+          admissionReviewVersions: [v1]
+          clientConfig: { service: { namespace: default, name: guard } }
+        """;
+
+    [Fact]
+    public async Task Failed_checks_and_a_webhook_without_a_backend_show_in_the_status_and_are_notified()
+    {
+        await using var stage = new Stage();
+        var status = 200;
+        var shop = stage.Answer(() => status);
+        var checks = $"http: [{{ name: shop, url: '{shop}' }}], jobs: [{{ name: smoke, image: busybox, command: ['false'] }}]";
+        (await stage.ApplyAsync(1, $"health: {{ {checks} }}")).ShouldSucceed();
+        (await stage.StatusAsync())["health"].ShouldBe("healthy");
+        using var drill = new RepairDrill(stage);
+        await drill.ListenAsync();
+
+        status = 500;
+        (await stage.RunAsync("schedules", "run", "problem-check:Clusters")).ShouldSucceed();
+        (await stage.RunAsync("health", "demo")).ShouldExitWith(15);
+        (await stage.KubectlAsync("apply", "-f", stage.Write(Webhook))).ShouldSucceed();
+
+        (await drill.ExpectAsync("problem", "A health check fails in cluster 'demo'")).ShouldContain("Check 'shop' failed");
+        (await KeysAsync(stage)).ShouldBe(["webhook/guard.example.org", "check/shop", "check/smoke"]);
+        (await stage.StatusAsync())["health"].ShouldBe("degraded");
+    }
+
+    [Fact]
+    public async Task With_two_of_three_masters_off_the_status_names_those_and_the_remedy()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        using var drill = new RepairDrill(stage);
+        await drill.PowerOffAsync("demo-master-2");
+        await drill.PowerOffAsync("demo-master-3");
+
+        var text = (await stage.RunPlainAsync("status", "demo")).Output;
+
+        text.ShouldContain("etcd has no quorum without 'demo-master-2' and 'demo-master-3'");
+        text.ShouldContain("restore demo");
+        text.ShouldNotContain("'demo-master-1' does not answer");
+    }
+
+    [Fact]
+    public async Task Machines_that_a_cancelled_removal_has_left_are_named_with_the_command_that_deletes_them()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        using var removal = stage.Start("master-remove", "demo", "--masters", "1");
+        var run = (await removal.NextAsync(line => line.Event == "Completed" && line["activity"] == "RemoveMasters"))!["run"];
+        await removal.KillAsync();
+        (await stage.RunAsync("runs", "cancel", run)).ShouldSucceed();
+
+        (await KeysAsync(stage)).ShouldContain("surplus/demo-master-3");
+
+        (await stage.StatusAsync())["findings"].ShouldContain("master-remove demo --masters 1");
+        (await stage.RunAsync("master-remove", "demo", "--masters", "1")).ShouldSucceed();
+        (await stage.StatusAsync())["health"].ShouldBe("healthy");
+    }
+
+    [Fact]
+    public async Task A_node_that_three_windows_have_not_rebooted_is_named()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
+        stage.Pass(TimeSpan.FromHours(17));
+        (await stage.RunAsync("schedules", "run", "os-maintenance")).ShouldSucceed();
+        (await KeysAsync(stage)).ShouldBeEmpty();
+
+        stage.Pass(TimeSpan.FromDays(3));
+
+        (await KeysAsync(stage)).ShouldBe(["reboot"]);
+        (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed();
+        (await KeysAsync(stage)).ShouldBeEmpty();
+    }
+
+    private static async Task<List<string>> KeysAsync(Stage stage) =>
+        [.. (await stage.StatusAsync()).Json.GetProperty("findings").EnumerateArray().Select(finding => $"{finding.GetProperty("key")}")];
+}

@@ -1,0 +1,113 @@
+using Masterplan.Rehearsals.Harness;
+
+namespace Masterplan.Scenarios.Meetings;
+
+public sealed class RecoveryTests
+{
+    [Fact]
+    public async Task A_rollback_passes_two_workers_that_are_not_ready()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch)).ShouldSucceed();
+        using var drill = new RepairDrill(stage);
+        await drill.StopKubeletAsync("demo-worker-1");
+        await drill.StopKubeletAsync("demo-worker-2");
+
+        (await stage.RunAsync("rollback", "demo")).ShouldSucceed();
+
+        await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
+    }
+
+    [Fact]
+    public async Task A_worker_that_is_powered_off_neither_stalls_nor_rejects_a_patch()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        using var drill = new RepairDrill(stage);
+        using var patch = stage.Start("patch", "demo", "--to", Meeting.Patch);
+        await patch.NextAsync(line => line.Event == "Started" && line["activity"] == "Watch");
+
+        await drill.PowerOffAsync("demo-worker-2");
+
+        $"{(await patch.EndAsync()).ShouldExitWith(15).Summary}".ShouldContain("is tried once more");
+        (await drill.CheckTwiceAsync()).ShouldSucceed();
+        await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
+        (await stage.StatusAsync())["patches"].ShouldNotContain("\"rejected\":\"");
+    }
+
+    [Fact]
+    public async Task An_outage_of_the_bucket_only_postpones_a_patch()
+    {
+        await using var stage = new Stage();
+        (stage.Environment["MASTERPLAN_BUCKET_KEY"], stage.Environment["MASTERPLAN_BUCKET_SECRET"]) = (BucketServer.Key, BucketServer.Secret);
+        var (bucket, isAway) = (new Rehearsal.Virtual.MemoryBucket(), false);
+        var address = stage.Listen(context => isAway ? Task.FromResult(context.Response.StatusCode = 503) : bucket.HandleAsync(context));
+        (await stage.ApplyAsync(1, $"backup: {{ bucket: backups, endpoint: '{address}' }}")).ShouldSucceed();
+        isAway = true;
+        $"{(await stage.RunAsync("patch", "demo")).ShouldExitWith(15).Summary}".ShouldContain("was postponed");
+
+        isAway = false;
+        (await stage.RunAsync("patch", "demo")).ShouldSucceed();
+
+        (await stage.StatusAsync())["version"].ShouldBe("v1.36.20");
+    }
+
+    [Fact]
+    public async Task A_rollback_does_not_wait_for_a_spare_worker_that_cannot_be_drained()
+    {
+        await using var stage = new Stage();
+        (await stage.ApplyAsync(1, "maintenance: { maxSurge: 1 }")).ShouldSucceed();
+        using var upgrade = stage.Start("upgrade", "demo", "--to", Meeting.Patch);
+        var run = (await upgrade.NextAsync(line => line.Event == "Completed" && line["activity"] == "SparesReady"))!["run"];
+        (await stage.RunAsync("runs", "pause", run)).ShouldExitWith(3);
+        await upgrade.EndAsync();
+        await stage.GuardAsync("demo-worker-spare1");
+        var remote = await stage.ServeAsync(TestContext.Current.CancellationToken);
+        (await remote.RunAsync("runs", "cancel", run)).ShouldSucceed();
+        await stage.UntilAsync(async () => (await remote.RunAsync("status", "demo")).Summary["nodes"].Contains("cordoned"));
+
+        (await remote.RunAsync("rollback", "demo")).ShouldSucceed();
+
+        (await stage.KubectlAsync("get", "--raw", "/version")).ShouldSucceed().Output.ShouldContain(Meeting.Old);
+        (await stage.KubectlAsync("delete", "pdb", "web")).ShouldSucceed();
+        await stage.UntilAsync(async () => !(await remote.RunAsync("status", "demo")).Summary["nodes"].Contains("spare"));
+    }
+
+    [Fact]
+    public async Task A_restore_cancels_a_suspended_bootstrap_and_does_not_try_its_flag_again()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunAsync("backup", "demo")).ShouldSucceed();
+        var failed = await stage.ApplyAsync(1, "kubernetes: { apiServer: { flags: { enable-admission-plugins: [PodPreset] } } }");
+
+        var restore = (await stage.RunAsync("restore", "demo", "--yes")).ShouldSucceed();
+
+        restore.Summary["warnings"].ShouldContain("keep the settings that last worked");
+        (await stage.StatusOfAsync(failed.ShouldExitWith(3).Run)).ShouldBe("cancelled");
+    }
+
+    [Fact]
+    public async Task A_restore_removes_the_cordon_the_extra_replica_and_the_reboot_lock_of_its_backup()
+    {
+        const string Port = "ports: [{ containerPort: 8080, hostPort: 8080 }]";
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 3);
+        await stage.DeployAsync("other", 1, "nodeSelector: { kubernetes.io/hostname: demo-worker-2 }", Port);
+        await stage.DeployAsync("web", 2, container: Port, budget: "minAvailable: 2");
+        (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
+        using var reboot = stage.Start("maintenance", "demo", "--now");
+        var run = (await reboot.NextAsync(line => line["message"].Contains("waits for a ready replica")))!["run"];
+        (await stage.RunAsync("backup", "demo")).ShouldSucceed();
+        (await stage.RunAsync("runs", "cancel", run)).ShouldSucceed();
+        await reboot.EndAsync();
+
+        (await stage.RunAsync("restore", "demo", "--yes")).ShouldSucceed();
+
+        (await stage.ReplicasAsync("web")).ShouldBe("2");
+        (await stage.StatusAsync())["nodes"].ShouldNotContain("cordoned");
+        (await stage.KubectlAsync("delete", "deployment,pdb", "web")).ShouldSucceed();
+        (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed();
+    }
+}
