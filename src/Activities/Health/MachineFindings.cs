@@ -41,7 +41,7 @@ internal static class MachineFindings
     {
         var text = $"etcd has no quorum without {string.Join(" and ", lost.Select(name => $"'{name}'"))}. "
             + $"Start or restart them in Exoscale's portal. If they are lost, run `masterplan restore {plan.Name}`.";
-        Remedy[] remedies = [Remedy.StartMachine, Remedy.Run(Remedy.MostMastersLost, $"restore {plan.Name}")];
+        Remedy[] remedies = [Remedy.StartMachine, Remedy.RestartMachine, Remedy.Run(Remedy.MostMastersLost, $"restore {plan.Name}")];
         return new("quorum", "Too many masters are away", text, remedies) { IsOfFailedNode = true };
     }
 

@@ -25,6 +25,8 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
 
     public static Remedy StartMachine { get; } = Work(MachineStopped, "Start the instance in Exoscale's portal.");
 
+    internal static Remedy RestartMachine { get; } = Work(MachineHangs, "Restart the instance in Exoscale's portal.");
+
     public static Remedy Work(string when, string byHand) => new(when, byHand, []);
 
     /// <summary>Spaces separate the arguments of each command.</summary>

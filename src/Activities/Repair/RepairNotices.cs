@@ -85,11 +85,11 @@ internal sealed class RepairNotices(ClusterPlan plan)
         var lost = plan.Masters.Count > 1 ? Remedy.MasterLost : Remedy.MostMastersLost;
         var message = $"""
             Reason: {master.Why}. Masters are never repaired automatically.
-            Start it if it is stopped. If it is lost, run `masterplan {command}`.
+            Start it if it is stopped, and restart it if it hangs. If it is lost, run `masterplan {command}`.
             """;
         return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message) with
         {
-            Remedies = [Remedy.StartMachine, Remedy.Run(lost, command)],
+            Remedies = [Remedy.StartMachine, Remedy.RestartMachine, Remedy.Run(lost, command)],
         };
     }
 

@@ -29,12 +29,16 @@ internal sealed class ClusterObservations(ClusterSecrets secrets, IKubernetesCli
         var api = await finding;
         var nodes = api is null ? null : await TryAsync<IReadOnlyList<V1Node>>(async () => await api.NodesAsync(either.Token));
         var (instances, diagnosis) = (await listing, await diagnosing ?? Diagnosis.None);
+        var views = (await etcd).OfType<EtcdView>().ToList();
+
+        // Without a quorum, the questions about etcd occupy a living master until the time is up.
+        var silent = diagnosis.SilentMasters.Except(views.Select(view => view.AskedMaster)).ToList();
         var absent = instances is null ? [] : AbsentMachines.Of(plan, held, instances);
         var byName = (nodes ?? []).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
-        return new(nodes is null ? null : api!.Server, byName, [.. (await etcd).OfType<EtcdView>()])
+        return new(nodes is null ? null : api!.Server, byName, views)
         {
             UnknownMachines = UnknownMachines.Of(plan, held, instances ?? []),
-            Findings = [.. MachineFindings.OfOutage(plan, absent, diagnosis.SilentMasters, api is not null), .. diagnosis.Findings],
+            Findings = [.. MachineFindings.OfOutage(plan, absent, silent, nodes is not null), .. diagnosis.Findings],
         };
     }
 
@@ -70,7 +74,8 @@ internal sealed class ClusterObservations(ClusterSecrets secrets, IKubernetesCli
                         cancellationToken);
                     var view = View(cluster, await new EtcdCtl(node, cluster, held.MasterAddresses(plan)).ObserveAsync(cancellationToken),
                         plan.Masters.Count);
-                    view = view with { Summary = view.Summary.Replace(" NAME`", $" {plan.Name}`", StringComparison.Ordinal) };
+                    var summary = view.Summary.Replace(" NAME`", $" {plan.Name}`", StringComparison.Ordinal);
+                    view = view with { Summary = summary, AskedMaster = name };
                     if (view.HasQuorum)
                         return view;
                     best ??= view;
@@ -109,6 +114,9 @@ internal sealed record EtcdView(string Id, bool HasQuorum, string Summary, IRead
     public bool IsNearlyFull { get; init; }
 
     public bool AllHealthy { get; init; }
+
+    [JsonIgnore]
+    public string AskedMaster { get; init; } = "";
 
     internal sealed record Member(string Name, bool IsLeader, bool Answers, string Version);
 }

@@ -105,6 +105,10 @@ public sealed partial class Stage
     }
 
     /// <summary>The next command starts it again, from the state in its folder.</summary>
+    /// <summary>The cloud still calls the machine running.</summary>
+    public async Task HangAsync(string node) =>
+        await new SimulatedWorld(await StartRehearsalAsync()).Nodes().Single(one => one.Name == node).Machine.Hang();
+
     public Task KillRehearsalAsync() => StopRehearsalAsync();
 
     public async ValueTask DisposeAsync()

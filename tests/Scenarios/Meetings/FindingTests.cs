@@ -54,6 +54,17 @@ public sealed class FindingTests
     }
 
     [Fact]
+    public async Task With_two_of_three_masters_silent_on_running_machines_the_status_names_those()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        await stage.HangAsync("demo-master-2");
+        await stage.HangAsync("demo-master-3");
+
+        (await stage.StatusAsync())["findings"].ShouldContain("etcd has no quorum without");
+    }
+
+    [Fact]
     public async Task Machines_that_a_cancelled_removal_has_left_are_named_with_the_command_that_deletes_them()
     {
         await using var stage = new Stage();

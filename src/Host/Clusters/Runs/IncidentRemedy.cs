@@ -14,7 +14,6 @@ internal static class IncidentRemedy
     private const string Cancel = $"runs cancel {Run}";
     private const string Retry = $"runs retry {Run}";
 
-    private static readonly Remedy RestartMachine = Remedy.Work(Remedy.MachineHangs, "Restart the instance in Exoscale's portal.");
     private static readonly Remedy RepairUnit = Remedy.Work(Remedy.UnitFailed, "Repair the unit or static pod that does not run.");
     private static readonly Remedy MakeRoom = Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.");
     private static readonly Remedy RelaxBudget = Remedy.Work(Remedy.BudgetBlocks, "Add a replica, or relax the PodDisruptionBudget.");
@@ -22,23 +21,32 @@ internal static class IncidentRemedy
     private static readonly Remedy Compact = Remedy.Run(Remedy.EtcdFull, $"compact {Name}", Retry);
     private static readonly Remedy CorrectSpec = Remedy.Run(Remedy.SpecIsWrong, Cancel, $"bootstrap {Name} --spec FILE");
     private static readonly Remedy RollBack = Remedy.Run(Remedy.VersionIsUnwanted, $"rollback {Name}");
-    private static readonly Remedy[] BringBack = [Remedy.StartMachine, RestartMachine, RepairUnit];
+    private static readonly Remedy[] BringBack = [Remedy.StartMachine, Remedy.RestartMachine, RepairUnit];
+
+    private static readonly Advice SilentNode = new(
+        "Start a stopped instance, and restart one that hangs. If it is lost, cancel this run and run "
+        + $"`masterplan master-replace {Name} MASTER` or `masterplan worker-remove {Name} --node WORKER`.",
+        Remedy.StartMachine, Remedy.RestartMachine,
+        Remedy.Run(Remedy.MasterLost, Cancel, $"master-replace {Name} MASTER"),
+        Remedy.Run(Remedy.WorkerLost, Cancel, $"worker-remove {Name} --node WORKER"));
 
     private static readonly Advice Machines = new(
         "Check in Exoscale's portal that the instance runs, and that `operatorCidrs` allow this host. "
-        + $"`masterplan ssh-key {Name}` prints the key of the user core.",
-        Remedy.StartMachine);
+        + $"`masterplan ssh-key {Name}` prints the key of the user core. {SilentNode.Text}",
+        SilentNode.Ways);
 
     private static readonly Advice Services = new(
         "Repair the unit or static pod that the message names; `journalctl` and `crictl logs` on the node "
         + $"show more. To restore its files, cancel this run and run `masterplan bootstrap {Name}`.",
         RepairUnit, Remedy.Run(Remedy.FilesDiffer, Cancel, $"bootstrap {Name}"));
 
+    private static readonly Advice NodeOrService = new($"{SilentNode.Text} {Services.Text}", [.. SilentNode.Ways, .. Services.Ways]);
+
     private static readonly Advice Members = new(
-        $"`masterplan status {Name}` shows the etcd members. Start a stopped master. "
+        $"`masterplan status {Name}` shows the etcd members. Start a stopped master, and restart one that hangs. "
         + $"For a lost one, cancel this run and run `masterplan master-replace {Name} MASTER`, or `masterplan restore {Name}` "
         + $"if most are lost. If etcd is full, run `masterplan compact {Name}`.",
-        Remedy.StartMachine, Compact,
+        Remedy.StartMachine, Remedy.RestartMachine, Compact,
         Remedy.Run(Remedy.MasterLost, Cancel, $"master-replace {Name} MASTER"),
         Remedy.Run(Remedy.MostMastersLost, Cancel, $"restore {Name}"));
 
@@ -120,21 +128,15 @@ internal static class IncidentRemedy
         [nameof(DrainNode)] = Drain,
         [nameof(DrainAndUpgradeNode)] = Drain,
         [nameof(WaitForControlPlane)] = Members,
-        [nameof(WaitForApiServer)] = new(
-            $"Start the master if it is stopped. {Services.Text}",
-            [Remedy.StartMachine, .. Services.Ways]),
-        [nameof(WaitForNodesReady)] = new(
-            $"Start the node if it is stopped, or remove it if it is lost. {Services.Text}",
-            [Remedy.StartMachine, Remedy.Run(Remedy.WorkerLost, Cancel, $"worker-remove {Name} --node WORKER"), .. Services.Ways]),
+        [nameof(WaitForApiServer)] = NodeOrService,
+        [nameof(WaitForNodesReady)] = NodeOrService,
         [nameof(NextNodeToReboot)] = new(
             $"Bring back the node or etcd member that the message names. `masterplan status {Name}` shows all.",
             BringBack),
         [nameof(RebootNode)] = new(
             "Open the instance's console in Exoscale's portal. If it does not boot, restart it there.",
-            RestartMachine),
-        [nameof(ConfigureNode)] = new(
-            $"Start every stopped node that the message names. {Services.Text}",
-            [Remedy.StartMachine, .. Services.Ways]),
+            Remedy.RestartMachine),
+        [nameof(ConfigureNode)] = NodeOrService,
         [nameof(WaitForAddOns)] = "`kubectl describe pod` shows why the add-on's pods do not start. "
             + "They need their images, and a Ready worker with room and without taints.",
         [nameof(EnforceWebhooks)] = new(

@@ -1,4 +1,5 @@
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Rehearsal.Faults;
 
 namespace Masterplan.Host.Simulation.Events;
 
@@ -82,7 +83,7 @@ internal static class OperationEvents
     private static async Task<string?> BootstrapAsync(Scene scene, Random random)
     {
         var typed = await scene.Terminal.ApplyAsync(scene.History.Spec, "first.yaml");
-        if (typed.ExitCode == ExitCodes.BadInput)
+        if (typed.ExitCode == ExitCodes.BadInput && !scene.World.World.Faults.IsOn(FaultNames.Quota))
         {
             var refusal = typed.Errors.Split("masterplan: ")[^1].Trim();
             throw new ConfigurationException("The simulated cloud refuses the spec", "", refusal);

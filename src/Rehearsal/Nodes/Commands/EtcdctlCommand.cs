@@ -9,16 +9,23 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
     private static readonly string[] Switches = ["prefix", "print-value-only", "no-password", "learner", "physical"];
     private static readonly string[] Options = ["endpoints", "cacert", "cert", "key", "command-timeout", "w", "peer-urls"];
 
+    /// <summary>A member without a quorum answers nothing, so a command lasts as long as its usual timeout.</summary>
+    private static readonly TimeSpan QuorumPatience = TimeSpan.FromSeconds(4);
+
     private readonly Dictionary<string, string> _options = new(StringComparer.Ordinal);
     private readonly List<string> _words = [];
     private string? _input;
     private string _user = "";
+    private bool _hasNoQuorum;
 
-    public Task<CommandResult> Run(Invocation invocation)
+    public async Task<CommandResult> Run(Invocation invocation)
     {
         var call = new EtcdctlCommand(machine) { _input = invocation.Input };
         call.Read(invocation.Arguments);
-        return Task.FromResult(call.Dispatch());
+        var result = call.Dispatch();
+        if (call._hasNoQuorum)
+            await machine.World.Pace.Wait(QuorumPatience, invocation.Cancellation);
+        return result;
     }
 
     private void Read(string[] arguments)
@@ -51,7 +58,7 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
         {
             ({ Serves: true, IsLearner: true }, _) => Fail(1, "Error: etcdserver: rpc not supported for learner"),
             ({ Serves: true } member, _) => RunOn(member),
-            ({ }, _) => Unavailable("context deadline exceeded"),
+            ({ }, _) => WithoutQuorum(),
             (_, var fault) => Unavailable(fault!),
         },
     };
@@ -82,6 +89,12 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
             ["member", .. var rest] => new EtcdctlMembers(member, _options).Run([.. rest]),
             _ => Fail(1, $"Error: unknown command \"{string.Join(' ', _words)}\" for \"etcdctl\""),
         };
+    }
+
+    private CommandResult WithoutQuorum()
+    {
+        _hasNoQuorum = true;
+        return Unavailable("context deadline exceeded");
     }
 
     private static CommandResult Done(Action change, string output)
