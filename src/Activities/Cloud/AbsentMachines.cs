@@ -4,6 +4,8 @@ namespace Masterplan.Activities.Cloud;
 
 internal sealed record AbsentMachine(PlannedNode Node, bool IsDeleted)
 {
+    public bool IsMaster => Node.Role == NodeRole.Master;
+
     public override string ToString() =>
         $"The instance of '{Node.Name}' is {(IsDeleted ? "deleted" : "powered off")}.";
 }

@@ -1,25 +1,33 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Health;
 
 /// <summary>Explains outages by the state of the machines, and finds machines that nobody needs.</summary>
 internal static class MachineFindings
 {
-    /// <summary>The silent masters are those that do not answer over SSH.</summary>
-    public static IEnumerable<Finding> OfOutage(
-        ClusterPlan plan, IReadOnlyList<AbsentMachine> absent, IReadOnlyList<string> silent, bool isApiReady)
+    public static IEnumerable<Finding> OfOutage(ClusterPlan plan, Outage outage, IReadOnlyList<ActiveRun> runs)
     {
-        var lost = silent.Union(absent.Where(IsMaster).Select(machine => machine.Node.Name)).Order().ToList();
+        var lost = outage.LostMasters;
+        var isRestoring = runs.Any(run => run is { Footprint.Reach: Reach.Alone, Pace: RunPace.Halted });
+        var hasLostQuorum = !outage.IsApiReady && lost.Count * 2 >= plan.Masters.Count;
+        var needsRestore = hasLostQuorum || (isRestoring && lost.Count > 0);
+        if (needsRestore)
+            yield return LostMasters(plan, outage, hasLostQuorum);
 
-        // If all are silent and run, the fault may be between this host and them.
-        var isKnown = lost.Count < plan.Masters.Count || absent.Any(IsMaster);
-        var hasLostQuorum = !isApiReady && isKnown && lost.Count * 2 >= plan.Masters.Count;
-        if (hasLostQuorum)
-            yield return LostQuorum(plan, lost);
-        foreach (var machine in absent.Where(machine => !(hasLostQuorum && IsMaster(machine) && machine.IsDeleted)))
+        var absent = outage.Absent.Where(machine => !(needsRestore && machine is { IsMaster: true, IsDeleted: true }));
+        foreach (var machine in absent.Where(machine => !IsBeingChanged(machine.Node.Name)))
             yield return Absent(plan.Name, machine);
+        foreach (var master in outage.HangingMasters.Where(master => !needsRestore && !IsBeingChanged(master)))
+            yield return Hanging(plan.Name, master);
+
+        bool IsBeingChanged(string node) => runs.Any(run => run.Pace != RunPace.Halted && run.IsAt(node) && !run.IsQuiet);
     }
+
+    /// <summary>A restore launches masters in the place of deleted ones, and waits for all others.</summary>
+    public static IReadOnlyList<Remedy> OfLostMasters(string cluster, string when) =>
+        [Remedy.StartMachine, Remedy.RestartMachine, Remedy.DeleteMachine(when), Remedy.Run(when, $"restore {cluster}")];
 
     /// <summary>A removal of masters deletes their machines after it has changed the spec.</summary>
     public static IEnumerable<Finding> Surplus(ClusterPlan plan, IEnumerable<LedgerEntry> held)
@@ -35,14 +43,25 @@ internal static class MachineFindings
                 $"surplus/{entry.Name}", "A removed master still exists", text, [Remedy.Run(Remedy.Always, command)]);
     }
 
-    private static bool IsMaster(AbsentMachine machine) => machine.Node.Role == NodeRole.Master;
-
-    private static Finding LostQuorum(ClusterPlan plan, List<string> lost)
+    private static Finding LostMasters(ClusterPlan plan, Outage outage, bool hasLostQuorum)
     {
-        var text = $"etcd has no quorum without {string.Join(" and ", lost.Select(name => $"'{name}'"))}. "
-            + $"Start or restart them in Exoscale's portal. If they are lost, run `masterplan restore {plan.Name}`.";
-        Remedy[] remedies = [Remedy.StartMachine, Remedy.RestartMachine, Remedy.Run(Remedy.MostMastersLost, $"restore {plan.Name}")];
+        var names = string.Join(" and ", outage.LostMasters.Select(name => $"'{name}'"));
+        var cause = hasLostQuorum ? $"etcd has no quorum without {names}." : $"The restore cannot continue without {names}.";
+        if (outage.HangingMasters.Count == plan.Masters.Count)
+            cause = "No master answers, although their instances run. Check first that `operatorCidrs` allow this host.";
+        var text = $"{cause} Start or restart the instances in Exoscale's portal. "
+            + $"If they are lost, delete them there and run `masterplan restore {plan.Name}`.";
+        var remedies = OfLostMasters(plan.Name, hasLostQuorum ? Remedy.MostMastersLost : Remedy.MasterLost);
         return new("quorum", "Too many masters are away", text, remedies) { IsOfFailedNode = true };
+    }
+
+    private static Finding Hanging(string cluster, string master)
+    {
+        var command = $"master-replace {cluster} {master}";
+        var text = $"The instance of '{master}' runs, but does not answer. Restart it in Exoscale's portal. "
+            + $"If it is lost, run `masterplan {command}`.";
+        Remedy[] remedies = [Remedy.RestartMachine, Remedy.Run(Remedy.MasterLost, command)];
+        return new($"machine/{master}", "A master does not answer", text, remedies) { IsOfFailedNode = true };
     }
 
     private static Finding Absent(string cluster, AbsentMachine machine)
@@ -51,7 +70,7 @@ internal static class MachineFindings
         var (advice, remedy) = ("Start it in Exoscale's portal.", Remedy.StartMachine);
         if (machine.IsDeleted)
         {
-            var (cause, command) = IsMaster(machine)
+            var (cause, command) = machine.IsMaster
                 ? (Remedy.MasterLost, $"master-replace {cluster} {name}")
                 : (Remedy.WorkerLost, $"bootstrap {cluster}");
             (advice, remedy) = ($"`masterplan {command}` replaces it.", Remedy.Run(cause, command));

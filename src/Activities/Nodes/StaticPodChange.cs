@@ -22,12 +22,17 @@ internal static class StaticPodChange
         if (due.Count == 0)
             return null;
         var old = due.Where(pod => facts.ContainsKey(pod.Manifest.Path)).ToList();
+        if (old.Count > 0 && scope.Preview is null
+            && ServiceGap.Open(scope.Context, $"Static pods on '{node.Name}' are being replaced") is { } opening)
+            return opening;
         foreach (var pod in old)
             await node.PullAsync(pod.Image, scope.CancellationToken);
         await scope.RemoveAsync(node, [.. old.Select(pod => pod.Manifest.Path)]);
         var obstacles = scope.Preview is null ? await ObstaclesAsync(scope, node, due) : [];
         var free = due.Except(obstacles.Select(obstacle => obstacle.Pod)).ToList();
         await StartAsync(scope, node, free);
+        if (obstacles.Count == 0 && scope.Preview is null)
+            ServiceGap.Close(scope.Context);
         return Wait(node, obstacles);
     }
 

@@ -27,6 +27,11 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
 
     internal static Remedy RestartMachine { get; } = Work(MachineHangs, "Restart the instance in Exoscale's portal.");
 
+    internal static Remedy RepairUnit { get; } = Work(UnitFailed, "Repair the unit or static pod that does not run.");
+
+    /// <summary>Masterplan cannot know whether a silent machine is lost or only out of its reach.</summary>
+    internal static Remedy DeleteMachine(string when) => Work(when, "Delete the lost instance in Exoscale's portal.");
+
     public static Remedy Work(string when, string byHand) => new(when, byHand, []);
 
     /// <summary>Spaces separate the arguments of each command.</summary>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Repair;
@@ -8,7 +9,13 @@ internal sealed class RepairNotices(ClusterPlan plan)
     public const string Prefix = "repair/";
     private const int MostNamed = 10;
 
+    private static readonly Remedy[] ByHand =
+        [Remedy.StartMachine, Remedy.RestartMachine, Remedy.RepairUnit, Remedy.DeleteMachine(Remedy.WorkerLost)];
+
     private string Cluster => plan.Name;
+
+    private string ByHandText =>
+        $"To repair a worker by hand, start or restart its instance. If it is lost, delete it and run `masterplan bootstrap {Cluster}`.";
 
     public Notice Repaired(RepairUnderWay repair)
     {
@@ -25,24 +32,24 @@ internal sealed class RepairNotices(ClusterPlan plan)
         var message = $"""
             {failure.Why}
             The repair is tried again every hour, within repair.perDay. Details: `masterplan runs show {failure.Run}`.
-            `masterplan bootstrap {Cluster}` restores the worker's files, and launches it if it has no instance.
+            {ByHandText} That command also restores a worker's files.
             """;
         return Problem($"worker/{node}", $"Worker '{node}' could not be repaired", message) with
         {
             Run = failure.Run,
-            Remedies = [Remedy.Run(Remedy.Always, $"bootstrap {Cluster}")],
+            Remedies = [.. ByHand, Remedy.Run(Remedy.Always, $"bootstrap {Cluster}")],
         };
     }
 
     public Notice Silent()
     {
         var message = $"""
-            No worker is repaired meanwhile. Start masters that are stopped. `masterplan status {Cluster}` shows the etcd members.
-            If half of the masters or more are lost, etcd has no quorum. Then run `masterplan restore {Cluster}`.
+            No worker is repaired meanwhile. `masterplan status {Cluster}` shows the cause. Start masters that are stopped.
+            Restart those that hang. If half of them or more are lost, delete their instances and run `masterplan restore {Cluster}`.
             """;
         return Problem("api", $"No API server of cluster '{Cluster}' answers", message) with
         {
-            Remedies = [Remedy.StartMachine, Remedy.Run(Remedy.MostMastersLost, $"restore {Cluster}")],
+            Remedies = MachineFindings.OfLostMasters(Cluster, Remedy.MostMastersLost),
         };
     }
 
@@ -57,18 +64,18 @@ internal sealed class RepairNotices(ClusterPlan plan)
         var waiting = policy.Overdue(record, health.Workers).FindAll(worker => !record.Failed.ContainsKey(worker.Name));
         if (policy.IsOverdue(record.BrakedSince))
         {
-            yield return Problem("brake", $"Too many workers of cluster '{Cluster}' are not Ready",
+            yield return Unrepaired("brake", $"Too many workers of cluster '{Cluster}' are not Ready",
                 $"{Names(health.Workers)} No worker is repaired, because they probably have a common cause. "
                 + $"Check their path to the API servers. `masterplan plan {Cluster}` shows changed rules and files.");
         }
         else if (waiting.Count > 0 && !plan.Spec.Repair.Enabled)
         {
-            yield return Problem("off", $"A worker of cluster '{Cluster}' is not Ready",
+            yield return Unrepaired("off", $"A worker of cluster '{Cluster}' is not Ready",
                 $"{Names(waiting)} With repair.enabled: true in the spec, Masterplan repairs such workers.");
         }
         else if (waiting.Count > 0 && policy.IsLimitReached(record))
         {
-            yield return Problem("limit", $"Cluster '{Cluster}' has reached its limit of repairs",
+            yield return Unrepaired("limit", $"Cluster '{Cluster}' has reached its limit of repairs",
                 $"{Names(waiting)} The next repair waits, because repair.perDay allows {plan.Spec.Repair.PerDay} within 24 hours.");
         }
     }
@@ -81,17 +88,26 @@ internal sealed class RepairNotices(ClusterPlan plan)
 
     private Notice LostMaster(UnhealthyNode master)
     {
-        var command = plan.Masters.Count > 1 ? $"master-replace {Cluster} {master.Name}" : $"restore {Cluster}";
-        var lost = plan.Masters.Count > 1 ? Remedy.MasterLost : Remedy.MostMastersLost;
+        var command = $"master-replace {Cluster} {master.Name}";
+        var isOnly = plan.Masters.Count == 1;
+        var lost = isOnly ? $"delete its instance and run `masterplan restore {Cluster}`" : $"run `masterplan {command}`";
         var message = $"""
             Reason: {master.Why}. Masters are never repaired automatically.
-            Start it if it is stopped, and restart it if it hangs. If it is lost, run `masterplan {command}`.
+            Start it if it is stopped, and restart it if it hangs. If it is lost, {lost}.
             """;
         return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message) with
         {
-            Remedies = [Remedy.StartMachine, Remedy.RestartMachine, Remedy.Run(lost, command)],
+            Remedies = isOnly
+                ? MachineFindings.OfLostMasters(Cluster, Remedy.MostMastersLost)
+                : [Remedy.StartMachine, Remedy.RestartMachine, Remedy.Run(Remedy.MasterLost, command)],
         };
     }
+
+    private Notice Unrepaired(string cause, string subject, string message) =>
+        Problem(cause, subject, $"{message}\n{ByHandText}") with
+        {
+            Remedies = [.. ByHand, Remedy.Run(Remedy.WorkerLost, $"bootstrap {Cluster}")],
+        };
 
     private Notice Problem(string cause, string subject, string message) =>
         new(subject, message) { Cause = $"{Prefix}{Cluster}/{cause}", Cluster = Cluster };

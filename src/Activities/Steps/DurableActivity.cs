@@ -72,8 +72,11 @@ public abstract partial class DurableActivity : Activity
             context.JournalData["Attempt"] = state.Attempt;
         if (progress?.IsDone != true)
             progress = await WaitAsync(context, state, progress, failure);
-        if (progress?.IsDone == true)
-            await context.CompleteActivityWithOutcomesAsync("Done");
+        ServiceGap.StopHoldingIfOverdue(context);
+        if (progress?.IsDone != true)
+            return;
+        ServiceGap.Close(context);
+        await context.CompleteActivityWithOutcomesAsync("Done");
     }
 
     private async Task<(Progress? Progress, Exception? Failure)> TryAsync(ActivityExecutionContext context, TimeProvider clock)

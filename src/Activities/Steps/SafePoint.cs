@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Steps;
 
-/// <summary>Makes a cancel wait while the run must not end. Our runtime reads these workflow properties. An Elsa server does not.</summary>
+/// <summary>Makes a cancel or a pause wait while the run must not stop. Only our runtime reads these workflow properties.</summary>
 internal static class SafePoint
 {
     private const string Hold = "CancelHold";
@@ -14,6 +14,8 @@ internal static class SafePoint
         context.WorkflowExecutionContext.SetProperty(Hold, reason);
         return Progress.NotYet(waiting, TimeSpan.Zero);
     }
+
+    public static bool IsLeft(ActivityExecutionContext context) => Has(context, Hold);
 
     public static bool IsAwaited(ActivityExecutionContext context) => Has(context, Requested);
 

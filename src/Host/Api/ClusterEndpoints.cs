@@ -116,7 +116,7 @@ internal static class ClusterEndpoints
 
     private static async Task<IResult> FindAsync(
         string name, [Description("true looks at the cluster now.")] string? fresh, ClusterWatch watch, HostSetup host,
-        RebootSurvey reboots, ShippedWorkflows shipped, IWorkflowInstances instances, CancellationToken cancellationToken)
+        RebootSurvey reboots, ShippedWorkflows shipped, IServiceProvider services, CancellationToken cancellationToken)
     {
         var isFresh = fresh == "true";
         if (await watch.FindAsync(name, cancellationToken, isFresh) is not { } status)
@@ -126,7 +126,7 @@ internal static class ClusterEndpoints
             Runs = [.. status.Runs.Select(run => run.At(host))],
             PendingReboots = isFresh ? await reboots.TakeAsync(status, cancellationToken) : null,
             WorkflowUpdates = await shipped.OfferedAsync(),
-            Advice = isFresh ? await StatusAdvice.OfAsync(status, instances, cancellationToken) : [],
+            Advice = isFresh ? await StatusAdvice.OfAsync(status, services, cancellationToken) : [],
         });
     }
 

@@ -1,21 +1,31 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Notifications;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters;
 
-/// <summary>A run that is suspended because of a lost machine would refuse the command that replaces it.</summary>
+/// <summary>A run that is suspended because of a fault may prevent the command that repairs the fault.</summary>
 internal static class BlockedRemedies
 {
     public static Finding Clear(Finding finding, ClusterWork work)
     {
-        if (!finding.IsOfFailedNode || finding.Remedies is not [{ Commands: [[var command, ..]] } remedy])
+        if (!finding.IsOfFailedNode || finding.Remedies.Select(remedy => Blocker(remedy, work)).Max() is not { } run)
             return finding;
-        var operation = Operation.All.First(one => one.Command == command);
-        if (work.Obstacle(operation.Id) is not { Pace: RunPace.Halted } run)
-            return finding;
+        return finding with
+        {
+            Text = $"{finding.Text} Before that command, run `masterplan runs cancel {run}`.",
+            Remedies = [.. finding.Remedies.Select(remedy => Clear(remedy, work))],
+        };
+    }
 
-        IReadOnlyList<string> cancel = ["runs", "cancel", run.Id];
-        var cleared = remedy with { Commands = [cancel, .. remedy.Commands] };
-        return finding with { Text = $"{finding.Text} Run `masterplan runs cancel {run.Id}` first.", Remedies = [cleared] };
+    public static Remedy Clear(Remedy remedy, ClusterWork work) =>
+        Blocker(remedy, work) is { } run ? remedy with { Commands = [["runs", "cancel", run], .. remedy.Commands] } : remedy;
+
+    private static string? Blocker(Remedy remedy, ClusterWork work)
+    {
+        if (remedy.Commands is not [[var command, ..], ..])
+            return null;
+        var operation = Operation.All.FirstOrDefault(one => one.Command == command);
+        return operation is not null && work.Obstacle(operation.Id) is { Pace: RunPace.Halted } run ? run.Id : null;
     }
 }

@@ -31,14 +31,18 @@ internal sealed class ClusterObservations(ClusterSecrets secrets, IKubernetesCli
         var (instances, diagnosis) = (await listing, await diagnosing ?? Diagnosis.None);
         var views = (await etcd).OfType<EtcdView>().ToList();
 
-        // Without a quorum, the questions about etcd occupy a living master until the time is up.
-        var silent = diagnosis.SilentMasters.Except(views.Select(view => view.AskedMaster)).ToList();
-        var absent = instances is null ? [] : AbsentMachines.Of(plan, held, instances);
         var byName = (nodes ?? []).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
+
+        // Without a quorum, the questions about etcd occupy a living master until the time is up.
+        var silent = diagnosis.SilentMasters
+            .Except(views.Select(view => view.AskedMaster))
+            .Where(master => byName.GetValueOrDefault(master)?.IsReady() != true);
+        var absent = instances is null ? [] : AbsentMachines.Of(plan, held, instances);
         return new(nodes is null ? null : api!.Server, byName, views)
         {
             UnknownMachines = UnknownMachines.Of(plan, held, instances ?? []),
-            Findings = [.. MachineFindings.OfOutage(plan, absent, silent, nodes is not null), .. diagnosis.Findings],
+            Outage = new(absent, [.. silent], IsApiReady: nodes is not null),
+            Findings = diagnosis.Findings,
         };
     }
 
@@ -233,6 +237,8 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
 internal sealed record ClusterObservation(string? ApiServer, IReadOnlyDictionary<string, V1Node> Nodes, IReadOnlyList<EtcdView> Etcd)
 {
     public IReadOnlyList<string> UnknownMachines { get; init; } = [];
+
+    public Outage Outage { get; init; } = Outage.None;
 
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 

@@ -84,16 +84,15 @@ internal sealed class ClusterStatusReader(
     private async Task<IReadOnlyList<Finding>> FindingsAsync(
         ClusterPlan plan, IReadOnlyList<LedgerEntry> held, ClusterObservation look, CancellationToken cancellationToken)
     {
+        var work = await runs.ReadAsync(plan.Name, cancellationToken);
         List<Finding> findings =
         [
+            .. MachineFindings.OfOutage(plan, look.Outage, work.Runs),
             .. look.Findings,
             .. MachineFindings.Surplus(plan, held),
             .. LiveFindings.OfNodes(plan, look.Nodes.Values, secrets.FindUpgrade(plan.Name)),
             .. await RecordedFindings.ReadAsync(new(services, "", plan, cancellationToken)),
         ];
-        if (findings.Count == 0)
-            return [];
-        var work = await runs.ReadAsync(plan.Name, cancellationToken);
         return findings.ConvertAll(finding => BlockedRemedies.Clear(finding, work));
     }
 

@@ -9,8 +9,10 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
     public string? Run { get; init; }
 
     public static async Task<IReadOnlyList<StatusAdvice>> OfAsync(
-        ClusterStatus status, IWorkflowInstances instances, CancellationToken cancellationToken)
+        ClusterStatus status, IServiceProvider services, CancellationToken cancellationToken)
     {
+        var instances = services.GetRequiredService<IWorkflowInstances>();
+        var work = await services.GetRequiredService<ActiveRuns>().ReadAsync(status.Cluster, cancellationToken);
         var advice = new List<StatusAdvice>();
         foreach (var run in status.Runs.Select(run => run.Id).Append(status.Upgrade?.Run).OfType<string>())
         {
@@ -24,15 +26,15 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
         // Causes come first, because a run may be suspended for one of them.
         var causes = status.Findings.Where(finding => finding.Remedies.Count > 0)
             .Select(finding => new StatusAdvice(finding.Text, finding.Remedies));
-        return [.. causes, .. advice, .. OfCluster(status)];
+        return [.. causes, .. advice, .. OfCluster(status, work)];
     }
 
     private static StatusAdvice Always(string subject, string command) =>
         new(subject, [Remedy.Run(Remedy.Always, command)]);
 
-    private static List<Remedy> OfUpgrade(UpgradeView upgrade, string cluster)
+    private static List<Remedy> OfUpgrade(UpgradeView upgrade, string cluster, ClusterWork work)
     {
-        var back = Remedy.Run(Remedy.VersionIsUnwanted, $"rollback {cluster}");
+        var back = BlockedRemedies.Clear(Remedy.Run(Remedy.VersionIsUnwanted, $"rollback {cluster}"), work);
         return upgrade switch
         {
             { Phase: "rolling back", IsAbandoned: true } => [back with { When = Remedy.Always }],
@@ -43,7 +45,7 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
         };
     }
 
-    private static IEnumerable<StatusAdvice> OfCluster(ClusterStatus status)
+    private static IEnumerable<StatusAdvice> OfCluster(ClusterStatus status, ClusterWork work)
     {
         var name = status.Cluster;
         if (status.Etcd.FirstOrDefault(etcd => etcd.IsNearlyFull) is { } full)
@@ -56,7 +58,7 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
 
         foreach (var leftover in status.Leftovers)
             yield return Always(leftover, $"drain-cleanup {name}");
-        if (status.Upgrade is { } upgrade && OfUpgrade(upgrade, name) is [_, ..] remedies)
+        if (status.Upgrade is { } upgrade && OfUpgrade(upgrade, name, work) is [_, ..] remedies)
             yield return new(upgrade.Text, remedies);
         if (status.CertificateDays is { } days && CertificateLife.IsShort(days))
             yield return Always($"Certificates: {CertificateLife.Describe(days)}.", $"certificates {name} --renew");

@@ -17,6 +17,8 @@ internal static class DeferredCancel
 
     public static bool IsHeld(InstancePart properties) => JsonNode.Parse(properties.Json)?[Hold]?.ToString() is { Length: > 0 };
 
+    public static string? ReasonOfHold(WorkflowExecutionContext workflow) => Read(workflow, Hold);
+
     public static bool IsWaiting(WorkflowExecutionContext workflow) => Read(workflow, Requested) is not null;
 
     /// <summary>A cancel with a target was sent because of a hold, and is passed on even if the hold has ended since.</summary>

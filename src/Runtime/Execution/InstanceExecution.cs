@@ -114,9 +114,10 @@ internal sealed class InstanceExecution(
                 await RunRelease.CancelAsync(workflow, services.Store.Engine);
                 break;
             case WorkItemKind.Pause:
+                DeferredPause.Pause(workflow);
+                break;
             case WorkItemKind.Resume:
-                Instance.IsPaused = item.Kind == WorkItemKind.Pause;
-                workflow.RootContext.AddExecutionLogEntry(Instance.IsPaused ? "Paused" : "Unpaused");
+                DeferredPause.Resume(workflow);
                 break;
         }
     }
@@ -164,6 +165,7 @@ internal sealed class InstanceExecution(
 
     private async Task<bool> CommitAsync()
     {
+        DeferredPause.ApplyIfSafe(workflow);
         DeferredCancel.PassOn(workflow);
         if (workflow.FinishReason == FinishReason.Finished)
             await CheckResultAsync();

@@ -17,11 +17,20 @@ internal sealed partial class WorkflowRuntime
             queue.Interrupt(cancel.InstanceId);
     }
 
-    public Task PauseAsync(string instanceId, CancellationToken cancellationToken = default) =>
-        PutToTreeAsync(instanceId, WorkItemKind.Pause, cancellationToken);
+    /// <summary>A run needs its children to reach its safe point, so those of a run with a hold continue.</summary>
+    public async Task PauseAsync(string instanceId, CancellationToken cancellationToken = default)
+    {
+        var tree = await UnfinishedTreeAsync(instanceId, cancellationToken);
+        await using var context = store.Read();
+        var holders = await HoldersAsync(context, tree.ConvertAll(row => row.Id), cancellationToken);
+        var parents = tree.ToDictionary(row => row.Id, row => row.ParentInstanceId, StringComparer.Ordinal);
+        await PutAsync([.. tree.Where(row => !IsBelowHolder(row.Id)).Select(row => Item(row.Id, WorkItemKind.Pause))]);
 
-    public Task ResumeAsync(string instanceId, CancellationToken cancellationToken = default) =>
-        PutToTreeAsync(instanceId, WorkItemKind.Resume, cancellationToken);
+        bool IsBelowHolder(string id) => parents.GetValueOrDefault(id) is { } parent && (holders.Contains(parent) || IsBelowHolder(parent));
+    }
+
+    public async Task ResumeAsync(string instanceId, CancellationToken cancellationToken = default) =>
+        await PutAsync((await UnfinishedTreeAsync(instanceId, cancellationToken)).ConvertAll(row => Item(row.Id, WorkItemKind.Resume)));
 
     public async Task<bool> TriggerBookmarkAsync(
         string bookmarkId, IDictionary<string, object?>? input = null, CancellationToken cancellationToken = default)
@@ -43,14 +52,20 @@ internal sealed partial class WorkflowRuntime
         await using var context = store.Read();
         var ancestors = await WaitingAncestorsAsync(context, tree.Find(row => row.Id == instanceId), cancellationToken);
         var members = tree.Select(row => row.Id).Concat(ancestors).ToList();
+        if (await HoldersAsync(context, members, cancellationToken) is not [var holder, ..])
+            return tree.ConvertAll(row => Item(row.Id, WorkItemKind.Cancel));
+        var resumes = tree.Where(row => row.IsPaused).Select(row => Item(row.Id, WorkItemKind.Resume));
+        return [.. resumes, Item(holder, WorkItemKind.Cancel, target: ancestors.Contains(holder) ? holder : instanceId)];
+    }
+
+    private static async Task<List<string>> HoldersAsync(
+        RuntimeDbContext context, List<string> members, CancellationToken cancellationToken)
+    {
         var properties = await context.Parts.AsNoTracking()
             .Where(part => part.Key == PartKeys.Properties && members.Contains(part.InstanceId))
             .Where(part => context.Instances.Any(row => row.Id == part.InstanceId && row.Status == WorkflowStatus.Running))
             .ToListAsync(cancellationToken);
-        if (properties.Find(DeferredCancel.IsHeld)?.InstanceId is not { } holder)
-            return tree.ConvertAll(row => Item(row.Id, WorkItemKind.Cancel));
-        var resumes = tree.Where(row => row.IsPaused).Select(row => Item(row.Id, WorkItemKind.Resume));
-        return [.. resumes, Item(holder, WorkItemKind.Cancel, target: ancestors.Contains(holder) ? holder : instanceId)];
+        return [.. properties.Where(DeferredCancel.IsHeld).Select(part => part.InstanceId)];
     }
 
     /// <summary>The runs that wait for this one, directly or through other runs.</summary>
@@ -123,9 +138,6 @@ internal sealed partial class WorkflowRuntime
                 + $"to {kind.ToString().ToLowerInvariant()}.{resolved}"
             : $"Run '{instanceId}' has no open incident '{incidentId}'.{resolved}");
     }
-
-    private async Task PutToTreeAsync(string instanceId, WorkItemKind kind, CancellationToken cancellationToken) =>
-        await PutAsync((await UnfinishedTreeAsync(instanceId, cancellationToken)).ConvertAll(row => Item(row.Id, kind)));
 
     private async Task<List<InstanceRow>> UnfinishedTreeAsync(string instanceId, CancellationToken cancellationToken)
     {

@@ -83,6 +83,28 @@ public sealed class ArbiterTests
     }
 
     [Theory]
+    [InlineData("dead", false)]
+    [InlineData("other", true)]
+    public void A_run_does_not_continue_while_its_node_is_repaired(string repaired, bool continues)
+    {
+        var work = Work(
+            Run("1", "cluster-upgrade", RunPace.Halted, [new("dead", "node-upgrade")]),
+            Run("2", "worker-repair", RunPace.Working, [new(repaired, "repair-replace")]));
+        (work.ObstacleToContinue("1") is null).ShouldBe(continues);
+    }
+
+    [Theory]
+    [InlineData("master-replace", RunPace.Halted, true)]
+    [InlineData("cluster-rollback", RunPace.Halted, true)]
+    [InlineData("master-replace", RunPace.Working, false)]
+    [InlineData("certificate-renewal", RunPace.Halted, false)]
+    public void Only_the_recovery_of_masters_gets_the_lock_of_a_half_configured_one(string asking, RunPace holder, bool gets)
+    {
+        var situation = Of(Run("1", "cluster-bootstrap", holder, []), Run("2", asking, RunPace.Working, []));
+        Arbiter.Decide(new Request.BorrowLock("2", "1/master"), situation).IsYes.ShouldBe(gets);
+    }
+
+    [Theory]
     [InlineData("cluster-backup", RunPace.Working, 1, 5)]
     [InlineData("os-maintenance", RunPace.Halted, 1, 5)]
     [InlineData("cluster-upgrade", RunPace.Waiting, 3, 5)]
@@ -120,9 +142,10 @@ public sealed class ArbiterTests
 
     [Theory]
     [InlineData("cluster-upgrade", RunPace.Halted, "other", true, true)]
-    [InlineData("cluster-upgrade", RunPace.Halted, "dead", true, false)]
+    [InlineData("cluster-upgrade", RunPace.Halted, "dead", true, true)]
     [InlineData("os-maintenance", RunPace.Waiting, "dead", false, false)]
-    [InlineData("worker-add", RunPace.Halted, "other", true, false)]
+    [InlineData("worker-add", RunPace.Halted, "other", true, true)]
+    [InlineData("worker-add", RunPace.Waiting, "other", true, false)]
     [InlineData("cluster-backup", RunPace.Working, "other", true, true)]
     public void A_repair_leaves_a_node_to_the_run_that_holds_it(string active, RunPace pace, string held, bool restarts, bool replaces)
     {
@@ -139,7 +162,7 @@ public sealed class ArbiterTests
     public void Only_a_resting_run_lends_its_lock_and_no_repair_waits_for_a_master(string owner, RunPace pace, bool lends, bool repairs)
     {
         var situation = Of(Run("1", "cluster-bootstrap", pace, []), Run("2", "worker-repair", RunPace.Working, []));
-        Arbiter.Decide(new Request.BorrowLock(owner), situation).IsYes.ShouldBe(lends);
+        Arbiter.Decide(new Request.BorrowLock("2", owner), situation).IsYes.ShouldBe(lends);
         Arbiter.Decide(new Request.WorkWithoutLock("2", owner), situation).IsYes.ShouldBe(repairs);
     }
 

@@ -69,7 +69,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity
 
         // An only master has no API server meanwhile, so nothing before this may need one.
         var stopping = isDue ? await StaticPodChange.ReplaceAsync(scope, machine, desired.StaticPods) : null;
-        if (await scope.FindApiServerAsync() is not { } api)
+        if (stopping?.Delay == TimeSpan.Zero || await scope.FindApiServerAsync() is not { } api)
             return stopping ?? Progress.NotYet("No API server is ready");
         if (isDue)
         {

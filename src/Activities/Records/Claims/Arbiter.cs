@@ -76,19 +76,31 @@ internal static class Arbiter
     /// <summary>Such a run changes only what has failed already.</summary>
     private static bool NeedsNothing(Footprint footprint) => footprint.Needs == Parts.None;
 
-    /// <summary>A run that is halted at a master may have lent the lock, and would continue without it.</summary>
+    /// <summary>A halted run may have lent its node or the lock, and would continue without them.</summary>
     private static Verdict Continue(Request.Continue resume, Situation situation)
     {
-        if (situation.Find(resume.Run) is not { } own || !situation.IsAtMaster(own))
+        if (situation.Find(resume.Run) is not { } own)
             return Verdict.Yes;
-        var restarting = situation.Except(own.Id)
-            .FirstOrDefault(run => run is { Pace: not RunPace.Halted, Footprint.Needs: Parts.MasterList });
-        return restarting is null ? Verdict.Yes : Verdict.WaitFor(restarting, "may restart masters");
+        foreach (var run in situation.Except(own.Id).Where(run => run.Pace != RunPace.Halted))
+        {
+            if (run.Footprint.Needs == Parts.MasterList && situation.IsAtMaster(own))
+                return Verdict.WaitFor(run, "may restart masters");
+            if (own.BusyNodes.FirstOrDefault(node => run.IsAt(node.Name)) is { } lent)
+                return Verdict.WaitFor(run, $"is changing '{lent.Name}'");
+        }
+
+        return Verdict.Yes;
     }
 
-    /// <summary>A master that is half configured keeps the lock.</summary>
-    private static Verdict BorrowLock(Request.BorrowLock borrow, Situation situation) =>
-        situation.Find(borrow.Owner) is { Pace: not RunPace.Working } ? Verdict.Yes : Locked(borrow.Owner);
+    /// <summary>A master that is half configured keeps the lock, except from a run that brings masters back.</summary>
+    private static Verdict BorrowLock(Request.BorrowLock borrow, Situation situation)
+    {
+        if (situation.Find(borrow.Owner) is { Pace: not RunPace.Working })
+            return Verdict.Yes;
+        var isHalted = situation.Find(DisruptionLock.RunOf(borrow.Owner)) is { Pace: RunPace.Halted };
+        var recovers = situation.Find(borrow.Run) is { Footprint.RecoversMasters: true };
+        return isHalted && recovers ? Verdict.Yes : Locked(borrow.Owner);
+    }
 
     private static Verdict WorkWithoutLock(Request.WorkWithoutLock work, Situation situation)
     {
@@ -115,11 +127,12 @@ internal static class Arbiter
         return new($"The drain of '{drain.Node}' waits for the return of {names}. {rule}");
     }
 
+    /// <summary>A halted run may wait for this very repair, so it prevents none.</summary>
     private static Verdict Repair(Request.Repair repair, Situation situation)
     {
-        foreach (var run in situation.Except(repair.Run))
+        foreach (var run in situation.Except(repair.Run).Where(run => run.Pace != RunPace.Halted))
         {
-            if (run.IsAt(repair.Node) && (repair.Replaces || run.Pace != RunPace.Halted))
+            if (run.IsAt(repair.Node))
                 return Verdict.WaitFor(run, $"is changing '{repair.Node}'");
             if (!repair.Replaces || run.Footprint.Reach is Reach.Harmless or Reach.Watching)
                 continue;

@@ -20,6 +20,14 @@ internal static class EmulationFlags
             select ($"kubernetes.{program.Name}.flags.{flag}", program.Own.Flags[flag]);
     }
 
+    /// <summary>A kubelet must not be newer than the version that its API server emulates.</summary>
+    public static IEnumerable<ConfigurationFault> Against(ClusterSpec spec, KubernetesVersion target) =>
+        from flag in Of(spec)
+        where flag.Path.EndsWith(Names[0], StringComparison.Ordinal) && flag.Value != $"1.{target.Minor}"
+        where target.Minor > KubernetesVersion.Parse(spec.Kubernetes.Version).Minor
+        select new ConfigurationFault(
+            flag.Path, $"The control plane would stay at {flag.Value}, behind kubelets of {target}. Remove the flag first.");
+
     /// <summary>Refuses a spec that changes them before the upgrade is completed or rolled back.</summary>
     public static void Check(ClusterSpec next, ClusterRow? known, ClusterSecrets secrets)
     {

@@ -23,6 +23,9 @@ internal sealed record Footprint(Reach Reach)
 
     public Priority Priority { get; init; } = Priority.Routine;
 
+    /// <summary>It may be the only way on for a run that has stopped at a master.</summary>
+    public bool RecoversMasters { get; init; }
+
     public bool IsRecovery => Priority == Priority.Recovery;
 }
 

@@ -13,8 +13,8 @@ internal abstract record Request
     /// <summary>May this suspended or paused run continue?</summary>
     public sealed record Continue(string Run) : Request;
 
-    /// <summary>May a run take the disruption lock from its owner?</summary>
-    public sealed record BorrowLock(string Owner) : Request;
+    /// <summary>May this run take the disruption lock from its owner?</summary>
+    public sealed record BorrowLock(string Run, string Owner) : Request;
 
     /// <summary>May this run work, although another one keeps the disruption lock?</summary>
     public sealed record WorkWithoutLock(string Run, string Owner) : Request;

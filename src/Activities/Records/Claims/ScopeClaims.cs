@@ -20,7 +20,7 @@ internal static class ScopeClaims
         var holding = await locks.TakeAsync(scope.Cluster, owner, purpose, token);
         if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
             return holding;
-        if (!(await scope.AskAsync(new Request.BorrowLock(holding.Owner))).IsYes)
+        if (!(await scope.AskAsync(new Request.BorrowLock(scope.Run, holding.Owner))).IsYes)
             return holding;
         await locks.ReleaseAsync(scope.Cluster, holding.Owner, token);
         return await locks.TakeAsync(scope.Cluster, owner, purpose, token);

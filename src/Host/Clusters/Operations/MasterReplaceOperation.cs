@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(MasterReplaceOperation))]
@@ -28,6 +29,13 @@ internal sealed class MasterReplaceOperation : Operation
     public override int Rank => 50;
 
     public override IReadOnlyList<OperationInput> Inputs => [Node];
+
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Needs = Parts.MasterList,
+        Keeps = Parts.MasterList | Parts.WorkerList,
+        RecoversMasters = true,
+    };
 
     public override Consent Consent => Consent.Losses;
 

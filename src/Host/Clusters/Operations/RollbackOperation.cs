@@ -39,6 +39,7 @@ internal sealed class RollbackOperation : Operation
         Needs = Parts.MasterList,
         Takes = Parts.Drains,
         Keeps = Parts.WorkerList,
+        RecoversMasters = true,
     };
 
     public override async Task CheckAsync(OperationScope scope)

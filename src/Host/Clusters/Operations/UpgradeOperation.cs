@@ -70,6 +70,8 @@ internal sealed class UpgradeOperation : Operation
             faults.AddRange(SoakRules.Check(known, record, version, soak));
         else if (scope.Input.Flag(Approval))
             faults.Add(new(Approval.Path, "Only a soak waits for an approval. Name its time too, as in `--soak 2d`."));
+        if (faults.Count == 0)
+            faults.AddRange(EmulationFlags.Against(known.ReadSpec().Spec, KubernetesVersion.Parse(version)));
         if (faults.Count > 0)
             throw new ConfigurationException(subject, faults);
         await scope.CheckPublishedAsync(known.ReadSpec().Spec, version, subject, Version.Path);

@@ -14,21 +14,22 @@ internal static class IncidentRemedy
     private const string Cancel = $"runs cancel {Run}";
     private const string Retry = $"runs retry {Run}";
 
-    private static readonly Remedy RepairUnit = Remedy.Work(Remedy.UnitFailed, "Repair the unit or static pod that does not run.");
     private static readonly Remedy MakeRoom = Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.");
     private static readonly Remedy RelaxBudget = Remedy.Work(Remedy.BudgetBlocks, "Add a replica, or relax the PodDisruptionBudget.");
     private static readonly Remedy RepairWebhook = Remedy.Work(Remedy.WebhookDown, "Repair or delete the webhook.");
     private static readonly Remedy Compact = Remedy.Run(Remedy.EtcdFull, $"compact {Name}", Retry);
     private static readonly Remedy CorrectSpec = Remedy.Run(Remedy.SpecIsWrong, Cancel, $"bootstrap {Name} --spec FILE");
     private static readonly Remedy RollBack = Remedy.Run(Remedy.VersionIsUnwanted, $"rollback {Name}");
-    private static readonly Remedy[] BringBack = [Remedy.StartMachine, Remedy.RestartMachine, RepairUnit];
+    private static readonly Remedy[] BringBack = [Remedy.StartMachine, Remedy.RestartMachine, Remedy.RepairUnit];
+
+    private static readonly Remedy ReplaceMaster = Remedy.Run(Remedy.MasterLost, $"master-replace {Name} MASTER", Retry);
 
     private static readonly Advice SilentNode = new(
-        "Start a stopped instance, and restart one that hangs. If it is lost, cancel this run and run "
-        + $"`masterplan master-replace {Name} MASTER` or `masterplan worker-remove {Name} --node WORKER`.",
-        Remedy.StartMachine, Remedy.RestartMachine,
-        Remedy.Run(Remedy.MasterLost, Cancel, $"master-replace {Name} MASTER"),
-        Remedy.Run(Remedy.WorkerLost, Cancel, $"worker-remove {Name} --node WORKER"));
+        "Start a stopped instance, and restart one that hangs. "
+        + $"Replace a lost master with `masterplan master-replace {Name} MASTER`. If no repair replaces a lost worker, "
+        + $"delete its instance, cancel this run and run `masterplan bootstrap {Name}`.",
+        Remedy.StartMachine, Remedy.RestartMachine, ReplaceMaster,
+        Remedy.DeleteMachine(Remedy.WorkerLost), Remedy.Run(Remedy.WorkerLost, Cancel, $"bootstrap {Name}"));
 
     private static readonly Advice Machines = new(
         "Check in Exoscale's portal that the instance runs, and that `operatorCidrs` allow this host. "
@@ -38,17 +39,16 @@ internal static class IncidentRemedy
     private static readonly Advice Services = new(
         "Repair the unit or static pod that the message names; `journalctl` and `crictl logs` on the node "
         + $"show more. To restore its files, cancel this run and run `masterplan bootstrap {Name}`.",
-        RepairUnit, Remedy.Run(Remedy.FilesDiffer, Cancel, $"bootstrap {Name}"));
+        Remedy.RepairUnit, Remedy.Run(Remedy.FilesDiffer, Cancel, $"bootstrap {Name}"));
 
     private static readonly Advice NodeOrService = new($"{SilentNode.Text} {Services.Text}", [.. SilentNode.Ways, .. Services.Ways]);
 
     private static readonly Advice Members = new(
         $"`masterplan status {Name}` shows the etcd members. Start a stopped master, and restart one that hangs. "
-        + $"For a lost one, cancel this run and run `masterplan master-replace {Name} MASTER`, or `masterplan restore {Name}` "
+        + $"For a lost one, run `masterplan master-replace {Name} MASTER`, or `masterplan restore {Name}` "
         + $"if most are lost. If etcd is full, run `masterplan compact {Name}`.",
-        Remedy.StartMachine, Remedy.RestartMachine, Compact,
-        Remedy.Run(Remedy.MasterLost, Cancel, $"master-replace {Name} MASTER"),
-        Remedy.Run(Remedy.MostMastersLost, Cancel, $"restore {Name}"));
+        Remedy.StartMachine, Remedy.RestartMachine, Compact, ReplaceMaster,
+        Remedy.Run(Remedy.MostMastersLost, $"restore {Name}"));
 
     private static readonly Advice Api = new(
         $"`masterplan status {Name}` shows whether an API server and etcd answer. "
@@ -67,7 +67,7 @@ internal static class IncidentRemedy
         "If a PodDisruptionBudget refuses, add a replica or relax the budget. "
         + "If a pod does not end, `kubectl describe pod` shows its finalizers and grace period. "
         + "If the node's kubelet or static pods do not start, repair what their errors name.",
-        RelaxBudget, RepairUnit);
+        RelaxBudget, Remedy.RepairUnit);
 
     private const string Downloads = "Check that the nodes and this host reach the registries, or the mirror of the spec. "
         + $"`masterplan artifacts list {Name}` shows what they must serve.";
@@ -147,7 +147,7 @@ internal static class IncidentRemedy
         [nameof(CopyBackups)] = Bucket,
         [nameof(RestoreEtcd)] = new(
             "Start the named master and its kubelet, or end the process that holds the named port.",
-            Remedy.StartMachine, RepairUnit),
+            Remedy.StartMachine, Remedy.RepairUnit),
         [nameof(StageEtcdRestore)] = new(
             "Start every master, and make room for the snapshot in /var/lib.",
             Remedy.StartMachine, MakeRoom),

@@ -133,6 +133,10 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                 foreach (var node in Nodes(Hangs))
                     await scene.Portal.TryAsync(api => api.Instances.RebootAsync(node.Id));
                 break;
+            case Remedy.WorkerLost or Remedy.MasterLost or Remedy.MostMastersLost:
+                foreach (var node in Nodes(node => Hangs(node) && scene.IsMaster(node) == (when != Remedy.WorkerLost)))
+                    await scene.Portal.TryAsync(api => api.Instances.DeleteAsync(node.Id));
+                break;
             case Remedy.UnitFailed:
                 foreach (var node in Nodes(HasFailedUnit))
                     await node.Machine.Units.Start("kubelet", CancellationToken.None);
