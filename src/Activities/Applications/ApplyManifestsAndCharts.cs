@@ -2,13 +2,16 @@ namespace Masterplan.Activities.Applications;
 
 [Activity("Masterplan", "Kubernetes", "Installs the spec's own manifests and Helm charts in their order, and removes those that left it.",
     DisplayName = "Apply manifests and charts")]
-public sealed class ApplyManifestsAndCharts : ClusterActivity
+public sealed class ApplyManifestsAndCharts : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         await ApplicationSync.AdvanceAsync(scope);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.Preview!.Unreached.ContainsKey(Preview.Api) ? Task.CompletedTask : AttemptAsync(scope);
 }
 
 /// <summary>A manifest or chart could not be applied.</summary>

@@ -20,6 +20,9 @@ public sealed record Approval
 
     public required string Plan { get; init; }
 
+    /// <summary>What the rest of the run would destroy or interrupt, by a dry run at the time of the question.</summary>
+    public IReadOnlyList<string> Consequences { get; init; } = [];
+
     /// <summary>The cluster's version and a digest of its spec, when the question was asked.</summary>
     public required string ClusterState { get; init; }
 

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Approvals;
 [Activity("Masterplan", "Approvals",
     "Asks the operators to approve a plan, and waits for the decision. Test its output Decision in the next step.",
     DisplayName = "Wait for approval")]
-public sealed class WaitForApproval : NamedClusterActivity
+public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
 {
     private const string IdProperty = "Approval";
     private static readonly TimeSpan Longest = TimeSpan.FromDays(365);
@@ -53,6 +53,14 @@ public sealed class WaitForApproval : NamedClusterActivity
         return Progress.NotYet($"{approval.Subject}: {Advice(approval)}", pause);
     }
 
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        ((ISucceedsInPreview)this).Succeed(scope.Context);
+        return scope.DescribeAsync($"The run waits for an approval: {scope.Context.Get(Subject)}.");
+    }
+
+    void ISucceedsInPreview.Succeed(ActivityExecutionContext context) => context.Set(Decision, Approval.Approved);
+
     private static string Advice(Approval approval) =>
         $"`masterplan approvals approve {approval.Id}` or `masterplan approvals reject {approval.Id}` decides, "
         + $"until {approval.ExpiresAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC.";
@@ -62,7 +70,8 @@ public sealed class WaitForApproval : NamedClusterActivity
         const string Announced = "Announced";
         if (context.GetProperty<string>(Announced) == approval.Id)
             return;
-        var message = $"{Advice(approval)} The web console has it under Approvals.\n{approval.Plan}".TrimEnd();
+        var message = $"{Advice(approval)} The web console has it under Approvals.\n{approval.Plan}".TrimEnd()
+            + string.Concat(approval.Consequences.Select(consequence => $"\n- {consequence}"));
         var notice = new Notice($"Approval needed: {approval.Subject}", message)
         {
             Id = Approval.BookmarkOf(approval.Id), Cluster = approval.Cluster, Run = approval.Run,
@@ -104,6 +113,7 @@ public sealed class WaitForApproval : NamedClusterActivity
             Instance = context.WorkflowExecutionContext.Id,
             Subject = context.Get(Subject) ?? "",
             Plan = context.Get(Plan) ?? "",
+            Consequences = await Consequences.OfRunAsync(context, ClusterOf(context), cancellationToken),
             ClusterState = await book.StateOfAsync(ClusterOf(context), cancellationToken),
             AskedAt = now,
             ExpiresAt = now + context.Get(Expires),

@@ -7,9 +7,11 @@ namespace Masterplan.Activities.Cloud;
     "Masterplan", "Cloud", "Attaches a node to the private networks of its cluster and pool, and detaches it from those that the pool "
         + "had before.",
     DisplayName = "Attach private networks")]
-public sealed class AttachPrivateNetworks : CloudNodeActivity
+public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
 {
     protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {

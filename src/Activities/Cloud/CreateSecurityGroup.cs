@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Creates the security group of the masters or of the workers.", DisplayName = "Create security group")]
-public sealed class CreateSecurityGroup : CloudActivity
+public sealed class CreateSecurityGroup : CloudActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Role", Description = "The role of the nodes in the group.", UIHint = InputUIHints.DropDown,
@@ -10,6 +10,8 @@ public sealed class CreateSecurityGroup : CloudActivity
 
     protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
         AdvanceAsync(scope, SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role)));
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedGroup group)
     {
@@ -22,13 +24,15 @@ public sealed class CreateSecurityGroup : CloudActivity
 
 [Activity("Masterplan", "Cloud", "Creates an anti-affinity group, which keeps up to eight nodes on different hypervisors.",
     DisplayName = "Create anti-affinity group")]
-public sealed class CreateAntiAffinityGroup : CloudActivity
+public sealed class CreateAntiAffinityGroup : CloudActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Group", Description = "The name of one of the plan's anti-affinity groups.")]
     public Input<string> Group { get; set; } = default!;
 
     protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope, scope.Context.Get(Group) ?? "");
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string name)
     {

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Creates the API key with which the cluster manages its volumes, "
     + "and a role that allows nothing else. Replaces a key that is too old or whose secret was lost.", DisplayName = "Create volume key")]
-public sealed class CreateVolumeKey : CloudActivity
+public sealed class CreateVolumeKey : CloudActivity, IPreviewed
 {
     internal static readonly TimeSpan UsualMaximumAge = TimeSpan.FromDays(330);
 
@@ -19,6 +19,8 @@ public sealed class CreateVolumeKey : CloudActivity
         scope.Context.Get(OnlyExisting) && scope.Secrets.FindVolumeKey(scope.Cluster) is null
             ? CloudStep.Settled
             : await AdvanceAsync(scope, scope.Context.Get(MaximumAge));
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, TimeSpan maximumAge)
     {

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.Instances;
 
@@ -5,7 +6,7 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them.",
     DisplayName = "Delete node's instance")]
-public sealed class DeleteInstance : CloudNodeActivity
+public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
@@ -18,19 +19,40 @@ public sealed class DeleteInstance : CloudNodeActivity
         return CloudStep.Settled;
     }
 
-    /// <summary>A drain has moved the volumes away by then.</summary>
-    internal static async Task PreviewAsync(ClusterScope scope, PlannedNode node)
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => PreviewAsync(scope, NodeOf(scope));
+
+    internal static async Task PreviewAsync(ClusterScope scope, string node)
     {
-        await DeleteAsync(scope, await CloudResources.InstanceAsync(scope, await scope.InstanceAsync(node.Name)));
-        await scope.ForgetAsync(ResourceKinds.Instance, node.Name);
-        scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
+        if (scope.IsAssumed(node))
+            await scope.ListAsync(new Change(ChangeKind.Api, Deleting(node)));
+        else if (await CloudResources.InstancesAsync(scope, node) is [var instance, ..])
+            await PreviewAsync(scope, instance);
+
+        await scope.ForgetAsync(ResourceKinds.Instance, node);
+        scope.Secrets.DeleteCertificates(scope.Cluster, node);
+    }
+
+    /// <summary>A drain has moved the volumes away by then.</summary>
+    internal static async Task PreviewAsync(ClusterScope scope, Instance instance)
+    {
+        var preview = scope.Preview!;
+        if (preview.Deleted.Any(machine => machine.ResourceId == $"{instance.Id}"))
+            return;
+
+        if (!DrainPreview.Of(scope).Drains(instance.Name))
+            await DetachVolumesAsync(scope, instance);
+        await DeleteAsync(scope, instance);
+        var entry = await scope.FindInstanceAsync(instance.Name);
+        preview.Deleted.Enqueue(entry ?? new(ResourceKinds.Instance, instance.Name, $"{instance.Id}", instance.PublicIp, ""));
     }
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, Instance instance) =>
         await DetachVolumesAsync(scope, instance) ?? await DeleteAsync(scope, instance);
 
     private static Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
-        scope, $"Deleting instance '{instance.Name}'", () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+        scope, Deleting(instance.Name), () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+
+    private static string Deleting(string name) => $"Deleting instance '{name}'";
 
     /// <summary>Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.</summary>
     private static async Task<CloudStep?> DetachVolumesAsync(ClusterScope scope, Instance instance)

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Deletes the cluster's resources of one kind. Keeps resources that another cluster uses too.",
     DisplayName = "Delete cloud resources")]
-public sealed class DeleteResources : CloudActivity
+public sealed class DeleteResources : CloudActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Kind", Description = "The kind of resource.", UIHint = InputUIHints.DropDown,
@@ -19,6 +19,8 @@ public sealed class DeleteResources : CloudActivity
 
     protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
         AdvanceAsync(scope, scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string kind, bool onlyUnplanned)
     {
@@ -36,8 +38,12 @@ public sealed class DeleteResources : CloudActivity
             if (await scope.Ledger.IsSharedAsync(scope.Cluster, resource.Id, scope.CancellationToken))
                 continue;
             if (kind == ResourceKinds.Instance)
-                return await scope.Cloud.Instances.FindAsync(Guid.Parse(resource.Id), scope.CancellationToken) is { IsLeaving: false } found
-                    ? await DeleteInstance.AdvanceAsync(scope, found) : CloudStep.Waiting($"Instance '{resource.Name}' is being deleted");
+            {
+                if (await DeleteInstanceAsync(scope, resource) is { IsSettled: false } leaving)
+                    return leaving;
+                continue;
+            }
+
             try
             {
                 var what = $"Deleting {kind} '{resource.Name}'";
@@ -55,6 +61,17 @@ public sealed class DeleteResources : CloudActivity
             scope.Secrets.DeleteVolumeKey(scope.Cluster);
         foreach (var entry in entries.Where(entry => !planned.Contains(entry.Name)))
             await scope.ForgetAsync(kind, entry.Name);
+        return CloudStep.Settled;
+    }
+
+    private static async Task<CloudStep> DeleteInstanceAsync(ClusterScope scope, CloudResources.Found resource)
+    {
+        if (await scope.Cloud.Instances.FindAsync(Guid.Parse(resource.Id), scope.CancellationToken) is not { IsLeaving: false } found)
+            return CloudStep.Waiting($"Instance '{resource.Name}' is being deleted");
+        if (scope.Preview is null)
+            return await DeleteInstance.AdvanceAsync(scope, found);
+
+        await DeleteInstance.PreviewAsync(scope, found);
         return CloudStep.Settled;
     }
 

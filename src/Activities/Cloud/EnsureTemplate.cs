@@ -5,9 +5,11 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Registers the operating system's image as a custom template, unless the zone has it.",
     DisplayName = "Ensure OS template")]
-public sealed class EnsureTemplate : CloudActivity
+public sealed class EnsureTemplate : CloudActivity, IPreviewed
 {
     protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Finds the masters for which a changed spec asks for another type or disk. "
     + "Warns of masters that somebody changed in the portal.", DisplayName = "Find changed masters")]
-public sealed class FindChangedMasters : ClusterActivity
+public sealed class FindChangedMasters : ClusterActivity, IPreviewed
 {
     [Output(DisplayName = "Changed", Description = "The masters' names.")]
     public Output<ICollection<string>> Changed { get; set; } = default!;
@@ -12,4 +12,6 @@ public sealed class FindChangedMasters : ClusterActivity
         scope.Context.Set(Changed, (await ChangedMachines.FindAsync(scope, scope.Plan.Masters)).Select(node => node.Name).ToList());
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

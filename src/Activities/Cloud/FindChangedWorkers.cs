@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Finds the workers for which a changed spec asks for another type, disk or public address. "
     + "Warns of workers that somebody changed in the portal.", DisplayName = "Find changed workers")]
-public sealed class FindChangedWorkers : ClusterActivity
+public sealed class FindChangedWorkers : ClusterActivity, IPreviewed
 {
     [Output(DisplayName = "Changed", Description = "The workers' names.")]
     public Output<ICollection<string>> Changed { get; set; } = default!;
@@ -12,6 +12,8 @@ public sealed class FindChangedWorkers : ClusterActivity
         scope.Context.Set(Changed, (await ChangedMachines.FindAsync(scope, scope.Plan.Workers)).Select(node => node.Name).ToList());
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }
 
 public static class ChangedWorkers

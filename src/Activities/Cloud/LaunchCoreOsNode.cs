@@ -9,12 +9,24 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Launches the instance of a node with Flatcar and waits until it runs. Adopts an existing one.",
     DisplayName = "Launch node")]
-public sealed class LaunchCoreOsNode : CloudNodeActivity
+public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
 {
     /// <summary>The id of a type never changes, so the launches of a plan share one list.</summary>
     private static readonly ConditionalWeakTable<ClusterPlan, IReadOnlyList<InstanceType>> Types = [];
 
     protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var node = scope.Plan.Node(NodeOf(scope));
+        if (scope.IsAssumed(node.Name))
+            return;
+
+        // The cloud still lists a machine that the preview has deleted.
+        await (scope.Preview!.IsGone(ResourceKinds.Instance, node.Name) ? CreateAsync(scope, node, old: null) : AdvanceAsync(scope, node));
+        if (scope.IsAssumed(node.Name))
+            await PreviewFirstStartAsync(scope, node);
+    }
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
@@ -71,7 +83,7 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
             () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
     }
 
-    internal static async Task<CloudStep> CreateAsync(ClusterScope scope, PlannedNode node, LedgerEntry? old)
+    private static async Task<CloudStep> CreateAsync(ClusterScope scope, PlannedNode node, LedgerEntry? old)
     {
         // A new machine has a new host key and no configuration.
         await scope.ForgetMachineAsync(node);
@@ -84,9 +96,10 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity
     }
 
     /// <summary>A machine without a public address is created stopped, and started once it is in the private network.</summary>
-    internal static async Task PreviewFirstStartAsync(ClusterScope scope, PlannedNode node)
+    private static async Task PreviewFirstStartAsync(ClusterScope scope, PlannedNode node)
     {
         scope.Preview!.Closed.TryRemove(node.Name, out _);
+        scope.Preview.Part<AssumedFiles>().Of(node.Name).Clear();
         if (scope.Plan.Spec.Network.Private.Length == 0)
             return;
         var entry = await scope.InstanceAsync(node.Name);

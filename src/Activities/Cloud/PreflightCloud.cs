@@ -161,7 +161,7 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
 [Activity("Masterplan", "Cloud",
     "Checks whether the plan can be built on the cloud: credentials, zone, instance types, quotas. Creates nothing.",
     DisplayName = "Check cloud")]
-public sealed class PreflightCloud : ClusterActivity
+public sealed class PreflightCloud : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Start empty", DefaultValue = false,
         Description = "Whether a cluster that has lost all masters starts without its objects. Its backups are kept.")]
@@ -175,7 +175,14 @@ public sealed class PreflightCloud : ClusterActivity
         return Progress.Done;
     }
 
-    internal static async Task ReportUnknownAsync(ClusterScope scope)
+    /// <summary>The checks before a start include those of the plan.</summary>
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        await CheckMastersAsync(scope, scope.Context.Get(StartEmpty));
+        await ReportUnknownAsync(scope);
+    }
+
+    private static async Task ReportUnknownAsync(ClusterScope scope)
     {
         var held = await scope.HeldAsync();
         // This run adopts the machines of the plan.

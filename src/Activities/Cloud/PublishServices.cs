@@ -7,9 +7,11 @@ namespace Masterplan.Activities.Cloud;
 [Activity("Masterplan", "Cloud",
     "Gives each Service of type LoadBalancer a managed elastic IP that leads to the workers. Releases those of deleted Services.",
     DisplayName = "Publish services")]
-public sealed class PublishServices : CloudActivity
+public sealed class PublishServices : CloudActivity, IPreviewed
 {
     protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Adds the rules that a security group lacks and removes those that the plan does not have.",
     DisplayName = "Reconcile security rules")]
-public sealed class ReconcileSecurityRules : CloudActivity
+public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Role", Description = "The role of the nodes in the group.", UIHint = InputUIHints.DropDown,
@@ -13,6 +13,8 @@ public sealed class ReconcileSecurityRules : CloudActivity
 
     protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
         AdvanceAsync(scope, SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role)));
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedGroup planned)
     {

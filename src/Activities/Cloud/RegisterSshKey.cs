@@ -1,9 +1,11 @@
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Registers the cluster's public SSH key with the cloud.", DisplayName = "Register SSH key")]
-public sealed class RegisterSshKey : CloudActivity
+public sealed class RegisterSshKey : CloudActivity, IPreviewed
 {
     protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {

@@ -3,9 +3,11 @@ using Masterplan.Exoscale.ElasticIps;
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Reserves the elastic IP at which people reach the API servers.", DisplayName = "Reserve elastic IP")]
-public sealed class ReserveElasticIp : CloudActivity
+public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 {
     protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
@@ -42,9 +44,11 @@ public sealed class ReserveElasticIp : CloudActivity
 }
 
 [Activity("Masterplan", "Cloud", "Attaches the elastic IP to a master.", DisplayName = "Attach elastic IP")]
-public sealed class AttachElasticIp : CloudNodeActivity
+public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
 {
     protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Cloud;
 /// backup.</summary>
 [Activity("Masterplan", "Cloud", "Detaches volumes that have moved since a backup, so that they can follow their restored pods.",
     DisplayName = "Return moved volumes")]
-public sealed class ReturnVolumes : CloudActivity
+public sealed class ReturnVolumes : CloudActivity, IPreviewed
 {
     private const string Attachments = "/apis/storage.k8s.io/v1/volumeattachments";
     private const string Plugins = "/var/lib/kubelet/plugins/kubernetes.io/csi";
@@ -41,6 +41,9 @@ public sealed class ReturnVolumes : CloudActivity
 
         return moved.Count == 0 ? waiting : await ClusterVolumes.DetachAsync(scope, moved);
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeAsync("Volumes return to the nodes that they had at the time of the backup.");
 
     /// <summary>Asks the node, because the Node object's list of volumes in use may still be that of the backup.</summary>
     private static async Task<bool> IsUsedAsync(ClusterScope scope, string holder, Volume volume, IEnumerable<string> names)

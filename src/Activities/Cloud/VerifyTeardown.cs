@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Checks that neither the ledger nor the cloud "
     + "lists anything of the cluster, then deletes its records and secrets. Lists the volumes that stay.", DisplayName = "Verify teardown")]
-public sealed class VerifyTeardown : ClusterActivity
+public sealed class VerifyTeardown : ClusterActivity, IUnplanned
 {
     [Input(DisplayName = "Without volumes", Description = "Whether volumes and snapshots must be gone too.", DefaultValue = false)]
     public Input<bool> WithoutVolumes { get; set; } = new(false);

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the programs of a Kubernetes version read the cluster's own flags, feature gates and kubelet "
     + "settings. Adds their refusals to the dress rehearsal.", DisplayName = "Check new programs")]
-public sealed class CheckNewPrograms : DrillActivity
+public sealed class CheckNewPrograms : DrillActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The new Kubernetes version, as v1.37.1.")]
@@ -26,4 +26,7 @@ public sealed class CheckNewPrograms : DrillActivity
             Unchecked = [.. report.Unchecked, .. review.Warnings],
         };
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeAsync("The new programs read the cluster's settings.");
 }

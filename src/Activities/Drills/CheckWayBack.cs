@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the current and an older API server read a fresh snapshot. Fails, naming the objects and "
     + "fields, if the older one would lose any. The cluster is not changed.", DisplayName = "Check way back")]
-public sealed class CheckWayBack : ClusterActivity
+public sealed class CheckWayBack : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The older Kubernetes version, as v1.36.5.")]
@@ -20,4 +20,7 @@ public sealed class CheckWayBack : ClusterActivity
         scope.Context.JournalData["Objects"] = pair.Other.Readable;
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeAsync("The older API server reads a copy of the data. If anything would be lost, the run stops.");
 }

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the current and a new API server read a fresh snapshot, and create its objects in a dry run. "
     + "Adds the differences to the dress rehearsal. The cluster is not changed.", DisplayName = "Compare API servers")]
-public sealed class CompareApiServers : DrillActivity
+public sealed class CompareApiServers : DrillActivity, IPreviewed
 {
     private const string NothingRan = "Controllers, kubelets, pods, webhooks and aggregated APIs, because none runs in the copy.";
 
@@ -27,4 +27,7 @@ public sealed class CompareApiServers : DrillActivity
             Unchecked = [.. report.Unchecked, .. DrillReport.Shorten(pair.Unchecked()), NothingRan],
         };
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeAsync("A new API server reads a copy of the data.");
 }

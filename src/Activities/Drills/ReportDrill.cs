@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Notifies the channels if a cluster's last drill has failed, and when one passes again.",
     DisplayName = "Report drill")]
-public sealed class ReportDrill : ClusterActivity
+public sealed class ReportDrill : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

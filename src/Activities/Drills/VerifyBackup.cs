@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Restores a backup into a throw-away etcd and API server on a master, and reads every object. "
     + "Takes the bucket's copy if there is one. The cluster is not changed.", DisplayName = "Verify backup")]
-public sealed class VerifyBackup : DrillActivity
+public sealed class VerifyBackup : DrillActivity, IPreviewed
 {
     [Input(DisplayName = "Backup", Description = "The backup's id; empty takes the newest.")]
     public Input<string> Backup { get; set; } = new("");
@@ -38,6 +38,9 @@ public sealed class VerifyBackup : DrillActivity
         var seconds = Math.Round(scope.Clock.GetElapsedTime(began).TotalSeconds, 1);
         return report with { Backup = backup.Id, Bucket = source.Bucket?.ToString(), Seconds = seconds };
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeAsync("A backup is restored into a throw-away etcd on a master, and read.");
 
     private static async Task<Reading> ReadAsync(ClusterScope scope, EtcdBackup backup, BackupSource source)
     {

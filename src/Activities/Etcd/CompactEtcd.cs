@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd;
 // An API server compacts with a write, which a full etcd refuses. This step needs neither an API server nor a snapshot.
 [Activity("Masterplan", "etcd", "Drops the history of an etcd cluster, returns the space one member at a time with the leader last, "
     + "and lets a full cluster accept changes again.", DisplayName = "Compact etcd")]
-public sealed class CompactEtcd : ClusterActivity
+public sealed class CompactEtcd : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "etcd cluster", Description = "infra (flanneld and the reboot lock) or kubernetes (the API servers).",
@@ -28,6 +28,12 @@ public sealed class CompactEtcd : ClusterActivity
             await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, CancellationToken.None);
         }
     }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        await scope.ListAsync(Compaction.ChangeOf(Nodes.Files.EtcdCluster.Parse(scope.Context.Get(EtcdCluster) ?? "")));
+        await scope.DescribeAsync(DefragmentEtcd.Effect);
+    }
 }
 
 internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters)
@@ -49,6 +55,8 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
             return health.Summary;
         return hasLock || health.IsNearlyFull ? null : "another run holds the disruption lock";
     }
+
+    public static Change ChangeOf(EtcdCluster cluster) => new(ChangeKind.Api, $"Compacting {cluster.Id}-etcd");
 
     public static IReadOnlyList<string> Order(EtcdObservation seen, string? leader) =>
     [
@@ -91,7 +99,7 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
     {
         var answering = seen.Members.Where(member => member is { Status: not null, IsLearner: false }).ToList();
         var revision = answering.Min(member => member.Status!.Revision);
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Compacting {cluster.Id}-etcd")],
+        await scope.ChangeAsync([ChangeOf(cluster)],
             () => At(answering[0].Name).CompactAsync(revision, scope.CancellationToken), isMade => isMade);
         foreach (var member in answering.Skip(1))
             await At(member.Name).CompactAsync(revision, scope.CancellationToken);

@@ -2,8 +2,10 @@ namespace Masterplan.Activities.Etcd;
 
 [Activity("Masterplan", "etcd", "Returns unused space of both etcd clusters to the "
     + "disk, one member at a time and the leader last. Skipped while another run changes the cluster.", DisplayName = "Defragment etcd")]
-public sealed class DefragmentEtcd : ClusterActivity
+public sealed class DefragmentEtcd : ClusterActivity, IPreviewed
 {
+    internal const string Effect = "Members of etcd that have much unused space are defragmented.";
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         if ((await scope.DisruptionLock.TakeAsync(scope.Cluster, scope.Run, "defragmentation", scope.CancellationToken)).Owner != scope.Run)
@@ -19,6 +21,8 @@ public sealed class DefragmentEtcd : ClusterActivity
             await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, CancellationToken.None);
         }
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.DescribeAsync(Effect);
 
     private static async Task DefragmentAsync(ClusterScope scope, EtcdCluster cluster)
     {

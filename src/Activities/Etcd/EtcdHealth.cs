@@ -123,7 +123,7 @@ public sealed record EtcdObservation(IReadOnlyList<EtcdMember> Members, bool Lin
 [Activity("Masterplan", "etcd",
     "Waits until an etcd cluster has a quorum, or until all of its members are healthy. Only then may a member be removed.",
     DisplayName = "Wait for etcd quorum")]
-public sealed class WaitForEtcdQuorum : ClusterActivity
+public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "etcd cluster", Description = "infra (flanneld and the reboot lock) or kubernetes (the API servers).",
@@ -147,4 +147,6 @@ public sealed class WaitForEtcdQuorum : ClusterActivity
             ? Progress.Done
             : Progress.NotYet($"{cluster.Id}-etcd: {health.Summary}");
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.GateAsync(AttemptAsync);
 }

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Adds a master to etcd clusters that run already, without a vote at first. Does nothing for original members.",
     DisplayName = "Join etcd")]
-public sealed class JoinEtcd : NodeActivity
+public sealed class JoinEtcd : NodeActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -35,11 +35,18 @@ public sealed class JoinEtcd : NodeActivity
     }
 
     /// <summary>The successor of a member takes its place, whatever the other masters are doing at the time.</summary>
-    internal static async Task PreviewAsync(ClusterScope scope, string name)
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
+        var name = NodeOf(scope);
         var (row, members) = (await scope.NodeAsync(name), await InServiceAsync(scope, name));
-        if (members.Count == 0 || !Joins(row, members))
+        if (members.Count == 0 || row.ConfiguredAt is not null || !Joins(row, members))
             return;
+        if (scope.Preview!.FindDeleted(name)?.NodeAddress(scope.Plan) is { } address)
+        {
+            await PreviewSuccessionAsync(scope, name, address);
+            return;
+        }
+
         var masters = (await scope.PresentMastersAsync()).Where(master => members.ContainsKey(master.Key)).ToList();
         await using var node = await scope.OpenAsync(masters.Count > 0 ? masters[0].Key : members.Keys.First());
         foreach (var cluster in EtcdCluster.All.Where(cluster => !row.ReadEtcdJoins().ContainsKey(cluster.Id)))
@@ -50,10 +57,9 @@ public sealed class JoinEtcd : NodeActivity
         }
     }
 
-    /// <summary>For a master in service that is about to be replaced.</summary>
-    internal static async Task PreviewSuccessionAsync(ClusterScope scope, string name)
+    /// <summary>The other masters may be new machines by then, which cannot be asked.</summary>
+    private static async Task PreviewSuccessionAsync(ClusterScope scope, string name, string address)
     {
-        var address = await scope.AddressAsync(name);
         var changes = EtcdCluster.All.SelectMany(cluster => new[]
         {
             Removal(new(name, IsLearner: false, Status: null, PeerUrl: cluster.PeerUrl(address)), cluster), Addition(name, cluster),

@@ -84,11 +84,14 @@ public sealed record RebootSemaphore
 
 [Activity("Masterplan", "etcd", "Takes locksmith's reboot semaphore in infra-etcd for a node; waits while another machine holds it.",
     DisplayName = "Take reboot lock")]
-public sealed class TakeRebootLock : NodeActivity
+public sealed class TakeRebootLock : NodeActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         var machineId = await MachineIdAsync(scope, name);
+        if (await scope.NodeAsync(name) is { RebootBegan: not null, MachineId: { } replaced } && replaced != machineId)
+            await scope.Service<RebootLock>().ReleaseAsync(scope.Cluster, replaced, scope.CancellationToken);
+
         await scope.Registry.RememberAsync(scope.Cluster, name, row =>
             (row.MachineId, row.RebootRun, row.RebootBegan) = (machineId, scope.Run, scope.Clock.GetUtcNow()), scope.CancellationToken);
         var taking = new Change(ChangeKind.Api, $"infra-etcd: reboot lock taken for '{name}'");
@@ -118,7 +121,7 @@ public sealed class TakeRebootLock : NodeActivity
 
 [Activity("Masterplan", "etcd", "Releases locksmith's reboot semaphore for a node, and records how long the node took.",
     DisplayName = "Release reboot lock")]
-public sealed class GiveRebootLockBack : NodeActivity
+public sealed class GiveRebootLockBack : NodeActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

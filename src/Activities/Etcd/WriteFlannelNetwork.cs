@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Writes the pod network into infra-etcd, where every flanneld reads it. Nodes may change only their subnets there.",
     DisplayName = "Write pod network")]
-public sealed class WriteFlannelNetwork : ClusterActivity
+public sealed class WriteFlannelNetwork : ClusterActivity, IPreviewed
 {
     public const string Key = "/coreos.com/network/config";
 
@@ -15,6 +15,8 @@ public sealed class WriteFlannelNetwork : ClusterActivity
         await WriteAsync(scope);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task WriteAsync(ClusterScope scope)
     {

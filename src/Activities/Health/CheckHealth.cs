@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Health;
 [Activity("Masterplan", "Health",
     "Checks nodes, etcd, workloads and the spec's own checks, and compares them with a baseline. Missing data is a failure.",
     DisplayName = "Check health")]
-public sealed class CheckHealth : ClusterActivity
+public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
 {
     private const string WatchProperty = "Watch";
 
@@ -57,6 +57,19 @@ public sealed class CheckHealth : ClusterActivity
         await jobs.DeleteAsync();
         await RecordedFindings.NoteJobsAsync(scope, ofJobs);
         return await JudgeAsync(scope, watch, report, report.WorseThan(baseline));
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        ((ISucceedsInPreview)this).Succeed(scope.Context);
+        return scope.DescribeAsync("The cluster's health is checked.");
+    }
+
+    void ISucceedsInPreview.Succeed(ActivityExecutionContext context)
+    {
+        context.Set(Health, "");
+        context.Set(IsWorse, false);
+        context.Set(Problems, "");
     }
 
     private static async Task<KubernetesApi?> FindApiServerAsync(ClusterScope scope)

@@ -2,18 +2,20 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Deletes the Node object of a node whose instance is gone. A running kubelet would register again.",
     DisplayName = "Delete Node object")]
-public sealed class DeleteNodeObject : NodeActivity
+public sealed class DeleteNodeObject : NodeActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         await scope.DeleteNodeObjectAsync(await scope.AnyApiServerAsync(), name);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }
 
 [Activity("Masterplan", "Kubernetes", "Deletes Node objects that the plan no longer has, such as those of workers removed since a backup.",
     DisplayName = "Delete stray Node objects")]
-public sealed class DeleteStrayNodeObjects : ClusterActivity
+public sealed class DeleteStrayNodeObjects : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -27,6 +29,8 @@ public sealed class DeleteStrayNodeObjects : ClusterActivity
 
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private static bool IsOurs(string cluster, string name) =>
         Enum.GetValues<NodeRole>().Select(role => $"{cluster}-{ClusterPlan.Word(role)}-")

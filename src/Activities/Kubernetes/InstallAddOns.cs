@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Applies the add-ons that the spec asks for, and removes those that it switches off.",
     DisplayName = "Install add-ons")]
-public sealed class InstallAddOns : ClusterActivity
+public sealed class InstallAddOns : ClusterActivity, IPreviewed
 {
     private const string BeforeWorkers = "before-workers";
     private const string AfterWorkers = "after-workers";
@@ -46,6 +46,8 @@ public sealed class InstallAddOns : ClusterActivity
             ExceptionDispatchInfo.Throw(faults[0]);
         return progress;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private IEnumerable<AddOn> Chosen(ClusterScope scope) => scope.Context.Get(AddOns) switch
     {

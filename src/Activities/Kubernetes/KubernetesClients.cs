@@ -84,14 +84,20 @@ public static class ClusterScopeExtensions
     {
         if (await scope.StartsEmptyAsync())
             return EmptyApiServer.Api;
-        // A master that a preview has replaced still answers.
+        if (scope.Preview?.Unreached.ContainsKey(Preview.Api) == true)
+            return null;
+        // A master that a preview has deleted still answers.
         var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
-        var existing = held.Where(entry => !scope.IsAssumed(entry.Name) || scope.Preview!.Replaced.Contains(entry.Name)).ToList();
-        return await scope.Service<IKubernetesClients>().FindReadyAsync(scope.Plan, existing, scope.CancellationToken);
+        var existing = held.Where(entry => !scope.IsAssumed(entry.Name) || scope.Preview!.FindDeleted(entry.Name) is not null).ToList();
+        var api = await scope.Service<IKubernetesClients>().FindReadyAsync(scope.Plan, existing, scope.CancellationToken);
+        if (api is null)
+            scope.Preview?.Unreached.TryAdd(Preview.Api, NoneIsReady(scope));
+        return api;
     }
 
     public static async Task<KubernetesApi> AnyApiServerAsync(this ClusterScope scope) =>
-        await scope.FindApiServerAsync()
-        ?? throw new KubernetesException($"None of the {scope.Plan.Masters.Count} API servers of cluster '{scope.Cluster}' is ready.",
-            isTransient: true);
+        await scope.FindApiServerAsync() ?? throw new KubernetesException(NoneIsReady(scope), isTransient: true);
+
+    private static string NoneIsReady(ClusterScope scope) =>
+        $"None of the {scope.Plan.Masters.Count} API servers of cluster '{scope.Cluster}' is ready.";
 }

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Kubernetes;
 [Activity("Masterplan", "Kubernetes",
     "Gives nodes the labels and taints of their role and pool, and removes old ones. Links each Node object to its instance.",
     DisplayName = "Label nodes")]
-public sealed class LabelNodes : ClusterActivity
+public sealed class LabelNodes : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -16,12 +16,13 @@ public sealed class LabelNodes : ClusterActivity
     }
 
     /// <summary>Nodes that register during the run have no labels yet.</summary>
-    internal static async Task PreviewAsync(ClusterScope scope)
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
         var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
         await InstanceLinks.PreviewAsync(scope, api, nodes);
-        foreach (var name in scope.Plan.AllNodes.Select(node => node.Name).Where(name => !nodes.ContainsKey(name)).ToList())
+        var planned = scope.Plan.AllNodes.Select(node => node.Name).Union(scope.Preview!.AllNodes.Where(scope.IsAssumed));
+        foreach (var name in planned.Where(name => !nodes.ContainsKey(name)).ToList())
         {
             await WaitForNodesReady.RegisterAgainAsync(scope, name);
             nodes[name] = new() { Metadata = new() { Name = name } };
@@ -30,7 +31,7 @@ public sealed class LabelNodes : ClusterActivity
         await LabelAsync(scope, api, nodes);
     }
 
-    internal static Change Labelling(string node) => new(ChangeKind.Api, $"Labelling node '{node}'");
+    private static Change Labelling(string node) => new(ChangeKind.Api, $"Labelling node '{node}'");
 
     private static Task LabelAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
     {

@@ -7,7 +7,7 @@ internal static class LastApiServer
     public static async Task<Progress?> ObstacleAsync(ClusterScope scope, string node)
     {
         var masters = scope.Plan.Masters;
-        if (masters.Count == 1 || masters.All(master => master.Name != node))
+        if (scope.Preview is not null || masters.Count == 1 || masters.All(master => master.Name != node))
             return null;
         var clients = scope.Context.GetRequiredService<IKubernetesClients>();
         var addresses = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).AddressesOf(masters);

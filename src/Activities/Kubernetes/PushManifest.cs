@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Applies an add-on's objects to the API server, or "
     + "changes static pods on a node. A new pod starts only when the old one and its ports are gone.", DisplayName = "Push manifest")]
-public sealed class PushManifest : ClusterActivity
+public sealed class PushManifest : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Manifest", Description = "The name of an add-on "
@@ -25,6 +25,8 @@ public sealed class PushManifest : ClusterActivity
             return ToNodeAsync(scope, manifest, node);
         return AddOnInstaller.AdvanceAsync(scope, AddOn.Named(manifest));
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private async Task<Progress> ToNodeAsync(ClusterScope scope, string manifest, string name)
     {

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Writes every Secret again unchanged, so that the API server encrypts it with the current key.",
     DisplayName = "Rewrite Secrets")]
-public sealed class RewriteSecrets : ClusterActivity
+public sealed class RewriteSecrets : ClusterActivity, IPreviewed
 {
     private const int PageSize = 500;
 
@@ -26,6 +26,8 @@ public sealed class RewriteSecrets : ClusterActivity
         while (next.Length > 0);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     /// <summary>The API server stores an unchanged object again only if an older key encrypted it.</summary>
     private static async ValueTask RewriteAsync(KubernetesApi api, string path, CancellationToken cancellationToken)

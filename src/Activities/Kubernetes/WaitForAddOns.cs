@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Waits until every Deployment of the add-ons has its replicas available.",
     DisplayName = "Wait for add-ons")]
-public sealed class WaitForAddOns : ClusterActivity
+public sealed class WaitForAddOns : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

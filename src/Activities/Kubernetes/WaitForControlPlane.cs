@@ -4,12 +4,14 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Waits until every member of both etcd clusters is healthy, and every API server is ready.",
     DisplayName = "Wait for control plane")]
-public sealed class WaitForControlPlane : ClusterActivity
+public sealed class WaitForControlPlane : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope) =>
         await ObstacleAsync(scope) is { } obstacle ? Progress.NotYet(obstacle) : Progress.Done;
 
-    internal static async Task<string?> ObstacleAsync(ClusterScope scope)
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.GateAsync(AttemptAsync);
+
+    private static async Task<string?> ObstacleAsync(ClusterScope scope)
     {
         var faults = (await EtcdObserver.FaultsAsync(scope)).ToList();
         foreach (var master in scope.Plan.Masters)

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Waits until the named nodes, or all nodes of the plan, are Ready.",
     DisplayName = "Wait for nodes ready")]
-public sealed class WaitForNodesReady : ClusterActivity
+public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
 {
     [Input(DisplayName = "Nodes", Description = "The nodes' names; empty waits for all that the plan has.")]
     public Input<List<string>> Nodes { get; set; } = new(new List<string>());
@@ -43,7 +43,7 @@ public sealed class WaitForNodesReady : ClusterActivity
 
 [Activity("Masterplan", "Kubernetes", "Waits until the API server of one master, or of every master, is ready.",
     DisplayName = "Wait for API server")]
-public sealed class WaitForApiServer : ClusterActivity
+public sealed class WaitForApiServer : ClusterActivity, IUnplanned
 {
     [Input(DisplayName = "Node", Description = "The master; empty waits for all of them.")]
     public Input<string> Node { get; set; } = new("");

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Lifecycle;
 [Activity("Masterplan", "Certificates",
     "Lists the nodes that can get new certificates now. Skips and reports nodes that are away, or that another run is changing.",
     DisplayName = "Choose nodes to renew")]
-public sealed class ChooseNodesToRenew : ClusterActivity
+public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
 {
     [Output(DisplayName = "Masters", Description = "The masters' names; none if one of them was skipped.")]
     public Output<ICollection<string>> Masters { get; set; } = default!;
@@ -33,6 +33,12 @@ public sealed class ChooseNodesToRenew : ClusterActivity
         scope.Context.Set(Masters, hasAllMasters ? chosen[NodeRole.Master].ToList() : []);
         scope.Context.Set(Workers, chosen[NodeRole.Worker].ToList());
         return Progress.Done;
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        if (await AttemptAsync(scope) is { IsDone: false } waiting)
+            scope.Preview!.Obstacles.Enqueue(waiting.Waiting);
     }
 
     /// <summary>Runs by node. A reboot changes no files, whereas a renewal would take a half-upgraded node back.</summary>

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Nodes", "Brings a node's files, units and static pods in line with the plan, and restarts only what changed.",
     DisplayName = "Configure node")]
-public sealed class ConfigureNode : NodeActivity
+public sealed class ConfigureNode : NodeActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -26,8 +26,9 @@ public sealed class ConfigureNode : NodeActivity
     }
 
     /// <summary>The changes of a run, without its waits.</summary>
-    internal static async Task PreviewAsync(ClusterScope scope, string name)
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
+        var name = NodeOf(scope);
         await using var node = await scope.OpenAsync(name);
         var (desired, changes) = await CompareAsync(scope, node);
         var memory = await scope.NodeAsync(name);
@@ -36,14 +37,10 @@ public sealed class ConfigureNode : NodeActivity
             await StaticPodChange.ReplaceAsync(scope, node, desired.StaticPods);
         else
             await WriteAsync(scope, node, memory, changes.StaticPods);
-    }
 
-    /// <summary>Later steps of the preview find the node's new machine in service.</summary>
-    internal static async Task PreviewSuccessorAsync(ClusterScope scope, string name)
-    {
-        await PreviewAsync(scope, name);
-        await RememberAsync(scope, name);
-        scope.Preview!.Part<AssumedFiles>().OfNode[name] = [.. (await scope.ConfigurationAsync(name)).AllFiles];
+        // The API of a new cluster stays empty for the rest of the preview.
+        if (!await scope.StartsEmptyAsync())
+            await RememberAsync(scope, name);
     }
 
     private static async Task<(NodeConfiguration Desired, NodeChanges Changes)> CompareAsync(ClusterScope scope, INode node)

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters", "Lists the workers that other runs have added meanwhile. Waits while a run is still adding some.",
     DisplayName = "Find added workers")]
-public sealed class FindAddedWorkers : ClusterActivity
+public sealed class FindAddedWorkers : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Known", Description = "The names of the workers that the cluster had when this run began.")]
     public Input<List<string>> Known { get; set; } = new(new List<string>());
@@ -18,6 +18,12 @@ public sealed class FindAddedWorkers : ClusterActivity
         var known = (scope.Context.Get(Known) ?? []).Except(await ReplacedAsync(scope));
         scope.Context.Set(Added, workers.Except(known).ToList());
         return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        scope.Context.Set(Added, []);
+        return Task.CompletedTask;
     }
 
     /// <summary>During a rollback, new machines get the right version by themselves.</summary>

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Lifecycle;
 [Activity("Masterplan", "Certificates",
     "Issues the certificates of a node, or those of the administrators. Keeps certificates that are valid and correct.",
     DisplayName = "Issue certificates")]
-public sealed class IssueCertificate : ClusterActivity
+public sealed class IssueCertificate : ClusterActivity, IPreviewed
 {
     public static readonly TimeSpan UsualRenewBefore = TimeSpan.FromDays(30);
 
@@ -20,7 +20,10 @@ public sealed class IssueCertificate : ClusterActivity
         return Progress.Done;
     }
 
-    internal static async Task IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.Preview!.Closed.ContainsKey(scope.Context.Get(Node) ?? "") ? Task.CompletedTask : AttemptAsync(scope);
+
+    private static async Task IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
     {
         var holder = node.Length == 0 ? CertificateHolders.People : node;
         var profiles = node.Length == 0

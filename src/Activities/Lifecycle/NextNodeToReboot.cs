@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Lifecycle;
 [Activity("Masterplan", "Clusters",
     "Finds the next node that needs a reboot and whose window is open long enough. Skips and reports nodes that are away.",
     DisplayName = "Next node to reboot")]
-public sealed class NextNodeToReboot : ClusterActivity
+public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
 {
     /// <summary>Used until a reboot of the cluster was measured.</summary>
     private static readonly TimeSpan Unmeasured = TimeSpan.FromMinutes(10);
@@ -42,6 +42,8 @@ public sealed class NextNodeToReboot : ClusterActivity
                 + $"node takes about {Math.Ceiling(expected.TotalMinutes)} min, and no window is open that long. {Opening(scope)}");
         return Found(scope, "", NodeRole.Worker);
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private Progress Found(ClusterScope scope, string node, NodeRole role)
     {
@@ -88,7 +90,7 @@ public sealed class NextNodeToReboot : ClusterActivity
 }
 
 [Activity("Masterplan", "Nodes", "Reboots a node that needs it, and waits until all its units run again.", DisplayName = "Reboot node")]
-public sealed class RebootNode : NodeActivity
+public sealed class RebootNode : NodeActivity, IPreviewed
 {
     /// <summary>update-engine creates it when a new version waits for a reboot. It is in memory, so a boot clears it.</summary>
     public const string Flag = "/run/reboot-required";
@@ -113,6 +115,18 @@ public sealed class RebootNode : NodeActivity
             : Progress.NotYet($"Node '{name}' has booted; its kubelet has not reported since");
     }
 
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        await using var node = await scope.OpenAsync(NodeOf(scope));
+        if ((await node.InspectAsync([Flag], scope.CancellationToken)).Count == 0)
+            return;
+
+        await scope.ListAsync(Reboot(node.Name));
+        scope.Preview!.Part<AssumedFiles>().Remove(node.Name, [Flag]);
+    }
+
+    private static Change Reboot(string node) => new(ChangeKind.Restart, $"{node}: reboot");
+
     /// <summary>Stores the boot id first, so that a repeat knows whether the node has rebooted.</summary>
     private static async Task<Progress> RebootAsync(ClusterScope scope, INode node, string boot)
     {
@@ -129,7 +143,7 @@ public sealed class RebootNode : NodeActivity
         {
             if (await LastApiServer.ObstacleAsync(scope, node.Name) is { } needed)
                 return needed;
-            await scope.ChangeAsync([new(ChangeKind.Restart, $"{node.Name}: reboot")],
+            await scope.ChangeAsync([Reboot(node.Name)],
                 () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
         }
 

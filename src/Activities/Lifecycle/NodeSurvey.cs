@@ -42,7 +42,7 @@ internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IRea
     public Progress? LookAgain(ClusterScope scope)
     {
         var looks = int.Parse(scope.Context.GetProperty<string>(LooksProperty) ?? "1", CultureInfo.InvariantCulture);
-        if (Away.Count == 0 || looks >= Looks)
+        if (Away.Count == 0 || looks >= Looks || scope.Preview is not null)
             return null;
         scope.Context.SetProperty(LooksProperty, $"{looks + 1}");
         var names = string.Join(", ", Away.Keys.Order(StringComparer.Ordinal));

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters", "Reads, checks and stores a cluster's spec, and lists the nodes and groups that it describes.",
     DisplayName = "Plan cluster")]
-public sealed class PlanCluster : NamedClusterActivity
+public sealed class PlanCluster : NamedClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Spec", Description = "The spec as YAML. Empty keeps the current spec, or takes all defaults for a new cluster.",
         UIHint = InputUIHints.MultiLine)]
@@ -40,24 +40,44 @@ public sealed class PlanCluster : NamedClusterActivity
         var name = ClusterOf(context);
         var registry = context.GetRequiredService<ClusterRegistry>();
         var known = await registry.FindAsync(name, cancellationToken);
-        var total = context.Get(Workers);
-        var request = new SpecRequest(context.Get(Spec) ?? "")
-        {
-            Workers = total, Pool = context.Get(Pool), AdoptsDefaults = context.Get(AdoptDefaults),
-        };
-        var next = SpecRevision.Revise(known, name, request);
-        EmulationFlags.Check(next.Spec, known, context.GetRequiredService<ClusterSecrets>());
-        await registry.AcceptAsync(next, cancellationToken);
+        await registry.AcceptAsync(Revise(context, known), cancellationToken);
         if (known is not null && StoredSpec.SupportWarning(name, known.Version) is { } warning)
             context.AddExecutionLogEntry("Warning", warning);
-        var plan = await registry.PlanAsync(name, cancellationToken);
+        await AnswerAsync(new(context, await registry.PlanAsync(name, cancellationToken), cancellationToken), known);
+        return Progress.Done;
+    }
+
+    /// <summary>A step that asks for no change must keep the spec that the preview has by now.</summary>
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var (context, preview) = (scope.Context, scope.Preview!);
+        var known = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
+        if (context.Get(Spec) is { Length: > 0 } || context.Get(Workers) != 0 || context.Get(AdoptDefaults))
+            preview.Accept(Revise(context, known).Spec);
+
+        await AnswerAsync(new(context, preview, scope.CancellationToken), known);
+    }
+
+    private ResolvedSpec Revise(ActivityExecutionContext context, ClusterRow? known)
+    {
+        var request = new SpecRequest(context.Get(Spec) ?? "")
+        {
+            Workers = context.Get(Workers), Pool = context.Get(Pool), AdoptsDefaults = context.Get(AdoptDefaults),
+        };
+        var next = SpecRevision.Revise(known, ClusterOf(context), request);
+        EmulationFlags.Check(next.Spec, known, context.GetRequiredService<ClusterSecrets>());
+        return next;
+    }
+
+    private async Task AnswerAsync(ClusterScope scope, ClusterRow? known)
+    {
+        var (context, plan) = (scope.Context, scope.Plan);
+        var configured = context.Get(Workers) == 0 ? [] : await ConfiguredAsync(context, plan.Name, scope.CancellationToken);
         context.Set(MasterNames, plan.Masters.Select(node => node.Name).ToList());
-        var configured = total == 0 ? [] : await ConfiguredAsync(context, name, cancellationToken);
         context.Set(WorkerNames, plan.Workers.Select(node => node.Name).Except(configured).ToList());
         context.Set(AntiAffinityGroups, plan.AntiAffinityGroups.ToList());
         context.Set(KubernetesVersion, known?.Version ?? plan.Spec.Kubernetes.Version);
         context.Set(MaxUnavailable, plan.Spec.Maintenance.MaxUnavailable);
-        return Progress.Done;
     }
 
     /// <summary>Without its ledger entry, a machine has to be adopted again.</summary>

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Lifecycle;
 [Activity("Masterplan", "Clusters",
     "Lists the workers to remove: the named ones, or those with the highest numbers. The spec does not change.",
     DisplayName = "Plan worker removal")]
-public sealed class PlanWorkerRemoval : ClusterActivity
+public sealed class PlanWorkerRemoval : ClusterActivity, IPreviewed
 {
     // Nullable, because a missing total must not count as 0.
     [Input(DisplayName = "Workers", Description = "The total number of workers, unless some are named.")]
@@ -24,11 +24,13 @@ public sealed class PlanWorkerRemoval : ClusterActivity
             WorkerRemoval.Surplus(scope.Plan, scope.Context.Get(Workers), scope.Context.Get(Pool), scope.Context.Get(Nodes)).ToList());
         return Task.FromResult(Progress.Done);
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }
 
 [Activity("Masterplan", "Clusters", "Takes removed workers out of the cluster's spec: the number of workers falls, and gaps are skipped.",
     DisplayName = "Lower number of workers")]
-public sealed class LowerWorkers : ClusterActivity
+public sealed class LowerWorkers : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Nodes", Description = "The names of the removed workers.")]
     public Input<List<string>> Nodes { get; set; } = default!;
@@ -41,9 +43,11 @@ public sealed class LowerWorkers : ClusterActivity
         var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.ReadSpec().EditableYaml();
         var next = WorkerRemoval.Without(scope.Plan, known, Removed(scope));
         if (next != known)
-            await scope.Registry.AcceptAsync(scope.Cluster, next, scope.CancellationToken);
+            await scope.AcceptAsync(next);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private IReadOnlyCollection<string> Removed(ClusterScope scope)
     {

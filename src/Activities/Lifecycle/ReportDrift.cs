@@ -11,6 +11,12 @@ public sealed class ReportDrift : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        if (scope.FindService<IWorkflowWalk>() is null)
+        {
+            scope.Warn("Not compared: only Masterplan's own server previews workflows.");
+            return Progress.Done;
+        }
+
         var token = scope.CancellationToken;
         var plan = await scope.Service<BootstrapPlanner>().PlanAsync(scope.Plan, startsEmpty: false, token);
         // The half-done work of a run that has begun meanwhile is no drift.

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Lifecycle;
     "Checks whether an upgrade may start: version skew, settings, Ready nodes, a healthy control plane, and pods that may "
         + "leave their nodes.",
     DisplayName = "Check upgrade")]
-public sealed class UpgradePreflight : ClusterActivity
+public sealed class UpgradePreflight : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The Kubernetes version to reach, as v1.37.1.")]
@@ -14,17 +14,30 @@ public sealed class UpgradePreflight : ClusterActivity
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        var report = await ReadAsync(scope);
+        if (report.Obstacles.Count > 0)
+            return Progress.NotYet($"The upgrade may not start: {string.Join(' ', report.Obstacles)}");
+        foreach (var warning in report.Warnings.Concat(report.Losses))
+            scope.Context.AddExecutionLogEntry("Warning", warning);
+        return Progress.Done;
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var report = await ReadAsync(scope);
+        report.Obstacles.ForEach(scope.Preview!.Obstacles.Enqueue);
+        report.Warnings.ForEach(scope.Warn);
+    }
+
+    private async Task<UpgradeReport> ReadAsync(ClusterScope scope)
+    {
         var target = scope.Context.Get(TargetVersion) ?? "";
         var report = await scope.Context.GetRequiredService<UpgradeReview>().ReadAsync(scope.Plan, target, scope.CancellationToken);
         await scope.Service<SettingsReview>().AddToAsync(report, scope.Plan, target, scope.CancellationToken);
         report.VersionFaults.AddRange(UpgradeRules.Beside(scope.FindUpgrade(), target));
         if (report.VersionFaults.Count > 0)
             throw new ConfigurationException($"The upgrade of cluster '{scope.Cluster}' to {target}", report.VersionFaults);
-        if (report.Obstacles.Count > 0)
-            return Progress.NotYet($"The upgrade may not start: {string.Join(' ', report.Obstacles)}");
-        foreach (var warning in report.Warnings.Concat(report.Losses))
-            scope.Context.AddExecutionLogEntry("Warning", warning);
-        return Progress.Done;
+        return report;
     }
 }
 
@@ -72,7 +85,7 @@ public static class UpgradeRules
 }
 
 [Activity("Masterplan", "Clusters", "Records the version that the whole cluster runs now.", DisplayName = "Record new version")]
-public sealed class FinishUpgrade : ClusterActivity
+public sealed class FinishUpgrade : ClusterActivity, IUnplanned
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The version that was reached.")]

@@ -175,22 +175,9 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
             report.Losses.AddRange(DrainPlan.Losses(pods));
             foreach (var pod in DrainPlan.Leaving(pods).Where(pod => !raised.Contains(WorkloadId.Of(pod))))
             {
-                if (await RefusalAsync(api, pod, cancellationToken) is { } why)
+                if (await DrainPreview.RefusalAsync(api, pod, cancellationToken) is { } why)
                     report.Obstacles.Add($"Pod '{pod.Namespace()}/{pod.Name()}' may not leave '{node.Name}': {why}");
             }
-        }
-    }
-
-    /// <summary>The eviction of a pod with two budgets fails instead of being refused.</summary>
-    private static async Task<string?> RefusalAsync(KubernetesApi api, V1Pod pod, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await api.EvictAsync(pod, dryRun: true, cancellationToken);
-        }
-        catch (KubernetesException exception)
-        {
-            return exception.Message;
         }
     }
 

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters", "Waits until no other run of the cluster works or is at a node. Backups do not count.",
     DisplayName = "Wait for other runs")]
-public sealed class WaitForOtherRuns : ClusterActivity
+public sealed class WaitForOtherRuns : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

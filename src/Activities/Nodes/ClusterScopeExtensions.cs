@@ -86,12 +86,20 @@ public static class ClusterScopeExtensions
     {
         if (scope.Preview is not { } preview)
             return await ConnectAsync(scope, entry);
-        if (preview.Closed.TryGetValue(entry.Name, out var why))
-            throw new NodeException(why, isTransient: true);
-        // A machine that has never answered has none of the cluster's files.
-        var hasAnswered = (await scope.NodeAsync(entry.Name)).HostKey is not null;
-        var assumed = preview.Part<AssumedFiles>().OfNode.GetValueOrDefault(entry.Name) ?? [];
-        return new PreviewNode(entry.Name, hasAnswered ? await ConnectAsync(scope, entry) : null, assumed);
+        try
+        {
+            if (preview.Closed.TryGetValue(entry.Name, out var why))
+                throw new NodeException(why, isTransient: true);
+
+            // A machine that has never answered has none of the cluster's files.
+            var hasAnswered = (await scope.NodeAsync(entry.Name)).HostKey is not null;
+            return new PreviewNode(entry.Name, hasAnswered ? await ConnectAsync(scope, entry) : null, preview);
+        }
+        catch (NodeException exception) when (exception.IsTransient)
+        {
+            preview.NoteSilence(entry.Name, exception.Message);
+            throw;
+        }
     }
 
     /// <summary>In a preview, only the masters that exist and can be asked.</summary>
@@ -150,6 +158,7 @@ public static class ClusterScopeExtensions
         if (files.Count > 0)
             await scope.ChangeAsync([.. files.Select(file => new Change(ChangeKind.File, $"{node.Name}: {file.Path}"))],
                 () => node.UploadAsync(files, scope.CancellationToken));
+        scope.Preview?.Part<AssumedFiles>().Write(node.Name, files);
     }
 
     public static async Task RemoveAsync(this ClusterScope scope, INode node, IReadOnlyList<string> paths)
@@ -157,6 +166,7 @@ public static class ClusterScopeExtensions
         if (paths.Count > 0)
             await scope.ChangeAsync([.. paths.Select(path => new Change(ChangeKind.File, $"{node.Name}: {path} removed"))],
                 () => node.DeleteAsync(paths, scope.CancellationToken));
+        scope.Preview?.Part<AssumedFiles>().Remove(node.Name, paths);
     }
 
     public static async Task RestartAsync(this ClusterScope scope, INode node, IReadOnlyList<string> units)

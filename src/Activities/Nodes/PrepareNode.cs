@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Nodes;
 [Browsable(false)]
 [Activity("Masterplan", "Nodes", "Downloads the images and the kubelet of a version to one node. Retired: use 'Prepare nodes'.",
     DisplayName = "Prepare node")]
-public sealed class PrepareNode : NodeActivity
+public sealed class PrepareNode : NodeActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The Kubernetes version to fetch, as v1.37.1.")]
@@ -13,4 +13,6 @@ public sealed class PrepareNode : NodeActivity
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope, string name) =>
         PrepareNodes.PrepareAsync(scope, [scope.Plan.Node(name)], scope.Context.Get(TargetVersion) ?? "");
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

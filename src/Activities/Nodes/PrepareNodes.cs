@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Nodes;
 
 [Activity("Masterplan", "Nodes", "Downloads the images and the kubelet of a version to all nodes while everything still runs.",
     DisplayName = "Prepare nodes")]
-public sealed class PrepareNodes : ClusterActivity
+public sealed class PrepareNodes : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The Kubernetes version to fetch, as v1.37.1.")]
@@ -12,6 +12,8 @@ public sealed class PrepareNodes : ClusterActivity
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
         PrepareAsync(scope, scope.Plan.AllNodes, scope.Context.Get(TargetVersion) ?? "");
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<Progress> PrepareAsync(ClusterScope scope, IEnumerable<PlannedNode> nodes, string targetVersion)
     {

@@ -1,15 +1,15 @@
-using System.Collections.Concurrent;
-
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>
 /// A node in a preview. Only commands that read reach the machine; everything else succeeds without an effect. A node that does not
 /// exist yet has no machine, and only the files that are assumed.
 /// </summary>
-internal sealed class PreviewNode(string name, INode? machine, IReadOnlyList<NodeFile> assumed) : INode
+internal sealed class PreviewNode(string name, INode? machine, Preview preview) : INode
 {
     private static readonly CommandResult Skipped = new(0, "", "");
     private static readonly CommandResult Missing = new(1, "", "The machine does not exist yet.");
+
+    private readonly AssumedFiles _assumed = preview.Part<AssumedFiles>();
 
     public string Name => name;
 
@@ -17,19 +17,27 @@ internal sealed class PreviewNode(string name, INode? machine, IReadOnlyList<Nod
     {
         if (!OnlyReads([.. command.Argv.Where(word => !word.StartsWith("--", StringComparison.Ordinal))]))
             return Skipped;
-        return machine is null ? Missing : await machine.RunAsync(command, cancellationToken);
+        return machine is null ? Missing : await AskAsync(() => machine.RunAsync(command, cancellationToken));
     }
 
     public async Task<IReadOnlyDictionary<string, FileFact>> InspectAsync(
-        IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) =>
-        machine is null
-            ? assumed.Where(file => paths.Contains(file.Path)).ToDictionary(file => file.Path, file => file.Fact)
-            : await machine.InspectAsync(paths, cancellationToken);
+        IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default)
+    {
+        var assumed = _assumed.Of(name);
+        var unknown = paths.Where(path => !assumed.ContainsKey(path)).ToList();
+        var facts = machine is null || unknown.Count == 0
+            ? []
+            : (await AskAsync(() => machine.InspectAsync(unknown, cancellationToken))).ToDictionary();
+        foreach (var file in paths.Select(assumed.GetValueOrDefault).OfType<NodeFile>())
+            facts[file.Path] = file.Fact;
+
+        return facts;
+    }
 
     public async Task<byte[]> ReadAsync(string path, long offset, int length, CancellationToken cancellationToken = default) =>
-        machine is null
-            ? [.. assumed.Where(file => file.Path == path).SelectMany(file => file.Content.ToArray()).Skip((int)offset).Take(length)]
-            : await machine.ReadAsync(path, offset, length, cancellationToken);
+        _assumed.Of(name).TryGetValue(path, out var file) || machine is null
+            ? [.. (file?.Content.ToArray() ?? []).Skip((int)offset).Take(length)]
+            : await AskAsync(() => machine.ReadAsync(path, offset, length, cancellationToken));
 
     public async Task<string?> ClientAddressAsync(CancellationToken cancellationToken = default) =>
         machine is null ? null : await machine.ClientAddressAsync(cancellationToken);
@@ -45,6 +53,19 @@ internal sealed class PreviewNode(string name, INode? machine, IReadOnlyList<Nod
 
     public ValueTask DisposeAsync() => machine?.DisposeAsync() ?? ValueTask.CompletedTask;
 
+    private async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    {
+        try
+        {
+            return await ask();
+        }
+        catch (NodeException exception) when (exception.IsTransient)
+        {
+            preview.NoteSilence(name, exception.Message);
+            throw;
+        }
+    }
+
     /// <summary>The words of a command, without its long options.</summary>
     private static bool OnlyReads(string[] words) => (Path.GetFileName(words[0]), words[1..]) switch
     {
@@ -55,10 +76,4 @@ internal sealed class PreviewNode(string name, INode? machine, IReadOnlyList<Nod
         ("etcdctl", ["get", ..] or ["member" or "alarm", "list", ..] or ["endpoint" or "auth", "status", ..]) => true,
         _ => false,
     };
-}
-
-/// <summary>The files of the machines that a run would have created and configured by now.</summary>
-internal sealed class AssumedFiles
-{
-    public ConcurrentDictionary<string, IReadOnlyList<NodeFile>> OfNode { get; } = new(StringComparer.Ordinal);
 }

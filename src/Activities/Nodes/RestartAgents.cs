@@ -2,13 +2,15 @@ namespace Masterplan.Activities.Nodes;
 
 [Activity("Masterplan", "Nodes", "Restarts flanneld and the kubelet of every node once, which then register again. Containers continue.",
     DisplayName = "Restart node agents")]
-public sealed class RestartAgents : ClusterActivity
+public sealed class RestartAgents : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Node", Description = "Retired: limits the step to one node.", IsBrowsable = false)]
     public Input<string> Node { get; set; } = default!;
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
         scope.OnEachAsync(scope.NamedOrAll(Node, scope.Plan.AllNodes), node => RestartAsync(scope, node));
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private static async Task<Progress?> RestartAsync(ClusterScope scope, INode node)
     {

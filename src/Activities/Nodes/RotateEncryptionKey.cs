@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Nodes;
 [Activity("Masterplan", "Nodes",
     "Takes one step in replacing the key that encrypts Kubernetes Secrets. The masters must be configured after each step.",
     DisplayName = "Rotate encryption key")]
-public sealed class RotateEncryptionKey : ClusterActivity
+public sealed class RotateEncryptionKey : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Step",
@@ -22,4 +22,6 @@ public sealed class RotateEncryptionKey : ClusterActivity
         });
         return Task.FromResult(Progress.Done);
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

@@ -8,6 +8,8 @@ internal static class StaticPodChange
     {
         if (await ReplaceAsync(scope, node, pods) is { } waiting)
             return waiting;
+        if (scope.Preview is not null)
+            return null;
         var running = (await SandboxesAsync(scope, node)).Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Uid).ToHashSet();
         return pods.FirstOrDefault(pod => !running.Contains(pod.Uid)) is { } starting
             ? Progress.NotYet($"Static pod '{starting.Name}' on '{node.Name}' is starting")
@@ -46,6 +48,7 @@ internal static class StaticPodChange
         });
         if (pods.Count > 0)
             await scope.ChangeAsync([.. changes], () => node.UploadAsync([.. pods.Select(pod => pod.Manifest)], scope.CancellationToken));
+        scope.Preview?.Part<AssumedFiles>().Write(node.Name, pods.Select(pod => pod.Manifest));
     }
 
     /// <summary>Null once nothing is left of the pods, which get no time to finish. They stay stopped after a reboot.</summary>
@@ -55,7 +58,7 @@ internal static class StaticPodChange
         await scope.RemoveAsync(node,
             [.. (await node.InspectAsync([.. pods.Select(pod => pod.Manifest.Path)], scope.CancellationToken)).Keys]);
         // Without containerd, there are no containers.
-        if ((await node.InactiveAsync([NodeUnits.Containerd], scope.CancellationToken)).Count > 0)
+        if (scope.Preview is not null || (await node.InactiveAsync([NodeUnits.Containerd], scope.CancellationToken)).Count > 0)
             return null;
         var running = (await SandboxesAsync(scope, node)).Where(sandbox =>
             sandbox.IsReady && pods.Any(pod => sandbox.Name == $"{pod.Name}-{node.Name}")).Select(sandbox => sandbox.Id).ToList();

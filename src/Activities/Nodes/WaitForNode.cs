@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Nodes;
 
 [Activity("Masterplan", "Nodes", "Waits until a node has booted, accepts commands and has unpacked its "
     + "binaries. The output shows whether a new machine answered, so that a silent one can be replaced.", DisplayName = "Wait for node")]
-public sealed class WaitForNode : NodeActivity
+public sealed class WaitForNode : NodeActivity, IPreviewed
 {
     [Output(DisplayName = "Answered", Description = "False if a new machine did not answer before the deadline.")]
     public Output<bool> Answered { get; set; } = default!;
@@ -34,8 +34,10 @@ public sealed class WaitForNode : NodeActivity
     }
 
     /// <summary>A new machine downloads its binaries itself, unless the mirror asks for a password.</summary>
-    internal static async Task PreviewAsync(ClusterScope scope, string name)
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
+        var name = NodeOf(scope);
+        scope.Context.Set(Answered, true);
         await using var node = await scope.OpenAsync(name);
         var lacksBinaries = scope.IsAssumed(name)
             ? scope.MirrorLogin() is not null

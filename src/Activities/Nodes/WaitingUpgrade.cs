@@ -5,6 +5,9 @@ internal static class WaitingUpgrade
 {
     public static async Task CancelSoakAsync(ClusterScope scope)
     {
+        if (scope.Preview is not null)
+            return;
+
         var runs = scope.Service<IClusterRuns>();
         if (await runs.FindSoakingAsync(scope.Cluster, scope.CancellationToken) is { } soaking && soaking != scope.Run)
             await runs.CancelAsync(soaking, scope.CancellationToken);

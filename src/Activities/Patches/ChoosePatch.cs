@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Patches;
 
 [Activity("Masterplan", "Patches", "Chooses the newest patch version that has not failed before. Changes nothing in the cluster.",
     DisplayName = "Choose patch")]
-public sealed class ChoosePatch : ClusterActivity
+public sealed class ChoosePatch : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Version", Description = "Take this patch version, even if it has failed before. Empty: choose one.", Order = -9)]
     public Input<string> TargetVersion { get; set; } = new("");
@@ -50,6 +50,8 @@ public sealed class ChoosePatch : ClusterActivity
             ? Progress.NotYet($"The patch to {version} begins at {at.UtcDateTime:HH:mm} UTC", scope.Tempo.ToCloud(at - now))
             : await EndAsync(scope, current, version);
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private async Task<Progress> EndAsync(ClusterScope scope, KubernetesVersion current, string version, string? warning = null)
     {

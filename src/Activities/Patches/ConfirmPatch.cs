@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Patches;
 
 [Activity("Masterplan", "Patches", "Decides whether a patch may continue now. Otherwise, it records and reports why it is postponed.",
     DisplayName = "Confirm patch")]
-public sealed class ConfirmPatch : PatchActivity
+public sealed class ConfirmPatch : PatchActivity, IPreviewed
 {
     [Input(DisplayName = "Health", Order = -7,
         Description = "The output Health of 'Check health'. Every problem but an unavailable workload postpones the patch.")]
@@ -46,6 +46,16 @@ public sealed class ConfirmPatch : PatchActivity
         if (passing is null)
             lasting = await ObstacleAsync(scope, attempt);
         return await EndAsync(scope, passing ?? lasting, needsAttention: lasting is not null);
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var unfinished = UnfinishedUpgrade(scope);
+        if (unfinished is not null)
+            scope.Warn($"The patch is postponed. {unfinished}");
+
+        scope.Context.Set(MayContinue, unfinished is null);
+        return Task.CompletedTask;
     }
 
     protected override async Task<Progress> ExpireAsync(

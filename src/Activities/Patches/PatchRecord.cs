@@ -86,8 +86,10 @@ internal static class ScopePatches
     public static Task<PatchRecord> PatchesAsync(this ClusterScope scope) =>
         scope.Service<PatchRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
 
-    public static Task<PatchRecord> ChangePatchesAsync(this ClusterScope scope, Func<PatchRecord, PatchRecord> change) =>
-        scope.Service<PatchRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
+    public static async Task<PatchRecord> ChangePatchesAsync(this ClusterScope scope, Func<PatchRecord, PatchRecord> change) =>
+        scope.Preview is null
+            ? await scope.Service<PatchRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken)
+            : change(await scope.PatchesAsync());
 
     /// <summary>The plan's own may be that of the spec's text.</summary>
     public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope) =>

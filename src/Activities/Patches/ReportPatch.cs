@@ -3,7 +3,7 @@ using Masterplan.Activities.Notifications;
 namespace Masterplan.Activities.Patches;
 
 [Activity("Masterplan", "Patches", "Records how a patch has ended, and notifies the channels.", DisplayName = "Report patch")]
-public sealed class ReportPatch : PatchActivity
+public sealed class ReportPatch : PatchActivity, IUnplanned
 {
     [Input(DisplayName = "Rollback's problem", Description = "Why the rollback has not succeeded.", Order = -7)]
     public Input<string> RollbackProblem { get; set; } = new("");

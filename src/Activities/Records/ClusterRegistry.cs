@@ -109,6 +109,14 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
             return;
         }
 
+        // Only this row says which machine id holds the reboot lock.
+        if ((await NodeAsync(plan.Name, node.Name, cancellationToken)).RebootBegan is not null)
+        {
+            await ForgetMachineAsync(plan, node, cancellationToken);
+            await RememberAsync(plan.Name, node.Name, row => row.Version = null, cancellationToken);
+            return;
+        }
+
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         await database.Nodes.Where(row => row.Cluster == plan.Name && row.Name == node.Name).ExecuteDeleteAsync(cancellationToken);
     }

@@ -10,14 +10,16 @@ public sealed class ClusterScope
     public ClusterScope(ActivityExecutionContext context, ClusterPlan plan, CancellationToken cancellationToken) =>
         (_context, Plan, Run, CancellationToken) = (context, plan, RunOf(context), cancellationToken);
 
-    internal ClusterScope(Preview preview, ClusterPlan plan, CancellationToken cancellationToken) =>
-        (Preview, _services, Plan, Run, CancellationToken) = (preview, preview.Services, plan, "", cancellationToken);
+    /// <summary>Checks outside of a workflow have no context.</summary>
+    internal ClusterScope(ActivityExecutionContext? context, Preview preview, CancellationToken cancellationToken) =>
+        (_context, Preview, _services, Plan, Run, CancellationToken) =
+            (context, preview, preview.Services, preview.Plan, "", cancellationToken);
 
     /// <summary>For work outside of a step. Changes are recorded for the run.</summary>
     internal ClusterScope(IServiceProvider services, string run, ClusterPlan plan, CancellationToken cancellationToken) =>
         (_services, Plan, Run, CancellationToken) = (services, plan, run, cancellationToken);
 
-    public ActivityExecutionContext Context => _context ?? throw new InvalidOperationException("A preview executes no activity.");
+    public ActivityExecutionContext Context => _context ?? throw new InvalidOperationException("This work is no part of a step.");
 
     /// <summary>Null in a run.</summary>
     internal Preview? Preview { get; }
@@ -159,5 +161,7 @@ public abstract class NodeActivity : ClusterActivity
 
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope, string name);
 
-    protected sealed override Task<Progress> AttemptAsync(ClusterScope scope) => AttemptAsync(scope, scope.Context.Get(Node) ?? "");
+    protected sealed override Task<Progress> AttemptAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
+
+    private protected string NodeOf(ClusterScope scope) => scope.Context.Get(Node) ?? "";
 }

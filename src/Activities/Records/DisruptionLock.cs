@@ -60,7 +60,7 @@ public sealed record LockHolding(string Owner, string Purpose, long Fence, DateT
 
 [Activity("Masterplan", "Clusters", "Takes the cluster's disruption lock; waits while another run holds it.",
     DisplayName = "Take disruption lock")]
-public sealed class AcquireDisruptionLock : ClusterActivity
+public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned
 {
     [Required]
     [Input(DisplayName = "Purpose", Description = "What the lock is held for, shown to those who wait.")]
@@ -80,7 +80,7 @@ public sealed class AcquireDisruptionLock : ClusterActivity
 }
 
 [Activity("Masterplan", "Clusters", "Releases the cluster's disruption lock.", DisplayName = "Release lock")]
-public sealed class ReleaseDisruptionLock : ClusterActivity
+public sealed class ReleaseDisruptionLock : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Records.Claims;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Records;
@@ -7,14 +8,30 @@ namespace Masterplan.Activities.Records;
 /// With a preview in its scope, a step decides as in a run, but its changes are only listed. The records and secrets that it would store
 /// are kept here, so that later steps decide as if the changes were made.
 /// </summary>
-internal sealed class Preview(IServiceProvider services)
+internal sealed class Preview(IServiceProvider services, ClusterPlan plan, ClusterSpec? stored)
 {
+    public const string Api = "The Kubernetes API";
+
     private readonly ConcurrentDictionary<(string Kind, string Name), LedgerEntry?> _entries = new();
     private readonly ConcurrentDictionary<string, bool> _assumedIds = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Type, object> _parts = new();
+    private readonly ConcurrentDictionary<string, bool> _newMachines = new(StringComparer.Ordinal);
+    private readonly List<ClusterPlan> _plans = [plan];
     private int _addresses;
 
     public IServiceProvider Services { get; } = services;
+
+    /// <summary>The cluster's spec before the run. Null for a new cluster.</summary>
+    public ClusterSpec? Stored { get; } = stored;
+
+    /// <summary>The cluster as the run would have stored it by now.</summary>
+    public ClusterPlan Plan => _plans[^1];
+
+    /// <summary>With the nodes that the run removes, and its spare workers.</summary>
+    public IEnumerable<string> AllNodes =>
+        _plans.SelectMany(one => one.AllNodes).Select(node => node.Name).Union(_newMachines.Keys.Order(StringComparer.Ordinal));
+
+    public Footprint Footprint { get; init; } = Footprint.Routine;
 
     public UnsavedSecrets Unsaved { get; } = new(services.GetRequiredService<ISecretStore>());
 
@@ -23,13 +40,22 @@ internal sealed class Preview(IServiceProvider services)
     public ConcurrentDictionary<string, NodeRow> Nodes { get; } = new(StringComparer.Ordinal);
 
     /// <summary>What the planned spec asks of existing machines.</summary>
-    public IReadOnlySet<(string Node, MachineChange Change)> Due { get; init; } = new HashSet<(string, MachineChange)>();
+    public IReadOnlySet<(string Node, MachineChange Change)> Due { get; private set; } = DueOf(stored, plan);
 
     /// <summary>Machines that a run would start or adopt first. Their files cannot be read before.</summary>
     public ConcurrentDictionary<string, string> Closed { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The nodes whose working machine a run would replace, in its order.</summary>
-    public List<string> Replaced { get; } = [];
+    /// <summary>The existing machines that a run would delete, in its order.</summary>
+    public ConcurrentQueue<LedgerEntry> Deleted { get; } = new();
+
+    /// <summary>By what could not be reached: the reason. It is not asked again.</summary>
+    public ConcurrentDictionary<string, string> Unreached { get; } = new(StringComparer.Ordinal);
+
+    public ConcurrentQueue<string> Obstacles { get; } = new();
+
+    public ConcurrentQueue<string> Effects { get; } = new();
+
+    public ConcurrentQueue<string> NotPreviewed { get; } = new();
 
     public ConcurrentQueue<Change> Changes { get; } = new();
 
@@ -41,6 +67,33 @@ internal sealed class Preview(IServiceProvider services)
 
     /// <summary>The resources that a run would create.</summary>
     public IEnumerable<LedgerEntry> Assumed => _entries.Values.OfType<LedgerEntry>().Where(entry => IsAssumed(entry.ResourceId));
+
+    public static string SubjectOf(string node) => $"Node '{node}'";
+
+    public static async Task<Preview> OfAsync(
+        IServiceProvider services, ClusterPlan plan, Footprint footprint, CancellationToken cancellationToken)
+    {
+        var known = await services.GetRequiredService<ClusterRegistry>().FindAsync(plan.Name, cancellationToken);
+        return new(services, plan, known?.ReadSpec().LastKnown) { Footprint = footprint };
+    }
+
+    public void Accept(ClusterSpec spec)
+    {
+        _plans.Add(new(spec) { CreatedAt = Plan.CreatedAt });
+        Due = DueOf(Stored, Plan);
+    }
+
+    /// <summary>Later steps fail at once when they need this node.</summary>
+    public void NoteSilence(string node, string reason)
+    {
+        Closed.TryAdd(node, reason);
+        Unreached.TryAdd(SubjectOf(node), reason);
+    }
+
+    public LedgerEntry? FindDeleted(string node) => Deleted.FirstOrDefault(machine => machine.Name == node);
+
+    /// <summary>Also if the run deletes that machine again.</summary>
+    public bool GetsNewMachine(string node) => _newMachines.ContainsKey(node);
 
     /// <summary>What steps of a higher floor keep during the preview.</summary>
     public T Part<T>() where T : class, new() => (T)_parts.GetOrAdd(typeof(T), _ => new T());
@@ -55,6 +108,8 @@ internal sealed class Preview(IServiceProvider services)
     {
         var id = Guid.NewGuid().ToString();
         _assumedIds[id] = true;
+        if (kind == ResourceKinds.Instance)
+            _newMachines[name] = true;
         var hasAddress = kind is ResourceKinds.Instance or ResourceKinds.ElasticIp;
         var entry = new LedgerEntry(kind, name, id, hasAddress ? NextAddress() : null, "");
         Put(kind, name, entry);
@@ -75,6 +130,9 @@ internal sealed class Preview(IServiceProvider services)
 
     public IReadOnlyList<LedgerEntry> Over(IEnumerable<LedgerEntry> stored) =>
         [.. stored.Where(entry => !_entries.ContainsKey((entry.Kind, entry.Name))), .. _entries.Values.OfType<LedgerEntry>()];
+
+    private static HashSet<(string, MachineChange)> DueOf(ClusterSpec? stored, ClusterPlan plan) =>
+        stored is null ? [] : [.. MachineChanges.Between(new(stored), plan)];
 }
 
 /// <summary>Reads the stored secrets, and keeps every change in memory.</summary>

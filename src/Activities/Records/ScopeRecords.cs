@@ -52,6 +52,19 @@ internal static class ScopeRecords
     public static Task ForgetMachineAsync(this ClusterScope scope, PlannedNode node) =>
         scope.RememberAsync(node.Name, row => row.ForgetMachine(ClusterRegistry.IsMember(scope.Plan, node)));
 
+    /// <summary>Stores a changed text of the spec, which the caller has checked.</summary>
+    public static async Task AcceptAsync(this ClusterScope scope, string specYaml)
+    {
+        if (scope.Preview is null)
+        {
+            await scope.Registry.AcceptAsync(scope.Cluster, specYaml, scope.CancellationToken);
+            return;
+        }
+
+        var known = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
+        scope.Preview.Accept(known!.ReadSpec().Replace(specYaml).Spec);
+    }
+
     /// <summary>True in a preview if no master has data yet, so that etcd and the API would be empty.</summary>
     public static async Task<bool> StartsEmptyAsync(this ClusterScope scope) =>
         scope.Preview is not null

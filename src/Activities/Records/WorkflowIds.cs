@@ -4,6 +4,7 @@ namespace Masterplan.Activities.Records;
 public static class WorkflowIds
 {
     public const string Backup = "cluster-backup";
+    public const string Bootstrap = "cluster-bootstrap";
     public const string DrainCleanup = "drain-cleanup";
     public const string DressRehearsal = "upgrade-rehearsal";
     public const string Drill = "backup-drill";

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Cancels a waiting or suspended upgrade, records the older version as the cluster's, and lists the "
     + "nodes that have another. From then on, new nodes get the older version.", DisplayName = "Begin rollback")]
-public sealed class BeginRollback : ClusterActivity
+public sealed class BeginRollback : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The version to go back to.")]
@@ -30,19 +30,27 @@ public sealed class BeginRollback : ClusterActivity
         await WaitingUpgrade.CancelSoakAsync(scope);
         if (await scope.SupersedeAsync() is { } cancelling)
             return cancelling;
+        await BeginAsync(scope);
+        return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => BeginAsync(scope);
+
+    private async Task BeginAsync(ClusterScope scope)
+    {
         var rollback = await PlanRollback.ReadAsync(scope, scope.Context.Get(TargetVersion) ?? "");
         var nodes = await NodeSurvey.BuiltAsync(scope);
         var failed = rollback.ChangesNodes ? await FailedWorkersAsync(scope, nodes) : [];
         var due = rollback.ChangesNodes ? await DueAsync(scope, nodes, failed, rollback.Target) : [];
         scope.Save(await PinAsync(scope, nodes, rollback));
-        await scope.Registry.SetVersionAsync(scope.Cluster, rollback.Target, scope.CancellationToken);
+        if (scope.Preview is null)
+            await scope.Registry.SetVersionAsync(scope.Cluster, rollback.Target, scope.CancellationToken);
 
         var names = nodes.Where(node => due.ContainsKey(node.Name)).ToLookup(node => node.Role, node => node.Name);
         scope.Context.Set(Masters, names[NodeRole.Master].ToList());
         scope.Context.Set(Workers, names[NodeRole.Worker].OrderByDescending(failed.Contains).ToList());
         scope.Context.Set(MaxUnavailable, scope.Plan.Spec.Maintenance.MaxUnavailable);
         scope.Context.Set(NodesFirst, due.Values.Any(kubelet => kubelet.Minor > rollback.Target.Minor));
-        return Progress.Done;
     }
 
     /// <summary>They go back first, so that they have room for the pods of the others.</summary>

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Records that the control plane is about to get a version, and to emulate the cluster's minor "
     + "version with it. Cancels the run of an earlier soak.", DisplayName = "Begin soak")]
-public sealed class BeginSoak : ClusterActivity
+public sealed class BeginSoak : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The Kubernetes version to soak, as v1.37.1.")]
@@ -33,4 +33,6 @@ public sealed class BeginSoak : ClusterActivity
         scope.Context.Set(Baseline, record.Baseline);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Gives programs of the control plane the version of the current soak or rollback, one master at a "
     + "time. Nothing is drained, and kubelets, kube-proxy and etcd stay.", DisplayName = "Change control plane")]
-public sealed class ChangeControlPlane : ClusterActivity
+public sealed class ChangeControlPlane : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Programs", Description = "kube-apiserver, kube-controller-manager or kube-scheduler. "
@@ -36,6 +36,19 @@ public sealed class ChangeControlPlane : ClusterActivity
             return needed;
         scope.Save(record.With(next, programs, build));
         return Progress.NotYet($"Node '{next}' gets {string.Join(" and ", programs)} {build}", TimeSpan.Zero);
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var programs = ProgramsOf(scope);
+        foreach (var master in (await NodeSurvey.BuiltAsync(scope)).Where(node => node.Role == NodeRole.Master))
+        {
+            var (record, build) = AimOf(scope);
+            scope.Save(record.With(master.Name, programs, build));
+            await using var node = await scope.OpenAsync(master.Name);
+            var pods = (await scope.ConfigurationAsync(master.Name)).StaticPods.Where(pod => programs.Contains(pod.Name));
+            await StaticPodChange.ReplaceAsync(scope, node, [.. pods]);
+        }
     }
 
     private static (UpgradeRecord Record, ProgramBuild Build) AimOf(ClusterScope scope) => scope.FindUpgrade() switch

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Upgrades;
 [Activity("Masterplan", "Upgrades", "Waits until no other run is changing the cluster, and until a freeze is over. "
     + "From then on, this run excludes others again.",
     DisplayName = "End soak")]
-public sealed class EndSoak : ClusterActivity
+public sealed class EndSoak : ClusterActivity, IUnplanned
 {
     private static readonly TimeSpan FreezePause = TimeSpan.FromMinutes(15);
 

@@ -4,7 +4,7 @@ using Masterplan.Activities.Lifecycle;
 namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Records that the whole cluster has the older version again.", DisplayName = "Record rollback")]
-public sealed class FinishRollback : ClusterActivity
+public sealed class FinishRollback : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

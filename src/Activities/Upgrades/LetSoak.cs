@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Starts the soak's clock, unless it runs already. From now on, this run is in the way of no other run "
     + "of the cluster.", DisplayName = "Let it soak")]
-public sealed class LetSoak : ClusterActivity
+public sealed class LetSoak : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Soak", Description = "How long it soaks, as 2d or 1h30m.")]
@@ -39,5 +39,11 @@ public sealed class LetSoak : ClusterActivity
             + $"backup, and drains and upgrades all nodes from {record.From} to {record.To}.{back} "
             + $"`masterplan rollback {scope.Cluster}` returns to {record.From} instead.");
         return Task.FromResult(Progress.Done);
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        await AttemptAsync(scope);
+        await scope.DescribeAsync($"The control plane soaks for {scope.Context.Get(Duration)}. A rollback loses nothing meanwhile.");
     }
 }

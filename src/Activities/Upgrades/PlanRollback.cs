@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Finds the version to go back to, and lets its programs read the cluster's settings. Changes nothing.",
     DisplayName = "Plan rollback")]
-public sealed class PlanRollback : ClusterActivity
+public sealed class PlanRollback : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Version", Description = "The version to go back to; empty takes the one before the last upgrade.")]
     public Input<string> TargetVersion { get; set; } = new("");
@@ -22,6 +22,8 @@ public sealed class PlanRollback : ClusterActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var rollback = await ReadAsync(scope, scope.Context.Get(TargetVersion) ?? "");
+        scope.Context.Set(Target, $"{rollback.Target}");
+        scope.Context.Set(NeedsProof, rollback.NeedsProof);
         var report = new UpgradeReport();
         // The settings of a soak have run with the older version.
         if (rollback.ChangesNodes)
@@ -30,8 +32,12 @@ public sealed class PlanRollback : ClusterActivity
             throw new ConfigurationException($"The rollback of cluster '{scope.Cluster}' to {rollback.Target}", report.VersionFaults);
         if (report.Obstacles.Count > 0)
             return Progress.NotYet($"The rollback may not start: {string.Join(' ', report.Obstacles)}");
-        scope.Context.Set(Target, $"{rollback.Target}");
-        scope.Context.Set(NeedsProof, rollback.NeedsProof);
         return Progress.Done;
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        if (await AttemptAsync(scope) is { IsDone: false } waiting)
+            scope.Preview!.Obstacles.Enqueue(waiting.Waiting);
     }
 }

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Suspends the run of a soak whose completion was rejected. A retry or a skip lets it continue.",
     DisplayName = "Report rejection")]
-public sealed class ReportRejection : ClusterActivity
+public sealed class ReportRejection : ClusterActivity, IUnplanned
 {
     [Input(DisplayName = "Person", Description = "Who has rejected it.")]
     public Input<string> Person { get; set; } = new("");

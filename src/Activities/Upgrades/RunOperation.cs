@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Clusters", "Starts an operation as a run of its own, as soon as no other run of the cluster is in its way, and "
     + "waits for its end. Choose a deadline that covers both.", DisplayName = "Run operation")]
-public sealed class RunOperation : NamedClusterActivity
+public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
 {
     private const string RunProperty = "Started";
     private const string ProblemProperty = "Problem";
@@ -51,6 +51,16 @@ public sealed class RunOperation : NamedClusterActivity
             return End(context, "", refused.Message);
         }
     }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var context = scope.Context;
+        End(context, "", "");
+        await scope.Service<IWorkflowWalk>()
+            .WalkOperationAsync(context.Get(Operation) ?? "", InputsOf(context), scope.Preview!, scope.CancellationToken);
+    }
+
+    void ISucceedsInPreview.Succeed(ActivityExecutionContext context) => End(context, "", "");
 
     private static string Working(string run) => $"Run '{run}' is under way";
 

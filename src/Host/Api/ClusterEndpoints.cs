@@ -30,6 +30,7 @@ internal static class ClusterEndpoints
             .Does("Deletes the password for a registry or mirror. Nodes lose it with the next bootstrap.", 404);
         api.MapPost("/clusters/{name}/backups/fetch", FetchAsync).Audited("Fetch a backup")
             .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster with it if it is unknown here.", 400);
+        api.MapDryRun();
         api.MapSecrets();
         MapKnown(api.MapGroup("/clusters/{name}").AddEndpointFilter(RefuseUnknownAsync));
     }

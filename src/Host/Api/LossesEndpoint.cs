@@ -22,7 +22,7 @@ internal static class LossesEndpoint
                 return Task.CompletedTask;
             });
 
-    private static async Task<IReadOnlyList<string>> AnswerAsync(string name, HttpContext context, ClusterRuns runs)
+    private static async Task<IReadOnlyList<string>> AnswerAsync(string name, HttpContext context, ClusterRuns runs, RunPreviews previews)
     {
         var query = context.Request.Query;
         var operation = Destructive.FirstOrDefault(one => one.Id == query[Workflow])
@@ -30,7 +30,7 @@ internal static class LossesEndpoint
         var values = operation.Inputs.Select(one => (one, (object?)((string?)query[one.Path] ?? one.Default)));
         var input = RunInput.Of(name, values);
         await runs.CheckAsync(operation.Id, input, isAdmin: false, context.RequestAborted);
-        return await operation.LossesAsync(new(context.RequestServices, input, context.RequestAborted));
+        return (await previews.ReadAsync(operation, input, context.RequestAborted)).Losses;
     }
 
     private static IEnumerable<OpenApiParameter> Parameters()

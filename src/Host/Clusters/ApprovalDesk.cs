@@ -70,12 +70,16 @@ internal sealed record ApprovalLine(
 
     public string? Reason { get; init; }
 
+    /// <summary>What the rest of the run would destroy or interrupt, at the time of the question.</summary>
+    public IReadOnlyList<string> Consequences { get; init; } = [];
+
     [JsonIgnore]
     public bool IsOpen => Status == Open;
 
     public static ApprovalLine Of(Approval approval) => new(approval.Id, approval.Cluster, approval.Run, approval.Subject, approval.Plan,
         approval.Decision?.ToLowerInvariant() ?? Open, approval.AskedAt, approval.ExpiresAt)
     {
+        Consequences = approval.Consequences,
         DecidedBy = approval.DecidedBy,
         DecidedAt = approval.DecidedAt,
         Reason = approval.Reason,

@@ -15,17 +15,21 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         if (work.Obstacle(definitionId) is { } other)
             throw new AlreadyRunningException(definitionId, input.Cluster, other.Id, other.Workflow);
 
+        await CheckAloneAsync(operation, input, isAdmin, cancellationToken);
+        if (work.Ask(definitionId, await operation.NodesAsync(new(services, input, cancellationToken))).Obstacle is { } busy)
+            throw new AlreadyRunningException(definitionId, input.Cluster, busy.Id, busy.Workflow);
+    }
+
+    /// <summary>All checks of a start, except those of other runs.</summary>
+    public async Task CheckAloneAsync(Operation operation, RunInput input, bool isAdmin, CancellationToken cancellationToken)
+    {
         var checks = new ClusterChecks(services, input, cancellationToken);
         if (!isAdmin)
             await checks.GuardedEarlyAsync();
         await checks.SameCloudAsync();
         if (operation.NeedsSecrets)
             await checks.SecretsAsync();
-
-        var scope = new OperationScope(services, input, cancellationToken);
-        await CheckInputAsync(operation, scope);
-        if (work.Ask(definitionId, await operation.NodesAsync(scope)).Obstacle is { } busy)
-            throw new AlreadyRunningException(definitionId, input.Cluster, busy.Id, busy.Workflow);
+        await CheckInputAsync(operation, new(services, input, cancellationToken));
         if (!isAdmin)
             await checks.GuardedAsync();
     }

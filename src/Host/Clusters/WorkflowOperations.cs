@@ -5,18 +5,18 @@ namespace Masterplan.Host.Clusters;
 /// <summary>Starts the operations that workflows ask for, with the rights of an operator.</summary>
 internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowInstances instances, AuditLog audit) : IOperations
 {
+    public static Operation Named(string id) => Operation.Find(id) ?? throw new ConfigurationException(
+        "The step", "operation", $"'{id}' is no operation; use one of {string.Join(", ", Operation.Ids)}.");
+
     public async Task<OperationStart> StartAsync(OperationRequest request, CancellationToken cancellationToken)
     {
         if ((await instances.ListAsync(new() { IdempotencyKey = request.Key }, cancellationToken)).Items is [var known])
             return new(known.Id);
-        var operation = Operation.Find(request.Operation) ?? throw new ConfigurationException("The step", "operation",
-            $"'{request.Operation}' is no operation; use one of {string.Join(", ", Operation.Ids)}.");
+        var operation = Named(request.Operation);
         var definitions = services.GetRequiredService<IWorkflowDefinitions>();
         var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken)
             ?? throw new ConfigurationException("The step", "operation", $"No version of '{operation.Id}' is published.");
-        var content = (JsonObject)request.Inputs.DeepClone();
-        content[RunInput.ClusterName] = request.Cluster;
-        var input = RunInputReader.Read(operation, published.Document["inputs"] as JsonArray, content);
+        var input = RunInputReader.Read(operation, published.Document["inputs"] as JsonArray, request.Inputs, request.Cluster);
         try
         {
             return new(await StartAsync(request, input, cancellationToken));

@@ -65,6 +65,7 @@ internal static class ApprovalsCommand
         [
             one.Subject,
             .. one.Plan.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => $"  {line.TrimEnd()}"),
+            .. one.Consequences.Select(consequence => $"  - {consequence}"),
             $"The approval for cluster '{one.Cluster}' {one.Outcome()}",
             one.IsOpen
                 ? $"Decide with: `masterplan approvals approve {one.Id}` or `masterplan approvals reject {one.Id}`"

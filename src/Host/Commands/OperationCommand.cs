@@ -27,7 +27,7 @@ internal sealed class OperationCommand
         List<Symbol> symbols = [CommonOptions.Cluster, .. _starts.SelectMany(start => start.Symbols), .. _other?.Options ?? []];
         if (_starts.Exists(start => start.Operation.Consent != Consent.None))
             symbols.Add(CommonOptions.Yes);
-        symbols.Add(CommonOptions.Webhook);
+        symbols.AddRange([DryRun.Option, CommonOptions.Webhook]);
 
         var command = CommonOptions.Create(name, _other?.Summary ?? _starts[0].Operation.Summary, [.. symbols.Distinct()]);
         command.Validators.Add(Validate);
@@ -54,6 +54,12 @@ internal sealed class OperationCommand
                 result.AddError($"{option.Name} does not go with {one.Switch!.Name}; name one.");
         }
 
+        if (chosen.Count == 0 && result.GetValue(DryRun.Option))
+        {
+            foreach (var option in (_other?.Options ?? []).Where(other => result.GetResult(other) is { Implicit: false }))
+                result.AddError($"{option.Name} does not go with {DryRun.Option.Name}; name one.");
+        }
+
         _other?.Validate?.Invoke(result);
     }
 
@@ -71,7 +77,12 @@ internal sealed class OperationCommand
                 input.Values[option.Input.Name] = value;
         }
 
-        return await RunSession.RunAsync(parsed, start.Operation, input, cancellationToken);
+        if (parsed.GetValue(CommonOptions.Webhook) is { } webhook)
+            input.Values[RunInput.WebhookName] = webhook;
+
+        return parsed.GetValue(DryRun.Option)
+            ? await DryRun.RunAsync(parsed, start.Operation, input, cancellationToken)
+            : await RunSession.RunAsync(parsed, start.Operation, input, cancellationToken);
     }
 
     private sealed record Start(Operation Operation, Option<bool>? Switch, IReadOnlyList<InputOption> Inputs)

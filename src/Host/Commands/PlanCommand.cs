@@ -47,22 +47,14 @@ internal static class PlanCommand
         return PlanText.Differs(preview) ? ExitCodes.Differs : ExitCodes.Success;
     }
 
-    private static void Write(BootstrapPreview preview)
+    public static void Write(BootstrapPreview preview)
     {
         Console.WriteLine($"Cluster '{preview.Cluster}' in {preview.Zone}{CloudName.Suffix(preview.Cloud)}: "
             + $"{Plural.Of(preview.Masters, "master")}, {Plural.Of(preview.Workers, "worker")}, Kubernetes {preview.Version}");
         if (preview.CostPerMonth is { } cost)
             Console.WriteLine($"On Exoscale it costs about "
                 + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic).");
-        foreach (var section in PlanText.Sections(preview))
-        {
-            Console.WriteLine(Printable.Line(section.Title));
-            foreach (var line in section.Lines)
-                Console.WriteLine($"  {Printable.Line(line)}");
-        }
-
-        foreach (var warning in preview.Warnings)
-            Console.WriteLine($"Warning: {Printable.Line(warning)}");
+        DryRun.WriteSections(preview);
         foreach (var line in NewerDefaultsText.Lines(preview.Cluster, preview.NewerDefaults))
             Console.WriteLine(line);
         if (preview.Chain.Count == 0)

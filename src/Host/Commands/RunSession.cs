@@ -14,12 +14,9 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         var session = new RunSession(host, parsed);
-        if (parsed.GetValue(CommonOptions.Webhook) is { } webhook)
-            input.Values[RunInput.WebhookName] = webhook;
         if (!await new Confirmation(host, parsed, operation, input).IsGivenAsync(cancellationToken))
             return ExitCodes.Cancelled;
-        var answer = await host.PostAsync<JsonObject>($"workflows/{operation.Id}?rejoin=true",
-            input.Values.ToDictionary(pair => RunInputReader.Path(pair.Key), pair => pair.Value), cancellationToken);
+        var answer = await host.PostAsync<JsonObject>($"workflows/{operation.Id}?rejoin=true", input.ToRequest(), cancellationToken);
         var (run, isRejoined) = (answer["run"]!.ToString(), answer["rejoined"]!.GetValue<bool>());
         if (isRejoined && input.Webhook.Length > 0)
             await Console.Error.WriteLineAsync(

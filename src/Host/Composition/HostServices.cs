@@ -91,7 +91,10 @@ internal static class HostServices
         .AddSingleton<ClusterLocks>()
         .AddSingleton<UnclaimedChanges>()
         .AddSingleton<BootstrapPreviews>()
-        .AddSingleton<EditedWorkflows>(provider => provider.GetRequiredService<ShippedWorkflows>().EditedAsync)
+        .AddSingleton<RunPreviews>()
+        .AddSingleton<WorkflowWalk>()
+        .AddSingleton<IWorkflowWalk>(provider => provider.GetRequiredService<WorkflowWalk>())
+        .AddSingleton<UnpublishedWorkflows>(provider => provider.GetRequiredService<ShippedWorkflows>().UnpublishedAsync)
         .AddSingleton<RunSummaries>();
 
     /// <summary>The host awaits the endpoint before anything that needs it is resolved.</summary>

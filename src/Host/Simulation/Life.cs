@@ -11,6 +11,7 @@ internal sealed class Life
     private readonly Pacer _pacer;
     private readonly Recovery _recovery;
     private readonly Safety _safety;
+    private readonly Plans _plans;
     private readonly CalendarWork _windows;
     private readonly List<PlannedEvent> _played = [];
 
@@ -19,6 +20,7 @@ internal sealed class Life
         _scene = scene;
         _safety = new(scene);
         _pacer = new(scene, _safety.Look);
+        _plans = new(scene);
         _windows = new(scene);
         _recovery = new(scene, _pacer, _windows);
         scene.Runs.Stopped += Describe;
@@ -119,6 +121,7 @@ internal sealed class Life
 
         await _pacer.FinishWorkAsync();
         await _recovery.SettleAsync([.. _played.Skip(first).Select(played => played.Kind)]);
+        await _plans.CheckAsync();
         if (!_scene.Workloads.IsInstalled && !_scene.IsEnding)
             _scene.Workloads.Install(new(_scene.History.Seed));
     }

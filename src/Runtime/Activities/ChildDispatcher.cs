@@ -1,14 +1,16 @@
 namespace Masterplan.Runtime.Activities;
 
 /// <summary>The ids of dispatched runs derive from the activity execution, so that repeating the step creates no duplicates.</summary>
-internal sealed class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, RuntimeOptions options)
+internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, RuntimeOptions options)
 {
-    public async Task<DefinitionRow> PublishedAsync(string definitionId)
+    public virtual async Task<DefinitionRow> PublishedAsync(string definitionId)
     {
         await using var context = store.Read();
         return await store.Queries.Definition(context, definitionId, null, CancellationToken.None)
             ?? throw new DefinitionNotFoundException(definitionId, "published");
     }
+
+    public virtual Task<WorkflowGraph> GraphAsync(string versionId) => graphs.GetAsync(versionId);
 
     /// <summary>Throws <see cref="AlreadyRunningException"/> if the activation strategy does not allow the run.</summary>
     public async Task<string> DispatchAsync<TValue>(
@@ -16,7 +18,7 @@ internal sealed class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs,
         bool waits, int index = 0)
     {
         var workflow = context.WorkflowExecutionContext;
-        var child = (await graphs.GetAsync(definition.Id)).Workflow;
+        var child = (await GraphAsync(definition.Id)).Workflow;
         var activation = child.Activation;
         if (activation != ActivationStrategy.Always)
             await CheckAsync(workflow, activation, definition.DefinitionId, string.IsNullOrEmpty(correlationId) ? null : correlationId);

@@ -5,6 +5,9 @@ namespace Masterplan.Runtime.Execution;
 /// <summary>All changes go into the workflow's next checkpoint.</summary>
 internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEngine engine, RuntimeOptions options, RunEventHub events)
 {
+    /// <summary>Replaces the execution of every activity in a preview, which neither subscribers nor telemetry see.</summary>
+    public ExecuteActivityDelegate? StandIn { get; init; }
+
     public async Task ExecuteAsync(ActivityExecutionContext context)
     {
         workflow.Pending.Remove(context.State.Sequence);
@@ -16,7 +19,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         {
             InputEvaluation.DeclareVariables(context);
             InputEvaluation.Evaluate(context);
-            await context.Activity.InvokeAsync(context);
+            await (StandIn ?? context.Activity.InvokeAsync)(context);
         });
     }
 
@@ -59,7 +62,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
 
     private async Task InvokeAsync(ActivityExecutionContext context, string what, Func<Task> action)
     {
-        var span = RunTelemetry.Begin(context, what);
+        var span = StandIn is null ? RunTelemetry.Begin(context, what) : null;
         var began = Stopwatch.GetTimestamp();
         try
         {
@@ -76,7 +79,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         }
 
         Settle(context);
-        RunTelemetry.End(span, context, Stopwatch.GetElapsedTime(began));
+        if (StandIn is null)
+            RunTelemetry.End(span, context, Stopwatch.GetElapsedTime(began));
         await CompleteOwnersAsync();
     }
 
@@ -172,7 +176,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     private void LogStart(ActivityExecutionContext context)
     {
         context.AddExecutionLogEntry("Started");
-        if (workflow.Checkpoint.Events is not [var started])
+        if (StandIn is not null || workflow.Checkpoint.Events is not [var started])
             return;
         workflow.Checkpoint.Events.Clear();
         events.Publish(started);

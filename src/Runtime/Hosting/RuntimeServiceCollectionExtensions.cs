@@ -1,5 +1,6 @@
 using System.Reflection;
 using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Previews;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Masterplan.Runtime.Store.Migrations;
@@ -86,6 +87,7 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<IExpressionEvaluator, ExpressionEvaluator>();
         services.AddSingleton<IActivityRegistry, ActivityRegistry>();
         services.AddSingleton<IWorkflowDefinitions, WorkflowDefinitions>();
+        services.AddSingleton<IWorkflowPreviews, WorkflowPreviews>();
         services.AddSingleton<IDefinitionCatalog, DefinitionCatalog>();
         services.AddSingleton<IWorkflowInstances, WorkflowInstances>();
         services.AddSingleton<IRunHistory, RunHistory>();

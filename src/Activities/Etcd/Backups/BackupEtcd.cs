@@ -2,8 +2,10 @@ namespace Masterplan.Activities.Etcd.Backups;
 
 [Activity("Masterplan", "etcd", "Takes a snapshot of both etcd clusters "
     + "and stores it away from the nodes. Deletes the oldest backups beyond the number that the spec keeps.", DisplayName = "Back up etcd")]
-public sealed class BackupEtcd : ClusterActivity
+public sealed class BackupEtcd : ClusterActivity, IPreviewed
 {
+    internal const string Effect = "A backup is taken.";
+
     [Input(DisplayName = "Before restore", Description = "The backup contains what "
         + "a restore is about to replace. It replaces no older backup and does not count as the newest.", DefaultValue = false)]
     public Input<bool> BeforeRestore { get; set; } = new(false);
@@ -35,6 +37,8 @@ public sealed class BackupEtcd : ClusterActivity
             $"{snapshot.Etcd}-etcd: {snapshot.Keys} keys at revision {snapshot.Revision}, {snapshot.Size} bytes, from {snapshot.Master}"));
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.DescribeAsync(Effect);
 
     /// <summary>Skips a member that is cut off from the others: it may be behind them.</summary>
     private async Task<EtcdSnapshot> TakeAsync(ClusterScope scope, EtcdBackups backups, string id, EtcdCluster etcd, string file)

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd.Backups;
 [Activity("Masterplan", "etcd",
     "Copies new backups, encrypted, to the bucket that the spec names, and removes the oldest there. Does nothing without a bucket.",
     DisplayName = "Copy to bucket")]
-public sealed class CopyBackups : ClusterActivity
+public sealed class CopyBackups : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -29,10 +29,15 @@ public sealed class CopyBackups : ClusterActivity
 
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.Plan.Spec.Backup.Bucket is { Length: > 0 } bucket && scope.Preview!.Effects.Contains(BackupEtcd.Effect)
+            ? scope.DescribeAsync($"The backup is copied to bucket '{bucket}'.")
+            : Task.CompletedTask;
 }
 
 [Activity("Masterplan", "etcd", "Finds a backup by its id, or the newest one.", DisplayName = "Choose backup")]
-public sealed class ChooseBackup : ClusterActivity
+public sealed class ChooseBackup : ClusterActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Backup", Description = "The backup's id, or 'latest'.")]
@@ -55,6 +60,8 @@ public sealed class ChooseBackup : ClusterActivity
         scope.Context.JournalData["Backup"] = backup.Id;
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }
 
 [Activity("Masterplan", "etcd", "Finds the clusters whose last backup is "

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Etcd.Backups;
 
 [Activity("Masterplan", "etcd", "Ends the control planes and etcd members of all masters "
     + "at once, and replaces etcd's data with the staged data. The old data is kept until the next restore.", DisplayName = "Restore etcd")]
-public sealed class RestoreEtcd : ClusterActivity
+public sealed class RestoreEtcd : ClusterActivity, IPreviewed
 {
     private static readonly string[] ControlPlane =
         [StaticPods.ControllerManager, StaticPods.Scheduler, StaticPods.ApiServer, StaticPods.Etcd];
@@ -23,6 +23,24 @@ public sealed class RestoreEtcd : ClusterActivity
         await scope.OnEachAsync(masters, node => SwapAsync(scope, node));
         scope.Secrets.SaveEncryptionKeys(scope.Cluster, EncryptionKey.Revive(scope.Secrets.EncryptionKeys(scope.Cluster)));
         return Progress.Done;
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var masters = scope.NamedOrAll(Node, scope.Plan.Masters);
+        foreach (var master in masters)
+        {
+            await scope.ListAsync([.. EtcdCluster.All.Select(etcd => Swap(master.Name, etcd))]);
+            await TakeOutOfServiceAsync(scope, master.Name);
+        }
+
+        scope.Secrets.SaveEncryptionKeys(scope.Cluster, EncryptionKey.Revive(scope.Secrets.EncryptionKeys(scope.Cluster)));
+        await scope.OnEachAsync(masters.Where(master => !scope.IsAssumed(master.Name)), async node =>
+        {
+            await StopAsync(scope, node);
+            await scope.RestartAsync(node, [NodeUnits.InfraEtcd]);
+            return null;
+        });
     }
 
     /// <summary>The hold ends when the run releases the disruption lock, after the control plane is healthy.</summary>
@@ -68,8 +86,7 @@ public sealed class RestoreEtcd : ClusterActivity
 
     /// <summary>All masters stop together, so they also start etcd together again.</summary>
     internal static Task TakeOutOfServiceAsync(ClusterScope scope, string master) =>
-        scope.Registry.RememberAsync(scope.Cluster, master, row => (row.ConfiguredAt, row.EtcdJoins) = (null, null),
-            scope.CancellationToken);
+        scope.RememberAsync(master, row => (row.ConfiguredAt, row.EtcdJoins) = (null, null));
 
     private static async Task<Progress?> SwapAsync(ClusterScope scope, INode node)
     {
@@ -110,7 +127,7 @@ public sealed class RestoreEtcd : ClusterActivity
 // Members that start together therefore wait 27 s for each peer. The port of the metrics opens after this check.
 [Activity("Masterplan", "etcd", "In a restore, waits until etcd has started on the previous master, at most until the deadline. "
     + "Fails if a restore has replaced only a part of etcd's data.", DisplayName = "Wait for previous master")]
-public sealed class WaitForPreviousMaster : NodeActivity
+public sealed class WaitForPreviousMaster : NodeActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

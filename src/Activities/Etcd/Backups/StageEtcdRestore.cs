@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd.Backups;
 [Activity("Masterplan", "etcd",
     "Builds the data of both etcd clusters from a backup, beside the current data of every master. Nothing is stopped.",
     DisplayName = "Stage etcd restore")]
-public sealed class StageEtcdRestore : ClusterActivity
+public sealed class StageEtcdRestore : ClusterActivity, IUnplanned
 {
     [Required]
     [Input(DisplayName = "Backup", Description = "The backup's id.")]

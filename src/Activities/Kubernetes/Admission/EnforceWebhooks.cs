@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Kubernetes.Admission;
 
 [Activity("Masterplan", "Kubernetes", "Lets the webhooks that a restore relaxed fail closed again, once their backend is ready.",
     DisplayName = "Enforce webhooks")]
-public sealed class EnforceWebhooks : ClusterActivity
+public sealed class EnforceWebhooks : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Wait", Description = "Waits for backends that are not ready. Otherwise, their webhooks stay relaxed.",
         DefaultValue = false)]
@@ -16,6 +16,8 @@ public sealed class EnforceWebhooks : ClusterActivity
         return Progress.NotYet($"These webhooks have no ready backend, and still fail open: {string.Join(", ", open)}. "
             + $"Once it is ready, `masterplan bootstrap {scope.Cluster}` lets them fail closed again");
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     /// <summary>Returns those that still fail open.</summary>
     internal static async Task<IReadOnlyList<string>> EnforceAsync(ClusterScope scope)

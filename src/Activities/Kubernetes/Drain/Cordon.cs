@@ -32,7 +32,7 @@ public static class Cordon
 
 [Activity("Masterplan", "Kubernetes", "Keeps new pods off a node. Does nothing if the node is not registered.",
     DisplayName = "Cordon node")]
-public sealed class CordonNode : NodeActivity
+public sealed class CordonNode : NodeActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -41,10 +41,12 @@ public sealed class CordonNode : NodeActivity
             await Cordon.AddAsync(scope, api, node);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }
 
 [Activity("Masterplan", "Kubernetes", "Allows new pods on a node again. A cordon that a person set stays.", DisplayName = "Uncordon node")]
-public sealed class UncordonNode : NodeActivity
+public sealed class UncordonNode : NodeActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -53,5 +55,13 @@ public sealed class UncordonNode : NodeActivity
             await scope.ChangeAsync([new(ChangeKind.Api, $"Uncordoning node '{name}'")],
                 () => Cordon.RemoveAsync(api, node, scope.CancellationToken), isMade => isMade);
         return Progress.Done;
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var name = NodeOf(scope);
+        var node = await (await scope.AnyApiServerAsync()).NodeAsync(name, scope.CancellationToken);
+        if (DrainPreview.Of(scope).HasCordoned(name) || node?.GetAnnotation(Cordon.Annotation) is not null)
+            await AttemptAsync(scope);
     }
 }

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes", "Drains a node without breaking a PodDisruptionBudget, replaces its "
     + "static pods except etcd meanwhile, and upgrades its kubelet. The node stays cordoned.", DisplayName = "Drain and upgrade node")]
-public sealed class DrainAndUpgradeNode : NodeActivity
+public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The Kubernetes version to reach, as v1.37.1.")]
@@ -25,6 +25,30 @@ public sealed class DrainAndUpgradeNode : NodeActivity
                 + $"and so does another `masterplan rollback {scope.Cluster}`.");
             return Progress.Done;
         }
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var (name, version) = (NodeOf(scope), KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? ""));
+        var isDue = (await scope.NodeAsync(name)).Version != version.ToString();
+        await UpgradeJournal.NoteChangeAsync(scope, name, version);
+        if (isDue)
+        {
+            DrainPreview.Of(scope).AtOnce = scope.Plan.Spec.Maintenance.MaxUnavailable;
+            await DrainPreview.Of(scope).AddAsync(scope, name);
+        }
+
+        await using var machine = await scope.OpenAsync(name);
+        var desired = await DesiredAsync(scope, name, version);
+        await StaticPodChange.ReplaceAsync(scope, machine, desired.StaticPods);
+        if (isDue)
+            await UpgradeKubeletAsync(scope, machine, desired, version);
+    }
+
+    private static async Task<NodeConfiguration> DesiredAsync(ClusterScope scope, string name, KubernetesVersion version)
+    {
+        var desired = await scope.ConfigurationAsync(name, version);
+        return desired with { StaticPods = [.. desired.StaticPods.Where(pod => pod.Name != StaticPods.Etcd)] };
     }
 
     private static bool IsRollbackOfWorker(ClusterScope scope, string name, KubernetesVersion version) =>
@@ -53,8 +77,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity
         await using var machine = await scope.OpenAsync(name);
         await OutdatedRecords.AdoptKeysAsync(scope, machine);
         var isBack = await UpgradeJournal.NoteChangeAsync(scope, name, version);
-        var desired = await scope.ConfigurationAsync(name, version);
-        desired = desired with { StaticPods = [.. desired.StaticPods.Where(pod => pod.Name != StaticPods.Etcd)] };
+        var desired = await DesiredAsync(scope, name, version);
         if (await LastApiServer.ObstacleAsync(scope, machine, desired.StaticPods) is { } needed)
             return needed;
         // A broken kubelet ends neither pods nor static pods, so a rollback replaces it first.
@@ -106,6 +129,6 @@ public sealed class DrainAndUpgradeNode : NodeActivity
         var restart = new NodeCommand("systemctl", "restart", NodeUnits.Kubelet) { Limit = NodeLimits.Restart };
         await scope.ChangeAsync([new(ChangeKind.Restart, $"{node.Name}: {NodeUnits.Kubelet}")],
             () => node.MustRunAsync(restart, scope.CancellationToken));
-        await scope.Registry.RememberAsync(scope.Cluster, node.Name, row => row.Version = version.ToString(), scope.CancellationToken);
+        await scope.RememberAsync(node.Name, row => row.Version = version.ToString());
     }
 }

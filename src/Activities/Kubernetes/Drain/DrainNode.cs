@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes", "Cordons a node and drains it without breaking a PodDisruptionBudget. The node stays cordoned.",
     DisplayName = "Drain node")]
-public sealed class DrainNode : NodeActivity
+public sealed class DrainNode : NodeActivity, IPreviewed
 {
     [Input(DisplayName = "For good", Description = "The node leaves the cluster. If it is not registered, "
         + "it counts as drained. If it is not Ready, accepted evictions are enough, as no kubelet ends its pods.", DefaultValue = false)]
@@ -22,6 +22,8 @@ public sealed class DrainNode : NodeActivity
         var node = forGood ? await api.NodeAsync(name, scope.CancellationToken) : await NodeDrain.RegisteredAsync(scope, api, name);
         return node is null ? Progress.Done : await NodeDrain.AdvanceAsync(scope, api, node, forGood) ?? Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => DrainPreview.Of(scope).AddAsync(scope, NodeOf(scope));
 }
 
 /// <summary>Evicts only the pods that it finds at its start. A pod that tolerates the cordon would return without end.</summary>

@@ -245,7 +245,7 @@ public sealed class ReplicasResetException(string message) : MasterplanException
 
 [Activity("Masterplan", "Kubernetes", "Removes the extra replicas that interrupted drains have left. Keeps a number that somebody else "
     + "has set since.", DisplayName = "Remove extra replicas")]
-public sealed class RemoveExtraReplicas : ClusterActivity
+public sealed class RemoveExtraReplicas : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -253,4 +253,6 @@ public sealed class RemoveExtraReplicas : ClusterActivity
             await ExtraReplicas.RestoreAsync(scope, await scope.AnyApiServerAsync(), extra);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

@@ -50,7 +50,7 @@ internal static class PendingDrain
 
 [Activity("Masterplan", "Kubernetes", "Taints workers with PreferNoSchedule until they are uncordoned, so that evicted pods avoid them.",
     DisplayName = "Mark pending drains")]
-public sealed class MarkPendingDrains : ClusterActivity
+public sealed class MarkPendingDrains : ClusterActivity, IUnplanned
 {
     [Input(DisplayName = "Workers", Description = "The names of the workers that will be drained. All other nodes lose the taint.")]
     public Input<List<string>> Workers { get; set; } = new(new List<string>());

@@ -6,12 +6,11 @@ namespace Masterplan.Activities.Lifecycle.Masters;
 
 [Activity("Masterplan", "Cloud", "Deletes the instances and Node objects of masters that have left etcd and the spec.",
     DisplayName = "Delete removed masters")]
-public sealed class DeleteRemovedMasters : CloudActivity
+public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
-        var largest = new ClusterPlan(scope.Plan.Spec with { Masters = scope.Plan.Spec.Masters with { Count = 5 } });
-        foreach (var master in largest.Masters.Skip(scope.Plan.Masters.Count))
+        foreach (var master in Removed(scope.Plan))
         {
             if (await CloudResources.InstancesAsync(scope, master.Name) is [var instance, ..])
                 return await ObstacleAsync(scope) ?? await DeleteInstance.AdvanceAsync(scope, instance);
@@ -23,6 +22,21 @@ public sealed class DeleteRemovedMasters : CloudActivity
 
         return CloudStep.Settled;
     }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        foreach (var master in Removed(scope.Plan))
+        {
+            if (await scope.FindInstanceAsync(master.Name) is null)
+                continue;
+
+            await DeleteInstance.PreviewAsync(scope, master.Name);
+            await scope.DeleteNodeObjectAsync(await scope.AnyApiServerAsync(), master.Name);
+        }
+    }
+
+    private static IEnumerable<PlannedNode> Removed(ClusterPlan plan) =>
+        new ClusterPlan(plan.Spec with { Masters = plan.Spec.Masters with { Count = 5 } }).Masters.Skip(plan.Masters.Count);
 
     /// <summary>The others still list the master as a founding member, so its row must say that a later one joins etcd.</summary>
     private static async Task ForgetAsync(ClusterScope scope, string master)

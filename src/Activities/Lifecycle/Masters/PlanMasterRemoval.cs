@@ -14,7 +14,7 @@ public abstract class MasterRemovalActivity : ClusterActivity
 
 [Activity("Masterplan", "Clusters", "Lists the masters that stay, and those with the highest numbers, which leave. Changes nothing.",
     DisplayName = "Plan master removal")]
-public sealed class PlanMasterRemoval : MasterRemovalActivity
+public sealed class PlanMasterRemoval : MasterRemovalActivity, IPreviewed
 {
     [Output(DisplayName = "Staying", Description = "The names of the masters that stay.")]
     public Output<ICollection<string>> Staying { get; set; } = default!;
@@ -32,4 +32,6 @@ public sealed class PlanMasterRemoval : MasterRemovalActivity
         scope.Context.Set(WorkerNames, scope.Plan.Workers.Select(worker => worker.Name).ToList());
         return Task.FromResult(Progress.Done);
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

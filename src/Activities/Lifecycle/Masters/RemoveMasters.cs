@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Lifecycle.Masters;
 /// <summary>One step changes both etcd and the spec, so that a cancelled run hardly ever leaves them with different masters.</summary>
 [Activity("Masterplan", "etcd", "Removes the masters that leave from both etcd clusters, one member at a time, and then from the spec.",
     DisplayName = "Remove masters")]
-public sealed class RemoveMasters : MasterRemovalActivity
+public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
     {
@@ -15,8 +15,7 @@ public sealed class RemoveMasters : MasterRemovalActivity
         var holding = await scope.TakeLockAsync(scope.Run, "the removal of masters");
         if (holding.Owner != scope.Run)
             return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
-        var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!;
-        var lowered = SpecEditor.WithMasters(known.ReadSpec().EditableYaml(), masters.Staying.Count);
+        var lowered = await LoweredAsync(scope, masters);
 
         await using var node = await scope.OpenAsync(masters.Staying[0]);
         foreach (var cluster in EtcdCluster.All)
@@ -25,8 +24,24 @@ public sealed class RemoveMasters : MasterRemovalActivity
                 return waiting;
         }
 
-        await scope.Registry.AcceptAsync(scope.Cluster, lowered, scope.CancellationToken);
+        await scope.AcceptAsync(lowered);
         return Progress.Done;
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var masters = MasterRemoval.Of(scope.Plan, scope.Context.Get(Masters));
+        await scope.ListAsync([.. EtcdCluster.All.SelectMany(cluster => masters.Leaving.Select(master => Removal(master, cluster)))]);
+        await scope.AcceptAsync(await LoweredAsync(scope, masters));
+    }
+
+    private static Change Removal(string master, EtcdCluster cluster) =>
+        new(ChangeKind.Api, $"Removing member '{master}' from {cluster.Id}-etcd");
+
+    private static async Task<string> LoweredAsync(ClusterScope scope, MasterRemoval masters)
+    {
+        var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!;
+        return SpecEditor.WithMasters(known.ReadSpec().EditableYaml(), masters.Staying.Count);
     }
 
     private static async Task<Progress?> ShrinkAsync(ClusterScope scope, INode node, EtcdCluster cluster, MasterRemoval masters)
@@ -37,7 +52,7 @@ public sealed class RemoveMasters : MasterRemovalActivity
             switch (next)
             {
                 case EtcdShrink.Remove { Member: var member }:
-                    await scope.ChangeAsync([new(ChangeKind.Api, $"Removing member '{member.Name}' from {cluster.Id}-etcd")],
+                    await scope.ChangeAsync([Removal(member.Name, cluster)],
                         () => etcd.RemoveMemberAsync(member.Id, scope.CancellationToken));
                     break;
                 case EtcdShrink.MoveLeader { To: var heir }:

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Lifecycle.Masters;
 
 [Activity("Masterplan", "Nodes", "Stops the API server, controller manager and scheduler of a master. Clients get time to change to "
     + "another master. A bootstrap starts them again.", DisplayName = "Stop API server")]
-public sealed class StopApiServer : NodeActivity
+public sealed class StopApiServer : NodeActivity, IPreviewed
 {
     private static readonly string[] Pods = [StaticPods.ApiServer, StaticPods.ControllerManager, StaticPods.Scheduler];
 
@@ -26,6 +26,12 @@ public sealed class StopApiServer : NodeActivity
                 throw;
             return Progress.Done;
         }
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        if (await scope.FindInstanceAsync(NodeOf(scope)) is { SshAddress: not null })
+            await StopAsync(scope, NodeOf(scope));
     }
 
     private static async Task<Progress> StopAsync(ClusterScope scope, string name)

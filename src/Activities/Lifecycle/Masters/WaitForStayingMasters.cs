@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Lifecycle.Masters;
 
 [Activity("Masterplan", "etcd", "Waits until the masters that stay have healthy etcd members and ready API servers.",
     DisplayName = "Wait for staying masters")]
-public sealed class WaitForStayingMasters : MasterRemovalActivity
+public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
     {
@@ -26,4 +26,6 @@ public sealed class WaitForStayingMasters : MasterRemovalActivity
 
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.GateAsync(AttemptAsync);
 }

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records.Claims;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
@@ -9,40 +10,19 @@ public sealed class BootstrapPlanner(IServiceProvider services)
     /// <summary>Throws <see cref="ConfigurationException"/> for what a bootstrap refuses.</summary>
     public async Task CheckAsync(ClusterPlan plan, bool startsEmpty, CancellationToken cancellationToken)
     {
-        var current = await CurrentAsync(plan, cancellationToken);
-        await SpecGuards.CheckAsync(ScopeOf(plan, current, cancellationToken), current, startsEmpty);
+        var preview = await Preview.OfAsync(services, plan, Footprint.Routine, cancellationToken);
+        await SpecGuards.CheckAsync(new(null, preview, cancellationToken), preview.Stored, startsEmpty);
     }
 
+    /// <summary>Previews the published workflow.</summary>
     public async Task<BootstrapPlan> PlanAsync(ClusterPlan plan, bool startsEmpty, CancellationToken cancellationToken)
     {
-        var current = await CurrentAsync(plan, cancellationToken);
-        var scope = ScopeOf(plan, current, cancellationToken);
-        var (preview, walk) = (scope.Preview!, new BootstrapWalk(scope));
-        await walk.WalkAsync(startsEmpty);
-        var created = preview.Assumed.Select(entry => (entry.Kind, entry.Name)).ToList();
-        // If nothing new is asked for, a change of something that exists undoes what somebody else did.
-        var onlyReverts = current is not null && SpecChanges.Between(current, plan.Spec).Count == 0
-            && created.Count == 0 && !preview.Unsaved.HasChanges;
-        var steps = new StepReader(scope, onlyReverts).Read(preview.Changes);
-        created.RemoveAll(resource => resource.Kind == ResourceKinds.Instance && preview.Replaced.Contains(resource.Name));
-        return new(steps, [.. preview.Losses.Distinct()], [.. preview.Drift.Distinct()])
-        {
-            Created = [.. plan.Resources.Intersect(created).Union(created).Select(resource => $"{resource.Kind} {resource.Name}")],
-            Replaced = preview.Replaced,
-            Workloads = walk.Workloads,
-            Unreached = [.. walk.Unreached.Select(silent => $"{silent.Key}: {silent.Value}").Order(StringComparer.Ordinal)],
-            Obstacles = [.. walk.Obstacles.Distinct()],
-            Warnings = [.. preview.Warnings.Distinct()],
-        };
-    }
-
-    private async Task<ClusterSpec?> CurrentAsync(ClusterPlan plan, CancellationToken cancellationToken) =>
-        (await services.GetRequiredService<ClusterRegistry>().FindAsync(plan.Name, cancellationToken))?.ReadSpec().LastKnown;
-
-    private ClusterScope ScopeOf(ClusterPlan plan, ClusterSpec? current, CancellationToken cancellationToken)
-    {
-        var due = current is null ? [] : MachineChanges.Between(new(current), plan).ToHashSet();
-        return new(new Preview(services) { Due = due }, plan, cancellationToken);
+        var walk = services.GetService<IWorkflowWalk>()
+            ?? throw new ConfigurationException("The plan", "", "Only Masterplan's own server previews workflows.");
+        var preview = await Preview.OfAsync(services, plan, Footprint.Routine, cancellationToken);
+        var input = new Dictionary<string, object?> { ["Cluster"] = plan.Name, ["StartEmpty"] = startsEmpty };
+        await walk.WalkAsync(WorkflowIds.Bootstrap, input, preview, cancellationToken);
+        return await new PreviewResult(preview) { FindsReverts = true }.ReadAsync(cancellationToken);
     }
 }
 
@@ -65,4 +45,10 @@ public sealed record BootstrapPlan(IReadOnlyList<PlannedStep> Steps, IReadOnlyLi
     public IReadOnlyList<string> Obstacles { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Work that is no change of the cluster, or whose changes are not known before.</summary>
+    public IReadOnlyList<string> Effects { get; init; } = [];
+
+    /// <summary>The steps that a run executes, and whose effects the plan does not know.</summary>
+    public IReadOnlyList<string> NotPreviewed { get; init; } = [];
 }

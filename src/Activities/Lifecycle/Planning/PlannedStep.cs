@@ -19,11 +19,11 @@ public sealed record PlannedStep(string? Node, string Action, string Kind, strin
 }
 
 /// <summary>Sorts the changes of a preview by node, and says what each does.</summary>
-internal sealed partial class StepReader(ClusterScope scope, bool onlyReverts)
+internal sealed partial class StepReader(Preview preview, bool onlyReverts)
 {
     private const string Removed = " removed";
 
-    private readonly Dictionary<string, int> _order = scope.Plan.AllNodes.Index().ToDictionary(node => node.Item.Name, node => node.Index);
+    private readonly Dictionary<string, int> _order = preview.AllNodes.Index().ToDictionary(node => node.Item, node => node.Index);
 
     public IReadOnlyList<PlannedStep> Read(IEnumerable<Change> changes)
     {
@@ -48,7 +48,9 @@ internal sealed partial class StepReader(ClusterScope scope, bool onlyReverts)
 
     private string ActionOf(Change change, string? node, HashSet<string> all)
     {
-        var isNew = node is null ? scope.Plan.Masters.All(master => scope.IsAssumed(master.Name)) : scope.IsAssumed(node);
+        var isNew = node is null
+            ? preview.Plan.Masters.All(master => preview.GetsNewMachine(master.Name))
+            : preview.GetsNewMachine(node);
         if (change.Kind == ChangeKind.Restart)
             return isNew ? PlannedStep.Create : PlannedStep.Restart;
         if (change.Kind == ChangeKind.Api)

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Lifecycle.Settings;
 
 [Activity("Masterplan", "Nodes", "Gives the nodes the flags, kubelet fields, sysctls, modules and files of the spec, one node of each "
     + "pool first. A node that does not become healthy gets its old settings back, and the step fails.", DisplayName = "Apply settings")]
-public sealed class ApplySettings : ClusterActivity
+public sealed class ApplySettings : ClusterActivity, IPreviewed
 {
     private const string TrialsProperty = "Trials";
     private const int WorkersAtOnce = 16;
@@ -33,9 +33,11 @@ public sealed class ApplySettings : ClusterActivity
         return Progress.Done;
     }
 
-    internal static async Task PreviewAsync(ClusterScope scope)
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var accepted = scope.Secrets.AcceptedSettings(scope.Cluster);
+        if (scope.Preview!.Footprint.IsRecovery)
+            return;
         foreach (var node in accepted.Behind(scope.Plan))
             await new SettingsTrial(scope, node, accepted.Of(node)).PreviewAsync();
         Complete(scope, accepted);

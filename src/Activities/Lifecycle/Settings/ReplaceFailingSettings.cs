@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Lifecycle.Settings;
 /// <summary>A setting can pass its trial and fail later. Without this step, a bootstrap would wait for that node forever.</summary>
 [Activity("Masterplan", "Nodes", "Lets a component that keeps crashing with its own settings have those of the spec at once, without a "
     + "trial. The next configuration of its node writes them.", DisplayName = "Replace failing settings")]
-public sealed class ReplaceFailingSettings : ClusterActivity
+public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

@@ -115,7 +115,7 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
         var before = await scope.ConfigurationAsync(planned.Name, settings: accepted);
         var after = await scope.ConfigurationAsync(planned.Name, settings: _wanted);
         var changes = NodeChanges.Compare(after, before.AllFiles.ToDictionary(file => file.Path, file => file.Fact));
-        var node = new PreviewNode(planned.Name, machine: null, []);
+        var node = new PreviewNode(planned.Name, machine: null, scope.Preview!);
         var restored = accepted.Sysctls.Keys.Except(_wanted.Sysctls.Keys);
         await scope.ChangeAsync([.. restored.Select(name => SettingsInventory.Restoration(node.Name, name))], () => Task.CompletedTask);
         await scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Lifecycle.Spares;
 
 [Activity("Masterplan", "Clusters", "Lists the cluster's spare workers, also those that an earlier run has left.",
     DisplayName = "Find spare workers")]
-public sealed class FindSpareWorkers : ClusterActivity
+public sealed class FindSpareWorkers : ClusterActivity, IPreviewed
 {
     [Output(DisplayName = "Spares", Description = "The names of the spare workers.")]
     public Output<ICollection<string>> Spares { get; set; } = default!;
@@ -18,10 +18,12 @@ public sealed class FindSpareWorkers : ClusterActivity
         scope.Context.Set(Spares, names.Where(name => scope.Plan.SpareCalled(name) is not null).ToList());
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }
 
 [Activity("Masterplan", "Clusters", "Deletes the records of spare workers whose instances are gone.", DisplayName = "Forget spare workers")]
-public sealed class ForgetSpareWorkers : ClusterActivity
+public sealed class ForgetSpareWorkers : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

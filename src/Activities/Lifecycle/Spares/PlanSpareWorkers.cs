@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Lifecycle.Spares;
 
 [Activity("Masterplan", "Clusters", "Names and records the spare workers that maintenance.maxSurge and the account's quota allow for "
     + "the drains of some workers.", DisplayName = "Plan spare workers")]
-public sealed class PlanSpareWorkers : ClusterActivity
+public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Workers", Description = "The names of the workers that will be drained.")]
     public Input<List<string>> Workers { get; set; } = new(new List<string>());
@@ -25,11 +25,21 @@ public sealed class PlanSpareWorkers : ClusterActivity
         var spares = await SparePlan.ReadAsync(scope.Plan, pending, await scope.HeldAsync(), () => scope.Cloud, scope.CancellationToken);
         if (spares.Shortage is { } shortage)
             scope.Warn(shortage);
-        foreach (var spare in spares.Workers)
-            await scope.Service<DrainRecords>().SaveAsync(scope.Cluster, new SpareWorker(spare.Name, scope.Run), scope.CancellationToken);
+        if (scope.Preview is null)
+            await RecordAsync(scope, spares.Workers);
+        else
+            DrainPreview.Of(scope).Spares = spares.Workers;
         scope.Context.Set(Spares, spares.Workers.Select(spare => spare.Name).ToList());
         scope.Context.Set(Pending, pending);
         return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    private static async Task RecordAsync(ClusterScope scope, IReadOnlyList<PlannedNode> spares)
+    {
+        foreach (var spare in spares)
+            await scope.Service<DrainRecords>().SaveAsync(scope.Cluster, new SpareWorker(spare.Name, scope.Run), scope.CancellationToken);
     }
 
     private async Task<List<string>> PendingAsync(ClusterScope scope)

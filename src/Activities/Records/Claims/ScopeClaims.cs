@@ -11,7 +11,9 @@ internal static class ScopeClaims
 
     /// <summary>That of the step's own run. A user's workflow counts as routine.</summary>
     public static async Task<Footprint> FootprintAsync(this ClusterScope scope) =>
-        (await scope.ActiveRunsAsync()).FirstOrDefault(run => run.Id == scope.Run)?.Footprint ?? Footprint.Routine;
+        scope.Preview?.Footprint
+        ?? (await scope.ActiveRunsAsync()).FirstOrDefault(run => run.Id == scope.Run)?.Footprint
+        ?? Footprint.Routine;
 
     /// <summary>Takes the disruption lock, also from a run that lends it. Returns its holder.</summary>
     public static async Task<LockHolding> TakeLockAsync(this ClusterScope scope, string owner, string purpose)

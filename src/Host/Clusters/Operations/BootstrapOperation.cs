@@ -32,7 +32,7 @@ internal sealed class BootstrapOperation : Operation
         IsLater = true,
     };
 
-    public override string Id => "cluster-bootstrap";
+    public override string Id => WorkflowIds.Bootstrap;
 
     public override string Command => "bootstrap";
 
@@ -99,12 +99,5 @@ internal sealed class BootstrapOperation : Operation
         var text = FormField.Of(Spec) with { Value = yaml ?? "" };
         var hasNewerDefaults = stored?.NewerDefaults().Any(newer => newer.IsAdoptable) == true;
         return hasNewerDefaults ? [text, FormField.Of(AdoptDefaults)] : [text];
-    }
-
-    public override async Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form)
-    {
-        var plan = await base.PlanAsync(scope, form);
-        var previews = scope.Get<BootstrapPreviews>();
-        return plan with { Preview = await previews.ReadAsync(plan.Input, onlyChanged: form.IsConfirmed, scope.CancellationToken) };
     }
 }

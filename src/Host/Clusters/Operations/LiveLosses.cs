@@ -1,23 +1,9 @@
-using Masterplan.Activities.Kubernetes.Drain;
-
 namespace Masterplan.Host.Clusters.Operations;
 
 /// <summary>Losses that only a look at the cluster or the cloud can find.</summary>
 internal static class LiveLosses
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
-    public static Task<IReadOnlyList<string>> OfDrainsAsync(OperationScope scope, ClusterPlan plan, IReadOnlyList<string> nodes) =>
-        LookAsync(scope, "The pods", async token =>
-        {
-            var held = await scope.Get<ResourceLedger>().ListAsync(plan.Name, token);
-            var api = await scope.Get<IKubernetesClients>().FindReadyAsync(plan, held, token)
-                ?? throw new KubernetesException("No API server is ready.", isTransient: true);
-            var losses = new List<string>();
-            foreach (var node in nodes)
-                losses.AddRange(DrainPlan.Losses(await api.PodsOnAsync(node, token)));
-            return losses;
-        });
 
     /// <summary>A broken cluster must not prevent its repair, so a failed look becomes a sentence.</summary>
     public static async Task<IReadOnlyList<string>> LookAsync(

@@ -40,6 +40,8 @@ internal sealed class MasterRemoveOperation : Operation
         await RemovalAsync(scope);
     }
 
+    public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => (await RemovalAsync(scope)).Leaving;
+
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {
         var (staying, leaving) = await RemovalAsync(scope);
@@ -49,8 +51,7 @@ internal sealed class MasterRemoveOperation : Operation
         var tolerance = staying.Count == 1
             ? $"The API is away whenever {staying[0]} restarts, also once in this run. If that master is lost, only a backup helps."
             : "The cluster then survives the loss of one master instead of two.";
-        var drains = await LiveLosses.OfDrainsAsync(scope, await scope.PlanAsync(), leaving);
-        return [$"{string.Join(", ", leaving)} are drained and deleted with everything on them.", tolerance, .. drains];
+        return [$"{string.Join(", ", leaving)} are drained and deleted with everything on them.", tolerance];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)

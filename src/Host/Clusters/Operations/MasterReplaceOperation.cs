@@ -53,16 +53,14 @@ internal sealed class MasterReplaceOperation : Operation
         }
     }
 
-    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
-    {
-        var master = scope.Input.Text(Node);
-        return
-        [
-            $"The instance {master} is deleted with its disk and created again. It gets a new address.",
-            "The cluster works with the other masters meanwhile.",
-            .. await LiveLosses.OfDrainsAsync(scope, await scope.PlanAsync(), [master]),
-        ];
-    }
+    public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
+        Task.FromResult<IReadOnlyList<string>>([scope.Input.Text(Node)]);
+
+    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>(
+    [
+        $"The instance {scope.Input.Text(Node)} is deleted with its disk and created again. It gets a new address.",
+        "The cluster works with the other masters meanwhile.",
+    ]);
 
     private static async Task<IReadOnlyList<string>> MastersAsync(OperationScope scope) =>
         [.. (await scope.PlanAsync()).Masters.Select(master => master.Name)];

@@ -76,7 +76,10 @@ internal abstract class Operation
     /// <summary>The nodes that a run with this input changes, whichever other run is at them.</summary>
     public virtual Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
 
-    /// <summary>The things that a run would destroy, in sentences. The input has passed the checks.</summary>
+    /// <summary>The machines that <see cref="LossesAsync"/> speaks of.</summary>
+    public virtual Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
+
+    /// <summary>What the request itself gives up, in sentences. The plan adds what the steps of its workflow destroy.</summary>
     public virtual Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>The Kubernetes version in the run's name, by which runs can be searched.</summary>

@@ -63,20 +63,7 @@ internal sealed class FormValues(IFormCollection form, bool isConfirmed)
 }
 
 /// <summary>The run that a form asks for. It may be of another operation than the form's own.</summary>
-internal sealed record OperationPlan(Operation Operation, RunInput Input, IReadOnlyList<string> Effects)
-{
-    /// <summary>Losses besides those of <see cref="Operation.LossesAsync"/>, which nobody is asked to accept in a terminal.</summary>
-    public IReadOnlyList<string> Losses { get; init; } = [];
-
-    /// <summary>The findings at which the run would stop.</summary>
-    public IReadOnlyList<string> Obstacles { get; init; } = [];
-
-    /// <summary>What the drains do to each workload.</summary>
-    public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
-
-    /// <summary>Only a bootstrap has one.</summary>
-    public BootstrapPreview? Preview { get; init; }
-}
+internal sealed record OperationPlan(Operation Operation, RunInput Input, IReadOnlyList<string> Effects);
 
 internal enum FieldKind
 {

@@ -73,12 +73,7 @@ internal sealed class RollbackOperation : Operation
     {
         var plan = await base.PlanAsync(scope, form);
         var rollback = await RollbackAsync(new(scope.Services, plan.Input, scope.CancellationToken));
-        List<string> effects = [];
-        if (rollback.NeedsProof)
-            effects.Add($"An API server of {rollback.Target} first reads a copy of the data. If anything would be lost, nothing changes.");
-        effects.Add($"After a backup, the control plane goes from {rollback.Newest} back to {rollback.Target}, one master at a time.");
-        effects.Add(rollback.ChangesNodes ? "Nodes with another version are drained, and go back too." : "No node is drained.");
-        return plan with { Effects = effects };
+        return plan with { Effects = [$"The cluster goes from {rollback.Newest} back to {rollback.Target}, one master at a time."] };
     }
 
     private static async Task<Rollback> RollbackAsync(OperationScope scope) => Rollback.Of(

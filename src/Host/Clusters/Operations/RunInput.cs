@@ -16,6 +16,9 @@ internal sealed class RunInput(IDictionary<string, object?> values)
     public static RunInput Of(string cluster, params IEnumerable<(OperationInput Input, object? Value)> more) =>
         new(more.Select(pair => (pair.Input.Name, pair.Value)).Prepend((ClusterName, cluster)).ToDictionary());
 
+    /// <summary>The body of a request that starts the run.</summary>
+    public Dictionary<string, object?> ToRequest() => Values.ToDictionary(pair => RunInputReader.Path(pair.Key), pair => pair.Value);
+
     public string Text(OperationInput input) => Text(input.Name);
 
     public bool Flag(OperationInput input) => bool.TryParse(Text(input), out var flag) && flag;

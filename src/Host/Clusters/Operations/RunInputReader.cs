@@ -13,6 +13,17 @@ internal static class RunInputReader
     public static IEnumerable<string> Required(Operation operation) =>
         operation.Inputs.Where(input => input.IsRequired).Select(input => input.Name).Prepend(RunInput.ClusterName);
 
+    /// <summary>For a request that names its cluster elsewhere than in its body.</summary>
+    public static RunInput Read(Operation operation, JsonArray? declared, JsonObject inputs, string cluster)
+    {
+        var others = Members(inputs).Where(member => !member.Key.Equals(RunInput.ClusterName, StringComparison.OrdinalIgnoreCase));
+        var content = new JsonObject(others.Select(member => KeyValuePair.Create(member.Key, member.Value?.DeepClone())))
+        {
+            [RunInput.ClusterName] = cluster,
+        };
+        return Read(operation, declared, content);
+    }
+
     public static RunInput Read(Operation operation, JsonArray? declared, object? content)
     {
         var types = Offered(declared)

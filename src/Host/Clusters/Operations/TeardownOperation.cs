@@ -37,6 +37,9 @@ internal sealed class TeardownOperation : Operation
 
     public override IReadOnlyList<string> AlsoExcludes => [ServiceWatch.DefinitionId];
 
+    public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
+        [.. (await scope.PlanAsync()).AllNodes.Select(node => node.Name)];
+
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {
         var plan = await scope.PlanAsync();

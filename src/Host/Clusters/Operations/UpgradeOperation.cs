@@ -103,17 +103,9 @@ internal sealed class UpgradeOperation : Operation
     {
         var plan = await base.PlanAsync(scope, form);
         var version = plan.Input.Text(Version);
-        var outlook = await scope.Get<UpgradeCheck>().ReadAsync(plan.Input, scope.CancellationToken);
-        string[] soaking = plan.Input.Text(Soak) is { Length: > 0 } soak
-            ? [$"Only the control plane gets {version} now. For {soak}, a rollback loses nothing. The rest follows after that."] : [];
-        return plan with
-        {
-            Effects =
-                ["A backup is taken first.", .. soaking, $"Masters are drained and upgraded to {version} one by one, then the workers."],
-            Losses = outlook.Losses,
-            Workloads = outlook.Workloads,
-            Obstacles = outlook.Findings,
-        };
+        string[] soaking = plan.Input.Text(Soak).Length > 0
+            ? [$"Only the control plane gets {version} now. The rest follows after the soak."] : [];
+        return plan with { Effects = [.. soaking, $"Masters are drained and upgraded to {version} one by one, then the workers."] };
     }
 
     private static List<ConfigurationFault> Faults(KubernetesVersion current, string version) =>

@@ -71,6 +71,8 @@ internal sealed class WorkerRemoveOperation : Operation
 
     public override async Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) => Leaving(await scope.PlanAsync(), scope.Input);
 
+    public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => NodesAsync(scope);
+
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {
         var plan = await scope.PlanAsync();
@@ -82,7 +84,7 @@ internal sealed class WorkerRemoveOperation : Operation
         var machines = leaving.Count == 1
             ? $"{names} is drained and deleted with everything on it."
             : $"{names} are drained and deleted with everything on them.";
-        return [machines, .. await LiveLosses.OfDrainsAsync(scope, plan, leaving)];
+        return [machines];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)

@@ -98,20 +98,14 @@ internal static class OperationPages
             return await askAgain([]);
         try
         {
-            if (operation is BootstrapOperation && !context.User.IsAtLeast(AccessRole.Admin))
-            {
-                var input = OperationForm.Read(operation, subject.Cluster, form);
-                await new ClusterChecks(context.RequestServices, input, context.RequestAborted).GuardedEarlyAsync();
-            }
-
             var plan = await operation.PlanAsync(new(context.RequestServices, RunInput.Of(subject.Cluster), context.RequestAborted), form);
             var runs = context.Service<ClusterRuns>();
             await runs.CheckAsync(plan.Operation.Id, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
             if (!form.IsConfirmed)
             {
                 AuditTrail.Describe($"Show the plan of '{plan.Operation.Id}'");
-                var losses = await plan.Operation.LossesAsync(new(context.RequestServices, plan.Input, context.RequestAborted));
-                return View.Of<PlanPage>(new PlanView(subject, form, plan, losses)).Answer();
+                var preview = await context.Service<RunPreviews>().ReadAsync(plan.Operation, plan.Input, context.RequestAborted);
+                return View.Of<PlanPage>(new PlanView(subject, form, plan, preview)).Answer();
             }
 
             var run = await runs.StartAsync(new StartRequest(plan.Operation.Id) { Input = plan.Input.Values }, context.RequestAborted);

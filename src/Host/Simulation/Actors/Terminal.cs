@@ -17,7 +17,8 @@ internal sealed class Terminal(Scene scene)
     public async Task<TypedCommand> TypeAsync(IReadOnlyList<string> arguments, ClusterSpec? spec = null)
     {
         var losses = await LossesAsync(arguments);
-        var typed = await RunAsync(arguments) with { Losses = losses, Spec = spec };
+        var plan = await DryRunAsync(arguments);
+        var typed = await RunAsync(arguments) with { Losses = losses, Spec = spec, Plan = plan };
         if (typed.Run is not null || (typed.ExitCode == 0 && arguments[0] == "approvals"))
             Accepted?.Invoke(typed);
         return typed;
@@ -40,6 +41,17 @@ internal sealed class Terminal(Scene scene)
         var path = Path.Combine(scene.Folder, file);
         File.WriteAllText(path, SpecWriter.Write(spec));
         return path;
+    }
+
+    /// <summary>Null beside another run or a failure, which would change the cluster after the plan.</summary>
+    private async Task<RunPreview?> DryRunAsync(IReadOnlyList<string> arguments)
+    {
+        var isCalm = scene.Runs.Active.Count == 0 && scene.Injuries is { Open.Count: 0, HasFresh: false };
+        if (!isCalm || Operation.All.All(operation => operation.Command != arguments[0]))
+            return null;
+
+        var typed = await RunAsync([.. arguments, "--dry-run"]);
+        return typed.ExitCode == 0 ? JsonSerializer.Deserialize<RunPreview>(typed.Output, JsonSerializerOptions.Web) : null;
     }
 
     /// <summary>The question that a terminal would show before a restore.</summary>
@@ -108,6 +120,9 @@ internal sealed record TypedCommand(IReadOnlyList<string> Arguments, string Show
     public string Output { get; init; } = "";
 
     public string Errors { get; init; } = "";
+
+    /// <summary>Its dry run, if the cluster was calm.</summary>
+    public RunPreview? Plan { get; init; }
 
     /// <summary>What the person has accepted to lose.</summary>
     public IReadOnlyList<string> Losses { get; init; } = [];

@@ -24,6 +24,8 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Success { get; } =
         new("success", "A run or a check that reports success has reached its goal.");
 
+    public static Promise Plan { get; } = new("plan", "An undisturbed run makes the changes that its plan has named.");
+
     public static Promise Status { get; } =
         new("status", "The status does not keep saying healthy while the cluster is not.");
 

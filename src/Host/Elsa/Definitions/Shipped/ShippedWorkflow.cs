@@ -11,16 +11,6 @@ internal sealed class ShippedWorkflow(string path, string json)
     public string Fingerprint => field ??= StoredVersion.FingerprintOf(json);
 
     public JsonObject Document => DefinitionContent.Parse(json, path);
-
-    /// <summary>The ids of the workflows that its steps start.</summary>
-    public IReadOnlyList<string> Children => field ??= [.. ChildrenOf(Document["root"]!.AsObject())];
-
-    private static IEnumerable<string> ChildrenOf(JsonObject activity)
-    {
-        var below = DefinitionNodes.Children(activity).SelectMany(child => ChildrenOf(child.Activity));
-        var started = (activity["workflowDefinitionId"] as JsonObject)?["expression"]?["value"];
-        return References.Text(started) is { } id ? below.Prepend(id) : below;
-    }
 }
 
 /// <summary>The workflows of a release, by the names of their files.</summary>
@@ -40,22 +30,6 @@ internal sealed class Release(Version version, Func<IReadOnlyList<ShippedWorkflo
     ];
 
     public ShippedWorkflow? Find(string id) => Workflows.FirstOrDefault(workflow => workflow.Id == id);
-
-    public IReadOnlyList<ShippedWorkflow> WithDescendants(string id)
-    {
-        var found = new List<ShippedWorkflow>();
-        var pending = new Queue<string>([id]);
-        while (pending.TryDequeue(out var next))
-        {
-            if (Find(next) is not { } workflow || found.Contains(workflow))
-                continue;
-            found.Add(workflow);
-            foreach (var child in workflow.Children)
-                pending.Enqueue(child);
-        }
-
-        return found;
-    }
 }
 
 internal sealed record StoredVersion(int Version, bool IsLatest, bool IsPublished, string Json)

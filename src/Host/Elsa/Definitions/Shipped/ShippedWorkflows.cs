@@ -12,18 +12,10 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
 
     public bool Has(string id) => release.Find(id) is not null;
 
-    /// <summary>Among this workflow and its descendants, those whose published version is a user's edit.</summary>
-    public async Task<IReadOnlyList<string>> EditedAsync(string id)
-    {
-        var edited = new List<string>();
-        foreach (var workflow in release.WithDescendants(id))
-        {
-            if ((await CompareAsync(workflow.Id)).Edit == WorkflowEdit.Published)
-                edited.Add(workflow.Id);
-        }
-
-        return edited;
-    }
+    /// <summary>By id: what <see cref="ProvideAsync(CancellationToken)"/> would publish. Changes nothing.</summary>
+    public async Task<IReadOnlyDictionary<string, JsonObject>> UnpublishedAsync() => (await DecideAsync(release.Workflows))
+        .Where(decision => decision.Action == ShippedAction.Publish)
+        .ToDictionary(decision => decision.Workflow.Id, decision => decision.Workflow.Document, StringComparer.Ordinal);
 
     public async Task ProvideAsync(CancellationToken cancellationToken)
     {

@@ -6,22 +6,25 @@ namespace Masterplan.Host.Clusters;
 /// <summary>A plan in words, for the terminal and the browser: losses first, then the changes by node.</summary>
 internal static partial class PlanText
 {
-    public static bool Differs(BootstrapPreview preview) =>
+    public static bool Differs(RunPreview preview) =>
         preview.Changes.Count + preview.Create.Count + preview.Steps.Count + preview.Drift.Count > 0;
 
-    public static IEnumerable<PlanSection> Sections(BootstrapPreview preview)
+    public static IEnumerable<PlanSection> Sections(RunPreview preview)
     {
+        var run = preview is BootstrapPreview ? "bootstrap" : "run";
         PlanSection[] before =
         [
             new("Lost for good:", preview.Losses),
-            new("A bootstrap would stop:", preview.Obstacles),
-            new("Not reached, so a bootstrap may change more:", preview.Unreached),
+            new($"A {run} would stop:", preview.Obstacles),
+            new($"Not reached, so a {run} may change more:", preview.Unreached),
+            new($"Not previewed, but a {run} executes these steps:", preview.NotPreviewed),
             new("During the drains:", [.. preview.Workloads.Select(workload => $"{workload}")]),
         ];
         PlanSection[] after =
         [
             new($"To create ({preview.Create.Count}):", [.. preview.Create.Select(resource => $"+ {resource}")]),
             .. Steps(preview),
+            new("Other work:", preview.Effects),
             new("Differs from the spec, and stays:", preview.Drift),
         ];
         return
@@ -34,7 +37,7 @@ internal static partial class PlanText
     }
 
     /// <summary>The changes as rows of a table. A new cluster has one row for each kind of resource.</summary>
-    public static IEnumerable<PlanRow> Rows(BootstrapPreview preview)
+    public static IEnumerable<PlanRow> Rows(RunPreview preview)
     {
         if (!ListsOnlyResources(preview))
             return Shown(preview).GroupBy(step => step.Node).SelectMany(steps => RowsOf(steps.Key ?? "cluster", [.. steps]));
@@ -45,15 +48,17 @@ internal static partial class PlanText
     }
 
     /// <summary>Sums up the rows.</summary>
-    public static string Headline(BootstrapPreview preview) => ListsOnlyResources(preview)
+    public static string Headline(RunPreview preview) => ListsOnlyResources(preview)
         ? $"{Plural.Of(preview.Create.Count, "cloud resource")} to create."
         : Summary(preview);
 
     /// <summary>A new cluster has hundreds of steps that nobody needs to review.</summary>
-    private static bool ListsOnlyResources(BootstrapPreview preview) =>
-        preview.Steps.All(step => step.Action == PlannedStep.Create) && preview.Create.Count > preview.Masters + preview.Workers;
+    private static bool ListsOnlyResources(RunPreview preview) =>
+        preview is BootstrapPreview { Masters: var masters, Workers: var workers }
+        && preview.Steps.All(step => step.Action == PlannedStep.Create)
+        && preview.Create.Count > masters + workers;
 
-    private static IEnumerable<PlanSection> Steps(BootstrapPreview preview)
+    private static IEnumerable<PlanSection> Steps(RunPreview preview)
     {
         if (ListsOnlyResources(preview))
             return [];
@@ -64,7 +69,7 @@ internal static partial class PlanText
     }
 
     /// <summary>A static pod's manifest is removed for its restart, which has a step of its own.</summary>
-    private static IEnumerable<PlannedStep> Shown(BootstrapPreview preview) =>
+    private static IEnumerable<PlannedStep> Shown(RunPreview preview) =>
         preview.Steps.Where(step => step is not { Action: PlannedStep.Restart, Kind: "file" });
 
     private static IEnumerable<PlanRow> RowsOf(string subject, IReadOnlyList<PlannedStep> steps)
@@ -81,10 +86,10 @@ internal static partial class PlanText
             yield return new(PlannedStep.Create, subject, $"{setUp.Count} files and units of the new machine");
     }
 
-    private static string Summary(BootstrapPreview preview)
+    private static string Summary(RunPreview preview)
     {
         if (preview.Steps.Count == 0)
-            return preview.Unreached.Count + preview.Obstacles.Count + preview.Changes.Count == 0
+            return preview is BootstrapPreview { Unreached: [], Obstacles: [], Changes: [], NotPreviewed: [] }
                 ? "Every resource exists, and a bootstrap would change nothing."
                 : "No change of a resource, node or object was found.";
         var counts = Shown(preview).CountBy(step => step.Action).OrderBy(count => count.Key, StringComparer.Ordinal);

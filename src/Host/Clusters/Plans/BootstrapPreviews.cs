@@ -1,62 +1,17 @@
-using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Pki;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters;
 
-/// <summary>What a bootstrap would do, and its longest chain of waits.</summary>
-internal sealed record BootstrapPreview(string Cluster, string Zone, string Version, int Masters, int Workers, IReadOnlyList<string> Create,
-    IReadOnlyList<BootstrapPreview.Link> Chain)
-{
-    /// <summary>The members that differ from the stored spec.</summary>
-    public IReadOnlyList<string> Changes { get; init; } = [];
-
-    /// <summary>"rehearsal" or "exoscale".</summary>
-    public string? Cloud { get; init; }
-
-    /// <summary>What a run destroys for good.</summary>
-    public IReadOnlyList<string> Losses { get; init; } = [];
-
-    /// <summary>What the drains of replaced nodes do to each workload.</summary>
-    public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
-
-    /// <summary>Every change that a run would record: those of the whole cluster, then those of each node.</summary>
-    public IReadOnlyList<PlannedStep> Steps { get; init; } = [];
-
-    /// <summary>What differs from the spec, and is left as it is.</summary>
-    public IReadOnlyList<string> Drift { get; init; } = [];
-
-    /// <summary>What could not be compared, with the reason.</summary>
-    public IReadOnlyList<string> Unreached { get; init; } = [];
-
-    /// <summary>The errors at which a run would stop.</summary>
-    public IReadOnlyList<string> Obstacles { get; init; } = [];
-
-    /// <summary>What is allowed, but may not be intended.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
-
-    /// <summary>Fields for which the cluster keeps its value, although a new cluster would get another.</summary>
-    public IReadOnlyList<NewerDefault> NewerDefaults { get; init; } = [];
-
-    /// <summary>In CHF by list prices, without VAT. Null if a price is unknown.</summary>
-    public decimal? CostPerMonth { get; init; }
-
-    public double WaitChainSeconds => Chain.Sum(link => link.Seconds);
-
-    internal sealed record Link(string What, double Seconds);
-}
-
-/// <summary>Among a shipped workflow and its descendants, those whose published version is a user's edit.</summary>
-internal delegate Task<IReadOnlyList<string>> EditedWorkflows(string id);
-
-internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedger ledger,
-    IKubernetesClients kubernetes, BootstrapPlanner planner, EditedWorkflows edited)
+/// <summary>Adds what only a bootstrap's plan has: the cost, the time, and warnings about a changed spec.</summary>
+internal sealed class BootstrapPreviews(
+    IServiceProvider services, ResourceLedger ledger, IKubernetesClients kubernetes, IWorkflowWalk walk, RunPreviews previews)
 {
     private const string Incomparable =
         "The stored spec cannot be read, so changes cannot be shown. Check that this is the cluster's spec.";
 
-    private static readonly string Bootstrap = Operation.Of<BootstrapOperation>().Id;
+    private static readonly Operation Bootstrap = Operation.Of<BootstrapOperation>();
 
     /// <summary>With <paramref name="onlyChanged"/>, a cluster whose spec stays the same is not looked at.</summary>
     public async Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken)
@@ -74,37 +29,31 @@ internal sealed class BootstrapPreviews(IServiceProvider services, ResourceLedge
         var startsEmpty = input.Flag(BootstrapOperation.StartEmpty);
         var found = onlyChanged && changes.Count == 0 && !startsEmpty
             ? new([], [], [])
-            : await planner.PlanAsync(plan, startsEmpty, cancellationToken);
+            : await WalkAsync(plan, input, cancellationToken);
         var policies = current is { AddOns.NetworkPolicies: false } && plan.Spec.AddOns.NetworkPolicies
             ? await PoliciesAsync(plan, cancellationToken) : [];
         var launches = found.Created.Any(resource => resource.StartsWith($"{ResourceKinds.Instance} ", StringComparison.Ordinal));
-        return new(plan.Name, plan.Spec.Zone, known?.Version ?? plan.Spec.Kubernetes.Version, plan.Masters.Count, plan.Workers.Count,
-            found.Created, launches ? Chain(plan) : [])
+        var version = known?.Version ?? plan.Spec.Kubernetes.Version;
+        var chain = launches ? Chain(plan) : [];
+        var request = new BootstrapPreview(cluster, plan.Spec.Zone, version, plan.Masters.Count, plan.Workers.Count, chain)
         {
+            Workflow = Bootstrap.Id,
             Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
             CostPerMonth = ClusterCost.PerMonth(plan),
             NewerDefaults = after.NewerDefaults(),
             Changes = changes,
-            Losses = found.Losses,
-            Workloads = found.Workloads,
-            Steps = found.Steps,
-            Drift = found.Drift,
-            Unreached = found.Unreached,
-            Obstacles = [.. await ConflictsAsync(cluster, cancellationToken), .. found.Obstacles],
+            Obstacles = await previews.ConflictsAsync(Bootstrap, new(services, input, cancellationToken)),
             Warnings = [.. problems, .. after.Warnings(), .. UpdateWarnings(current, plan.Spec),
-                .. Warnings(plan, found.Replaced, policies), .. found.Warnings, .. await EditsAsync()],
+                .. Warnings(plan, found.Replaced, policies)],
         };
+        return (BootstrapPreview)request.With(found);
     }
 
-    private async Task<IReadOnlyList<string>> ConflictsAsync(string cluster, CancellationToken cancellationToken) =>
-        (await services.GetRequiredService<ActiveRuns>().ReadAsync(cluster, cancellationToken)).Obstacle(Bootstrap) is { } run
-            ? [$"Run {run.Id} of '{run.Workflow}' is active. A new bootstrap starts only after its end."]
-            : [];
-
-    private async Task<IReadOnlyList<string>> EditsAsync()
+    private async Task<BootstrapPlan> WalkAsync(ClusterPlan plan, RunInput input, CancellationToken cancellationToken)
     {
-        var ids = await edited(Bootstrap);
-        return [.. ids.Select(id => $"The workflow '{id}' was edited here. The plan shows the steps of the shipped version.")];
+        var preview = await Preview.OfAsync(services, plan, Bootstrap.Footprint, cancellationToken);
+        await walk.WalkAsync(Bootstrap.Id, input.Values, preview, cancellationToken);
+        return await new PreviewResult(preview) { FindsReverts = true }.ReadAsync(cancellationToken);
     }
 
     private IEnumerable<string> UpdateWarnings(ClusterSpec? current, ClusterSpec wanted)

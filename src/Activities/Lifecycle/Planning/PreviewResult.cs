@@ -1,0 +1,50 @@
+using Masterplan.Activities.Kubernetes.Drain;
+
+namespace Masterplan.Activities.Lifecycle.Planning;
+
+/// <summary>Turns a preview whose walk has ended into a plan.</summary>
+internal sealed class PreviewResult(Preview preview)
+{
+    /// <summary>For a run that only brings the cluster to its spec.</summary>
+    public bool FindsReverts { get; init; }
+
+    /// <summary>The machines whose loss the caller describes itself.</summary>
+    public IReadOnlyCollection<string> KnownLosses { get; init; } = [];
+
+    public async Task<BootstrapPlan> ReadAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<WorkloadForecast> workloads = [];
+        await new StepPreviews(preview, cancellationToken)
+            .TryAsync(Preview.Api, async () => workloads = await preview.Part<DrainPreview>().ForecastAsync());
+        return Read(workloads);
+    }
+
+    public BootstrapPlan Read(IReadOnlyList<WorkloadForecast> workloads)
+    {
+        var created = preview.Assumed.Select(entry => (entry.Kind, entry.Name)).ToList();
+        var steps = new StepReader(preview, FindsReverts && created.Count == 0 && AsksForNothingNew()).Read(preview.Changes);
+        var deleted = preview.Deleted.Select(machine => machine.Name).ToList();
+        created.RemoveAll(resource => resource.Kind == ResourceKinds.Instance && deleted.Contains(resource.Name));
+        var losses = deleted.Except(KnownLosses).Select(LossOf).Concat(preview.Losses);
+
+        return new(steps, [.. losses.Distinct()], [.. preview.Drift.Distinct()])
+        {
+            Created = [.. preview.Plan.Resources.Intersect(created).Union(created).Select(resource => $"{resource.Kind} {resource.Name}")],
+            Replaced = deleted.FindAll(preview.GetsNewMachine),
+            Workloads = workloads,
+            Unreached = [.. preview.Unreached.Select(silent => $"{silent.Key}: {silent.Value}").Order(StringComparer.Ordinal)],
+            Obstacles = [.. preview.Obstacles.Distinct()],
+            Warnings = [.. preview.Warnings.Distinct()],
+            Effects = [.. preview.Effects.Distinct()],
+            NotPreviewed = [.. preview.NotPreviewed.Distinct()],
+        };
+    }
+
+    /// <summary>A change of something that exists then undoes what somebody else did.</summary>
+    private bool AsksForNothingNew() =>
+        preview.Stored is { } stored && SpecChanges.Between(stored, preview.Plan.Spec).Count == 0 && !preview.Unsaved.HasChanges;
+
+    private string LossOf(string machine) => preview.GetsNewMachine(machine)
+        ? $"Instance '{machine}' is drained and replaced, with everything on its disk."
+        : $"Instance '{machine}' is deleted with everything on its disk.";
+}

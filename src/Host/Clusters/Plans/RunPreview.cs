@@ -1,0 +1,62 @@
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle.Planning;
+
+namespace Masterplan.Host.Clusters;
+
+/// <summary>What a run would do, by a preview of its published workflow.</summary>
+internal record RunPreview(string Cluster)
+{
+    /// <summary>The id of the operation's workflow.</summary>
+    public string Workflow { get; init; } = "";
+
+    /// <summary>The cloud resources that a run would add, each as its kind and name.</summary>
+    public IReadOnlyList<string> Create { get; init; } = [];
+
+    /// <summary>The members that differ from the stored spec.</summary>
+    public IReadOnlyList<string> Changes { get; init; } = [];
+
+    /// <summary>"rehearsal" or "exoscale".</summary>
+    public string? Cloud { get; init; }
+
+    /// <summary>What a run destroys for good.</summary>
+    public IReadOnlyList<string> Losses { get; init; } = [];
+
+    /// <summary>What the drains do to each workload.</summary>
+    public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
+
+    /// <summary>Every change that a run would record: those of the whole cluster, then those of each node.</summary>
+    public IReadOnlyList<PlannedStep> Steps { get; init; } = [];
+
+    /// <summary>Work that is no change of the cluster, or whose changes are not known before.</summary>
+    public IReadOnlyList<string> Effects { get; init; } = [];
+
+    /// <summary>The steps that a run executes, and whose effects the plan does not know.</summary>
+    public IReadOnlyList<string> NotPreviewed { get; init; } = [];
+
+    /// <summary>What differs from the spec, and is left as it is.</summary>
+    public IReadOnlyList<string> Drift { get; init; } = [];
+
+    /// <summary>What could not be compared, with the reason.</summary>
+    public IReadOnlyList<string> Unreached { get; init; } = [];
+
+    /// <summary>The errors at which a run would stop.</summary>
+    public IReadOnlyList<string> Obstacles { get; init; } = [];
+
+    /// <summary>What is allowed, but may not be intended.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Adds the findings after those that this preview has.</summary>
+    public RunPreview With(BootstrapPlan found) => this with
+    {
+        Create = found.Created,
+        Losses = [.. Losses.Union(found.Losses)],
+        Workloads = found.Workloads,
+        Steps = found.Steps,
+        Effects = found.Effects,
+        NotPreviewed = found.NotPreviewed,
+        Drift = found.Drift,
+        Unreached = found.Unreached,
+        Obstacles = [.. Obstacles, .. found.Obstacles],
+        Warnings = [.. Warnings.Union(found.Warnings)],
+    };
+}

@@ -1,0 +1,61 @@
+using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Host.Clusters.Operations;
+
+namespace Masterplan.Host.Clusters;
+
+/// <summary>The one plan of an operation, for a dry run, a confirmation and the console.</summary>
+internal sealed class RunPreviews(IServiceProvider services, IWorkflowWalk walk, ActiveRuns active, TimeProvider clock)
+{
+    private const string Rest = "The rest of the run";
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    /// <summary>The input has passed the checks of a start.</summary>
+    public async Task<RunPreview> ReadAsync(Operation operation, RunInput input, CancellationToken cancellationToken)
+    {
+        if (operation is BootstrapOperation)
+            return await services.GetRequiredService<BootstrapPreviews>().ReadAsync(input, onlyChanged: false, cancellationToken);
+
+        var scope = new OperationScope(services, input, cancellationToken);
+        var preview = await Preview.OfAsync(services, await scope.PlanAsync(), operation.Footprint, cancellationToken);
+        var found = await WalkAsync(operation, scope, preview);
+        var request = new RunPreview(input.Cluster)
+        {
+            Workflow = operation.Id,
+            Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
+            Changes = preview.Stored is { } stored ? SpecChanges.Between(stored, preview.Plan.Spec) : [],
+            Losses = await operation.LossesAsync(scope),
+            Obstacles = await ConflictsAsync(operation, scope),
+        };
+        return request.With(found);
+    }
+
+    public async Task<IReadOnlyList<string>> ConflictsAsync(Operation operation, OperationScope scope)
+    {
+        var work = await active.ReadAsync(scope.Cluster, scope.CancellationToken);
+        return work.Ask(operation.Id, await operation.NodesAsync(scope)).Obstacle is { } run
+            ? [$"Run {run.Id} of '{run.Workflow}' is active. A new {operation.Command} starts only after its end."]
+            : [];
+    }
+
+    /// <summary>A broken cluster must not prevent its repair, so a walk that fails gives a part of the plan.</summary>
+    private async Task<BootstrapPlan> WalkAsync(Operation operation, OperationScope scope, Preview preview)
+    {
+        var result = new PreviewResult(preview) { KnownLosses = await operation.LostMachinesAsync(scope) };
+        using var limit = new CancellationTokenSource(Patience, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, scope.CancellationToken);
+        try
+        {
+            await walk.WalkAsync(operation.Id, scope.Input.Values, preview, either.Token);
+            return await result.ReadAsync(either.Token);
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
+        {
+            var why = limit.IsCancellationRequested ? $"No answer came within {Patience.TotalSeconds:0} s." : exception.Message;
+            preview.Unreached[Rest] = why;
+            if (operation.Consent != Consent.None)
+                preview.Losses.Enqueue($"The plan is incomplete, so more may be lost: {why}");
+
+            return result.Read([]);
+        }
+    }
+}

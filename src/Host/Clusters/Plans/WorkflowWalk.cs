@@ -1,0 +1,64 @@
+using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Previews;
+
+namespace Masterplan.Host.Clusters;
+
+/// <summary>By id: the shipped workflows that the next run publishes before it starts.</summary>
+internal delegate Task<IReadOnlyDictionary<string, JsonObject>> UnpublishedWorkflows();
+
+/// <summary>Lets the runtime walk the workflows, and the activities preview their steps.</summary>
+internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflows unpublished) : IWorkflowWalk
+{
+    /// <summary>Operations that start each other would be walked without end.</summary>
+    private const int MostOperations = 20;
+
+    public async Task WalkAsync(string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken)
+    {
+        var visitor = new Visitor(preview, new StepPreviews(preview, cancellationToken));
+        await services.GetRequiredService<IWorkflowPreviews>().WalkAsync(workflow, input, await unpublished(), visitor, cancellationToken);
+    }
+
+    public async Task WalkOperationAsync(string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken)
+    {
+        if (++preview.Part<Nesting>().Operations > MostOperations)
+            throw new ConfigurationException("The workflow", "", $"It starts more than {MostOperations} operations.");
+
+        var started = WorkflowOperations.Named(operation);
+        var input = RunInputReader.Read(started, await InputsOfAsync(started, cancellationToken), inputs, preview.Plan.Name);
+        await WalkAsync(operation, input.Values, preview, cancellationToken);
+    }
+
+    public async Task WalkRunAsync(string run, Preview preview, CancellationToken cancellationToken)
+    {
+        var instance = await services.GetRequiredService<IWorkflowInstances>().GetAsync(run, cancellationToken);
+        await WalkAsync(instance.DefinitionId, RunInput.Of(instance).Values, preview, cancellationToken);
+    }
+
+    /// <summary>The inputs that the operation's workflow declares.</summary>
+    public async Task<JsonArray> InputsOfAsync(Operation operation, CancellationToken cancellationToken)
+    {
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var document = (await unpublished()).GetValueOrDefault(operation.Id)
+            ?? (await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken))?.Document
+            ?? throw new ConfigurationException("The plan", "", $"No version of '{operation.Id}' is published.");
+        return document["inputs"] as JsonArray ?? [];
+    }
+
+    private sealed class Nesting
+    {
+        public int Operations { get; set; }
+    }
+
+    private sealed class Visitor(Preview preview, StepPreviews steps) : IStepVisitor
+    {
+        public Task VisitAsync(Runtime.Authoring.ActivityExecutionContext context, VisitedStep step) =>
+            steps.VisitAsync(context, step.Title, Describe(step));
+
+        public void Warn(string warning) => preview.Warnings.Enqueue(warning);
+
+        public void GiveUp(VisitedStep step, string reason) => steps.GiveUp(Describe(step), reason);
+
+        private static string Describe(VisitedStep step) => $"'{step.Title}' ({step.Type}) of '{step.Workflow}'";
+    }
+}

@@ -1,0 +1,46 @@
+using System.CommandLine;
+using Masterplan.Host.Clusters.Operations;
+
+namespace Masterplan.Host.Commands;
+
+/// <summary>Prints the plan of an operation, and starts no run.</summary>
+internal static class DryRun
+{
+    public static Option<bool> Option { get; } =
+        CommonOptions.Of<bool>("--dry-run", null, "Check the options, and show what the run would do. Changes nothing.");
+
+    public static async Task<int> RunAsync(ParseResult parsed, Operation operation, RunInput input, CancellationToken cancellationToken)
+    {
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
+        var path = parsed.ClusterPath($"/dry-run/{operation.Id}");
+        if (operation is BootstrapOperation)
+        {
+            var bootstrap = await host.PostAsync<BootstrapPreview>(path, input.ToRequest(), cancellationToken);
+            parsed.Print([bootstrap], () => PlanCommand.Write(bootstrap));
+            return ExitCodeOf(bootstrap);
+        }
+
+        var preview = await host.PostAsync<RunPreview>(path, input.ToRequest(), cancellationToken);
+        parsed.Print([preview], () =>
+        {
+            Console.WriteLine($"Dry run of '{operation.Id}' for cluster '{preview.Cluster}'{CloudName.Suffix(preview.Cloud)}.");
+            WriteSections(preview);
+        });
+        return ExitCodeOf(preview);
+    }
+
+    public static void WriteSections(RunPreview preview)
+    {
+        foreach (var section in PlanText.Sections(preview))
+        {
+            Console.WriteLine(Printable.Line(section.Title));
+            foreach (var line in section.Lines)
+                Console.WriteLine($"  {Printable.Line(line)}");
+        }
+
+        foreach (var warning in preview.Warnings)
+            Console.WriteLine($"Warning: {Printable.Line(warning)}");
+    }
+
+    private static int ExitCodeOf(RunPreview preview) => preview.Obstacles.Count > 0 ? ExitCodes.Incomplete : ExitCodes.Success;
+}

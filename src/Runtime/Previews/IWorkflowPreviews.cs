@@ -1,0 +1,38 @@
+namespace Masterplan.Runtime.Previews;
+
+/// <summary>
+/// Walks a published workflow and its children in memory.
+/// Decisions, loops and variables work as in a run.
+/// Every other step goes to the visitor, and nothing is stored.
+/// </summary>
+public interface IWorkflowPreviews
+{
+    /// <summary>
+    /// The documents in <paramref name="unpublished"/> replace the published versions of their ids.
+    /// </summary>
+    Task WalkAsync(
+        string definitionId,
+        IDictionary<string, object?> input,
+        IReadOnlyDictionary<string, JsonObject> unpublished,
+        IStepVisitor visitor,
+        CancellationToken cancellationToken);
+}
+
+/// <summary>Children that run side by side call it at the same time.</summary>
+public interface IStepVisitor
+{
+    /// <summary>
+    /// Stands in for a step that could have an effect, and may set its outputs.
+    /// An exception ends the whole walk.
+    /// </summary>
+    Task VisitAsync(ActivityExecutionContext context, VisitedStep step);
+
+    /// <summary>A step has written a warning to its journal.</summary>
+    void Warn(string warning);
+
+    /// <summary>The walk leaves out the rest of this step's workflow, and continues in its parent.</summary>
+    void GiveUp(VisitedStep step, string reason);
+}
+
+/// <summary>The title is the text that the designer shows.</summary>
+public sealed record VisitedStep(string Workflow, string Title, string Type);

@@ -1,0 +1,144 @@
+using System.Runtime.ExceptionServices;
+using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Execution;
+
+namespace Masterplan.Runtime.Previews;
+
+/// <summary>Executes the flow of instances whose checkpoints are never committed.</summary>
+internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visitor, CancellationToken cancellationToken)
+{
+    private const int ChildrenAtOnce = 16;
+    private const int MostDepth = 32;
+
+    /// <summary>A loop that waits for the result of a step which is not executed would never end.</summary>
+    private const int MostRepeats = 500;
+
+    private ExceptionDispatchInfo? _abort;
+
+    /// <summary>Returns the item that informs the parent of the end, if the parent waits.</summary>
+    public async Task<WorkItemRow?> RunAsync(NewInstance instance, int depth)
+    {
+        var workflow = await LoadAsync(instance);
+        var invoker = InvokerOf(workflow);
+        var repeats = new Dictionary<string, int>(StringComparer.Ordinal);
+
+        while (workflow is { FinishReason: FinishReason.None, Pending.Count: > 0 })
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var next = workflow.Pending.Values.First();
+            repeats[next.NodeId] = repeats.GetValueOrDefault(next.NodeId) + 1;
+            if (repeats[next.NodeId] > MostRepeats || depth > MostDepth)
+            {
+                visitor.GiveUp(StepOf(next), "It is repeated without end.");
+                break;
+            }
+
+            await invoker.ExecuteAsync(next);
+            await SettleAsync(workflow, invoker, depth);
+        }
+
+        workflow.FinishReason = FinishReason.Finished;
+        InstanceEnding.Finish(workflow);
+        return workflow.Checkpoint.WorkItems.FirstOrDefault();
+    }
+
+    private static VisitedStep StepOf(ActivityExecutionContext context) =>
+        new(context.WorkflowExecutionContext.DefinitionId, context.DisplayName, context.Activity.Type);
+
+    /// <summary>Such activities change only their own run.</summary>
+    private static bool IsFlow(Activity activity) => activity
+        is IRoutes or IScope or ITerminal or Workflow or WorkflowDefinitionActivity or FlowSwitch or FlowNode or Fault
+        or WorkflowDispatch or BulkDispatchWorkflows or SetVariable or SetOutput or SetName or Correlate or RunJavaScript;
+
+    /// <summary>The way of a step that succeeds, as far as the flowchart shows it.</summary>
+    private static string[] OutcomesOf(ActivityExecutionContext context)
+    {
+        var connections = (context.ParentActivityExecutionContext?.Activity as Flowchart)?.Connections ?? [];
+        var ports = connections.Where(one => one.Source == context.Activity.Id).Select(one => one.SourcePort ?? "Done").ToList();
+        var success = ports.Find(port => port is ['2', _, _]) ?? (ports.Contains("Done") ? null : ports.FirstOrDefault());
+        return success is null ? ["Done"] : [success, "Done"];
+    }
+
+    private ActivityInvoker InvokerOf(WorkflowExecutionContext workflow) => new(
+        workflow,
+        services.GetRequiredService<RuntimeStore>().Engine,
+        services.GetRequiredService<RuntimeOptions>(),
+        services.GetRequiredService<RunEventHub>())
+    {
+        StandIn = VisitAsync,
+    };
+
+    private async Task<WorkflowExecutionContext> LoadAsync(NewInstance instance)
+    {
+        var row = instance.Row;
+        var graph = await services.GetRequiredService<ChildDispatcher>().GraphAsync(row.DefinitionVersionId);
+        var parts = instance.Parts.Select(part => new InstancePart { InstanceId = row.Id, Key = part.Key, Json = part.Value });
+        return InstanceRestorer.Restore(new(row, [.. parts], [], []), graph, services, cancellationToken);
+    }
+
+    private async ValueTask VisitAsync(ActivityExecutionContext context)
+    {
+        if (IsFlow(context.Activity))
+        {
+            await context.Activity.InvokeAsync(context);
+            return;
+        }
+
+        try
+        {
+            await visitor.VisitAsync(context, StepOf(context));
+        }
+        catch (Exception exception)
+        {
+            _abort = ExceptionDispatchInfo.Capture(exception);
+        }
+
+        await context.CompleteActivityWithOutcomesAsync(OutcomesOf(context));
+    }
+
+    /// <summary>Reports what the last step has left, and walks the children that it has started.</summary>
+    private async Task SettleAsync(WorkflowExecutionContext workflow, ActivityInvoker invoker, int depth)
+    {
+        while (true)
+        {
+            _abort?.Throw();
+            var checkpoint = workflow.Checkpoint;
+            workflow.BeginCheckpoint();
+            Report(checkpoint);
+            if (checkpoint.Children.Count == 0)
+                return;
+
+            foreach (var end in await RunAllAsync(checkpoint.Children, depth + 1))
+            {
+                if (workflow.BookmarkList.Find(bookmark => bookmark.ActivityInstanceId == end?.TargetId) is { } waiting)
+                    await invoker.ResumeAsync(waiting, RuntimeJson.Deserialize<Dictionary<string, object?>>(end!.Payload!));
+            }
+        }
+    }
+
+    private async Task<WorkItemRow?[]> RunAllAsync(List<NewInstance> children, int depth)
+    {
+        using var turns = new SemaphoreSlim(ChildrenAtOnce);
+        return await Task.WhenAll(children.Select(async child =>
+        {
+            await turns.WaitAsync(cancellationToken);
+            try
+            {
+                return await RunAsync(child, depth);
+            }
+            finally
+            {
+                turns.Release();
+            }
+        }));
+    }
+
+    private void Report(Checkpoint checkpoint)
+    {
+        foreach (var entry in checkpoint.Journal.Where(entry => entry is { EventName: "Warning", Message: not null }))
+            visitor.Warn(entry.Message!);
+
+        foreach (var incident in checkpoint.NewIncidents)
+            visitor.GiveUp(new(checkpoint.Instance.DefinitionId, incident.DisplayName, incident.ActivityType), incident.Message);
+    }
+}

@@ -1,0 +1,184 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Masterplan.Host.Clusters;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Simulation.Checks;
+using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Meetings;
+
+namespace Masterplan.Scenarios.Plan;
+
+public sealed class DryRunTests
+{
+    private const string BarePod = """
+        apiVersion: v1
+        kind: Pod
+        metadata: { name: bare }
+        spec: { nodeName: demo-worker-1, containers: [{ name: app, image: app }] }
+        """;
+
+    private const string Loss = "Pod 'default/bare' on 'demo-worker-1' has no controller, so nothing starts it again.";
+
+    private static readonly string[] Commands =
+    [
+        "worker-add demo --workers 3",
+        "worker-remove demo --node demo-worker-2",
+        "master-replace demo demo-master-2",
+        "backup demo",
+        "backup demo --verify",
+        "health demo",
+        "compact demo",
+        "certificates demo --renew --all",
+        "certificates demo --rotate-encryption-key",
+        "maintenance demo --now",
+        "drain-cleanup demo",
+        $"upgrade demo --to {Meeting.Minor} --rehearse",
+        $"patch demo --to {Meeting.Patch}",
+        $"upgrade demo --to {Meeting.Minor} --soak 10m",
+        "rollback demo",
+        "backup demo",
+        "restore demo",
+        "master-remove demo --masters 1",
+        "bootstrap demo",
+        "teardown demo",
+    ];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Every_operation_runs_as_its_dry_run_says()
+    {
+        await using var stage = new Stage();
+        var spec = stage.Spec(3, 2, "maintenance: { maxSurge: 1 }");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
+        var (planned, differences) = (new List<string>(), new List<string>());
+
+        foreach (var command in Commands)
+        {
+            await stage.UntilAsync(async () => (await stage.RunAsync("health", "demo")).ExitCode == 0);
+            var before = await StateAsync(stage);
+            var plan = await DryRunAsync(stage, command);
+            var after = await StateAsync(stage);
+            after.Except(before).Concat(before.Except(after)).ShouldBeEmpty(command);
+            plan.Unreached.Concat(plan.Obstacles).Concat(plan.NotPreviewed).ShouldBeEmpty(command);
+
+            var run = (await stage.RunAsync(command.Split(' '))).ShouldSucceed();
+            var changing = plan.Workflow == "cluster-patch" ? await LastUpgradeAsync(stage) : run.Run;
+            planned.Add(plan.Workflow);
+            differences.AddRange(PlanComparison.Differences(plan, await stage.ChangesAsync(changing)).Select(one => $"{command}: {one}"));
+        }
+
+        string.Join('\n', differences).ShouldBeEmpty();
+        planned.Distinct().ShouldBe(Operation.Ids, ignoreOrder: true);
+    }
+
+    [Fact]
+    public async Task Rollback_and_approval_name_the_pod_that_a_drain_destroys()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch)).ShouldSucceed();
+        (await stage.KubectlAsync("apply", "-f", stage.Write(BarePod))).ShouldSucceed();
+
+        (await DryRunAsync(stage, "rollback demo")).Losses.ShouldBe([Loss]);
+
+        await stage.SoakAsync(Meeting.Minor, "--soak", "1h", "--approval");
+        stage.Pass(TimeSpan.FromDays(3));
+        var remote = await stage.ServeAsync(Token);
+        await stage.UntilAsync(async () => (await remote.RunAsync("approvals")).Lines.Count > 0);
+        (await remote.RunAsync("approvals")).Texts("consequences").ShouldBe([Loss]);
+        await remote.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_plan_follows_an_edited_workflow_and_sends_no_request()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var requests = 0;
+        var address = stage.Answer(() =>
+        {
+            requests++;
+            return 200;
+        });
+        await EditAsync(stage, "bootstrap-finish", "PublishServices",
+            Step("Ask", "Elsa.FlowSendHttpRequest", ("url", address)), "200",
+            Step("Drain", "Masterplan.DrainNode", ("node", "demo-worker-1")));
+
+        var plan = (await stage.RunAsync("plan", "demo")).ShouldSucceed();
+
+        plan.Texts("notPreviewed").ShouldHaveSingleItem().ShouldEndWith("(Elsa.FlowSendHttpRequest) of 'bootstrap-finish'");
+        plan.Steps().ShouldBe(["api: Cordoning node 'demo-worker-1'"]);
+        requests.ShouldBe(0);
+    }
+
+    [Fact]
+    public async Task A_dry_run_refuses_what_a_start_refuses_and_names_what_would_stop_the_run()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunAsync("upgrade", "demo", "--to", "v1.39.0", "--soak", "soon", "--dry-run")).ShouldExitWith(2)
+            .Errors.ShouldContain("soon");
+        (await stage.RunAsync("backup", "demo", "--fetch", "https://example.org/bucket", "--dry-run")).ShouldExitWith(2)
+            .Errors.ShouldContain("--fetch does not go with --dry-run");
+
+        await stage.GuardAsync("demo-worker-1");
+        var plan = (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch, "--dry-run")).ShouldExitWith(18);
+
+        plan.Texts("obstacles").ShouldHaveSingleItem().ShouldContain("may not leave 'demo-worker-1'");
+    }
+
+    private static async Task<RunPreview> DryRunAsync(Stage stage, string command) =>
+        (await stage.RunAsync([.. command.Split(' '), "--dry-run"])).ShouldSucceed().Summary.Json.Deserialize<RunPreview>(JsonSerializerOptions.Web)!;
+
+    private static async Task<string> LastUpgradeAsync(Stage stage) =>
+        (await stage.RunAsync("runs")).Lines.First(line => line["definition"] == "cluster-upgrade")["id"];
+
+    /// <summary>The requests that changed the rehearsal, and everything that the data folder says about the cluster.</summary>
+    private static async Task<List<string>> StateAsync(Stage stage)
+    {
+        await using var database = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={Directory.GetFiles(stage.Data, "*.db").Single()};Pooling=False");
+        await database.OpenAsync(Token);
+        var rows = new List<string> { $"{(await stage.MutationsAsync()).Count}" };
+        foreach (var table in (string[])["Clusters", "Nodes", "Ledger", "Documents", "Secrets", "Changes", "Backups", "Instances"])
+        {
+            await using var command = database.CreateCommand();
+            command.CommandText = $"SELECT * FROM {table}";
+            await using var reader = await command.ExecuteReaderAsync(Token);
+            while (await reader.ReadAsync(Token))
+                rows.Add(JsonSerializer.Serialize(Enumerable.Range(0, reader.FieldCount).Select(reader.GetValue)));
+        }
+
+        // The audit log notes the dry run itself.
+        return rows.FindAll(row => !row.StartsWith("[\"audit\"", StringComparison.Ordinal));
+    }
+
+    private static JsonObject Step(string id, string type, (string Name, string Value) input) => new()
+    {
+        ["id"] = id,
+        ["type"] = type,
+        ["version"] = 1,
+        [input.Name] = new JsonObject { ["typeName"] = "String", ["expression"] = new JsonObject { ["type"] = "Literal", ["value"] = input.Value } },
+    };
+
+    private static async Task EditAsync(Stage stage, string workflow, string after, JsonObject first, string outcome, JsonObject second)
+    {
+        await using var records = stage.Records;
+        var document = (await records.Definitions.FindAsync(workflow, cancellationToken: Token))!.Document;
+        var (steps, connections) = (document["root"]!["activities"]!.AsArray(), document["root"]!["connections"]!.AsArray());
+        var old = connections.Single(one => (string?)one!["source"]!["activity"] == after)!;
+        connections.Add(Connection(after, "Done", $"{first["id"]}"));
+        connections.Add(Connection($"{first["id"]}", outcome, $"{second["id"]}"));
+        old["source"]!["activity"] = $"{second["id"]}";
+        steps.Add(first);
+        steps.Add(second);
+        await records.Definitions.ImportAsync(document.ToJsonString(), Token);
+
+        static JsonObject Connection(string source, string port, string target) => new()
+        {
+            ["source"] = new JsonObject { ["activity"] = source, ["port"] = port },
+            ["target"] = new JsonObject { ["activity"] = target, ["port"] = "In" },
+        };
+    }
+}
