@@ -52,6 +52,9 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
     private static Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
         scope, Deleting(instance.Name), () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
 
+    private static Task<CloudStep> StopAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
+        scope, $"Stopping instance '{instance.Name}'", () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken));
+
     private static string Deleting(string name) => $"Deleting instance '{name}'";
 
     /// <summary>Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.</summary>
@@ -66,9 +69,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
             return null;
         if (attached.Count == 0 || instance.State == InstanceState.Stopping)
             return CloudStep.Waiting($"The volumes of instance '{instance.Name}' are being detached");
-        if (instance.State == InstanceState.Running)
-            return await CloudStep.ChangeAsync(scope, $"Stopping instance '{instance.Name}'",
-                () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken));
+        if (instance.State == InstanceState.Running && await StopAsync(scope, instance) is { IsSettled: false } stopping)
+            return stopping;
         return await ClusterVolumes.DetachAsync(scope, attached);
     }
 }

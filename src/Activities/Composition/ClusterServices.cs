@@ -13,6 +13,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ssh;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Patches;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Repair;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -42,6 +43,8 @@ public static class ClusterServices
         .AddSingleton<PatchRecords>()
         .AddSingleton<RepairRecords>()
         .AddSingleton<SavedJournals>()
+        .AddSingleton<ClaimBook>()
+        .AddSingleton<UpgradeClaims>()
         .AddSingleton<DrainRecords>()
         .AddSingleton<DrainLeftovers>()
         .AddSingleton<RunCleanup>()

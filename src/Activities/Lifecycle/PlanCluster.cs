@@ -65,7 +65,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
             Workers = context.Get(Workers), Pool = context.Get(Pool), AdoptsDefaults = context.Get(AdoptDefaults),
         };
         var next = SpecRevision.Revise(known, ClusterOf(context), request);
-        EmulationFlags.Check(next.Spec, known, context.GetRequiredService<ClusterSecrets>());
+        EmulationFlags.Check(next.Spec, known, context.GetRequiredService<UpgradeClaims>());
         return next;
     }
 

@@ -27,7 +27,7 @@ public static class ClusterScopeExtensions
             InstanceId = instanceId,
             InstanceType = node.Pool.ReserveBySize ? await scope.InstanceTypeAsync(node, instanceId) : null,
             Settings = settings ?? scope.Secrets.AcceptedSettings(scope.Cluster).Of(node),
-            Upgrade = isMaster ? scope.Secrets.FindUpgrade(scope.Cluster) : null,
+            Upgrade = isMaster ? scope.FindUpgrade() : null,
             EtcdJoins = memory.ReadEtcdJoins(),
             FirstMasters = memory.ConfiguredAt is null ? null : memory.ReadFirstMasters(),
             RegistryLogins = scope.Secrets.RegistryLogins(scope.Cluster),

@@ -1,11 +1,20 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>Records an upgrade in the steps that every version of its workflow has, so that an edited one can be taken back too.</summary>
 internal static class UpgradeJournal
 {
-    public static UpgradeRecord? FindUpgrade(this ClusterScope scope) => scope.Secrets.FindUpgrade(scope.Cluster);
+    public static UpgradeRecord? FindUpgrade(this ClusterScope scope) =>
+        scope.Preview?.Upgrade ?? scope.Service<UpgradeClaims>().Find(scope.Cluster);
 
-    public static void Save(this ClusterScope scope, UpgradeRecord record) => scope.Secrets.SaveUpgrade(scope.Cluster, record);
+    public static void Save(this ClusterScope scope, UpgradeRecord record)
+    {
+        if (scope.Preview is { } preview)
+            preview.Upgrade = record;
+        else
+            scope.Service<UpgradeClaims>().Save(scope.Cluster, record);
+    }
 
     public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope) =>
         KubernetesVersion.Parse((await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version);

@@ -24,7 +24,7 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
 
     internal static string CauseOf(string cluster) => $"patch/{cluster}/postponed";
 
-    internal static string? UnfinishedUpgrade(ClusterScope scope) => scope.Secrets.FindUpgrade(scope.Cluster) switch
+    internal static string? UnfinishedUpgrade(ClusterScope scope) => scope.FindUpgrade() switch
     {
         { Phase: UpgradePhase.Soaking } soak => $"Its upgrade to {soak.To} is in its soak.",
         { IsUnfinished: true } upgrade => $"It is between {upgrade.From} and {upgrade.To}. Finish that upgrade, or roll it back.",

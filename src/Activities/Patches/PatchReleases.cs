@@ -13,7 +13,7 @@ internal static class PatchReleases
     /// <summary>Looks again, and stores the result. A server that cannot be asked leaves the known releases, and a problem.</summary>
     public static async Task<PatchRecord> RefreshAsync(ClusterScope scope)
     {
-        var (upgrade, now) = (scope.Secrets.FindUpgrade(scope.Cluster), scope.Clock.GetUtcNow());
+        var (upgrade, now) = (scope.FindUpgrade(), scope.Clock.GetUtcNow());
         try
         {
             var source = scope.Service<IArtifactSource>();

@@ -21,7 +21,7 @@ public sealed class RejectPatch : PatchActivity
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var attempt = Attempt(scope, PatchOutcome.Failed, scope.Context.Get(Reason) ?? "");
-        var upgrade = scope.Secrets.FindUpgrade(scope.Cluster);
+        var upgrade = scope.FindUpgrade();
         var mustRollBack = upgrade is { Phase: not UpgradePhase.RolledBack } && (upgrade.From, upgrade.To) == (attempt.From, attempt.To);
         scope.Context.Set(MustRollBack, mustRollBack);
         var known = await scope.PatchesAsync();

@@ -44,7 +44,7 @@ public sealed class ReportPatch : PatchActivity, IUnplanned
         var failure = (await scope.PatchesAsync()).Last is { Outcome: PatchOutcome.Failed or PatchOutcome.RolledBack } last
             && last.Run == scope.Run ? last.Reason : null;
         var hasOldVersion = $"{await scope.ClusterVersionAsync()}" == attempt.From;
-        var upgrade = scope.Secrets.FindUpgrade(scope.Cluster);
+        var upgrade = scope.FindUpgrade();
         if (hasOldVersion && upgrade is { Phase: UpgradePhase.RolledBack } && upgrade.To == attempt.To)
             return attempt with { Outcome = PatchOutcome.RolledBack, Reason = failure ?? "It was rolled back by hand." };
         if (failure is not null || hasOldVersion)

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
 namespace Masterplan.Activities.Records;
@@ -24,6 +25,8 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
 
     public DbSet<AuditRow> Audit => Set<AuditRow>();
 
+    internal DbSet<ClaimRow> Claims => Set<ClaimRow>();
+
     /// <summary>For plain SQL.</summary>
     public static DateTimeOffsetToBinaryConverter Stamps { get; } = new();
 
@@ -33,6 +36,7 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
         modelBuilder.Entity<NodeRow>().HasKey(row => new { row.Cluster, row.Name });
         modelBuilder.Entity<ChangeRow>().HasIndex(row => new { row.Run, row.IsMade });
         modelBuilder.Entity<ArtifactPinRow>().HasKey(row => new { row.Cluster, row.Url });
+        modelBuilder.Entity<ClaimRow>().HasKey(row => new { row.Cluster, row.Kind, row.Subject });
         modelBuilder.Entity<BackupRow>().HasKey(row => new { row.Cluster, row.Id });
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Cluster);
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Intent);

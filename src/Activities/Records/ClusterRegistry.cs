@@ -140,8 +140,7 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await database.Documents.Where(row => row.Name.StartsWith(drills)).ExecuteDeleteAsync(cancellationToken);
         var patches = PatchesOf(cluster);
         await database.Documents.Where(row => row.Name == patches).ExecuteDeleteAsync(cancellationToken);
-        var drains = DrainsOf(cluster);
-        await database.Documents.Where(row => row.Name.StartsWith(drains)).ExecuteDeleteAsync(cancellationToken);
+        await database.Claims.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         var findings = FindingsOf(cluster);
         await database.Documents.Where(row => row.Name.StartsWith(findings)).ExecuteDeleteAsync(cancellationToken);
         await database.Backups.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
@@ -157,9 +156,6 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 
     /// <summary>The document about a cluster's automatic patches.</summary>
     internal static string PatchesOf(string cluster) => $"clusters/{cluster}/patches";
-
-    /// <summary>The folder of the documents about a cluster's extra replicas and spare workers.</summary>
-    internal static string DrainsOf(string cluster) => $"clusters/{cluster}/drains/";
 
     /// <summary>The folder of the documents in which runs record what `status` cannot see.</summary>
     internal static string FindingsOf(string cluster) => $"clusters/{cluster}/findings/";

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Org.BouncyCastle.Crypto.Generators;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Crypto.Utilities;
@@ -21,7 +22,6 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     private const string Ssh = "ssh";
     private const string Volumes = "volume-key";
     private const string Settings = "settings";
-    private const string Upgrade = "upgrade";
     private const string Registries = "registries/";
     private const string Own = "own/";
     private const int LongestOwn = 256 * 1024;
@@ -71,12 +71,9 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
             Save(cluster, Settings, JsonSerializer.Serialize(settings));
     }
 
-    /// <summary>It is kept here so that a backup's records have it. Null until the cluster's first upgrade.</summary>
+    /// <summary>For users' activities. Null until the cluster's first upgrade.</summary>
     public UpgradeRecord? FindUpgrade(string cluster) =>
-        Find<string>(cluster, Upgrade) is { } json ? JsonSerializer.Deserialize<UpgradeRecord>(json) : null;
-
-    /// <summary>As one string, like the settings.</summary>
-    internal void SaveUpgrade(string cluster, UpgradeRecord record) => Save(cluster, Upgrade, JsonSerializer.Serialize(record));
+        store is SecretStore stored ? stored.Upgrades.Find(cluster) : UpgradeClaims.FindInFormat3(store, cluster);
 
     public VolumeKey? FindVolumeKey(string cluster) => Find<VolumeKey>(cluster, Volumes);
 

@@ -33,6 +33,9 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public Footprint Footprint { get; init; } = Footprint.Routine;
 
+    /// <summary>Null until the run would change the state of an upgrade.</summary>
+    public UpgradeRecord? Upgrade { get; set; }
+
     public UnsavedSecrets Unsaved { get; } = new(services.GetRequiredService<ISecretStore>());
 
     public ClusterSecrets Secrets => field ??= new(Unsaved, Services.GetRequiredService<CertificateFactory>());

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Activities.Records.Claims;
 using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Masterplan.Activities.Records;
@@ -32,6 +33,14 @@ internal sealed class RecordQueries
 
     public Func<ClusterDatabase, string, IAsyncEnumerable<DocumentRow>> Documents { get; } = EF.CompileAsyncQuery(
         (ClusterDatabase database, string prefix) => database.Documents.AsNoTracking().Where(row => row.Name.StartsWith(prefix)));
+
+    public Func<ClusterDatabase, string, string, IAsyncEnumerable<ClaimRow>> Claims { get; } = EF.CompileAsyncQuery(
+        (ClusterDatabase database, string cluster, string kind) =>
+            database.Claims.AsNoTracking().Where(row => row.Cluster == cluster && row.Kind == kind));
+
+    public Func<ClusterDatabase, string, string, string, string?> Claim { get; } = EF.CompileQuery(
+        (ClusterDatabase database, string cluster, string kind, string subject) => database.Claims
+            .Where(row => row.Cluster == cluster && row.Kind == kind && row.Subject == subject).Select(row => row.Json).FirstOrDefault());
 
     public Func<ClusterDatabase, string, SecretRow?> Secret { get; } = EF.CompileQuery(
         (ClusterDatabase database, string name) => database.Secrets.AsNoTracking().FirstOrDefault(row => row.Name == name));

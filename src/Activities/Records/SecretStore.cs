@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Masterplan.Activities.Records;
@@ -5,6 +6,9 @@ namespace Masterplan.Activities.Records;
 /// <summary>The key ring is kept elsewhere, so a copy of the database reveals nothing.</summary>
 public sealed class SecretStore(IDbContextFactory<ClusterDatabase> databases, IDataProtector protector) : ISecretStore
 {
+    /// <summary>Those of the same database.</summary>
+    internal UpgradeClaims Upgrades => new(new(databases), this);
+
     public byte[]? Read(string name)
     {
         using var database = databases.CreateDbContext();

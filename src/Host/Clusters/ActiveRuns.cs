@@ -21,7 +21,7 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         try
         {
             return run.DefinitionId == WorkflowIds.Upgrade
-                && services.GetRequiredService<ClusterSecrets>().FindUpgrade(run.CorrelationId!)?.WaitingRun == run.Id;
+                && services.GetRequiredService<UpgradeClaims>().Find(run.CorrelationId!)?.WaitingRun == run.Id;
         }
         catch (SecretException)
         {

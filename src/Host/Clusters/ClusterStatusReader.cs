@@ -2,13 +2,14 @@ using Masterplan.Activities.Drills;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters;
 
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry, ResourceLedger ledger, DisruptionLock disruptionLock, CertificateInventory certificates, EtcdBackups backups,
-    ActiveRuns runs, ClusterObservations observer, CopyFailures copyFailures, ClusterSecrets secrets, DrillReports drills,
+    ActiveRuns runs, ClusterObservations observer, CopyFailures copyFailures, ClusterSecrets secrets, UpgradeClaims upgrades, DrillReports drills,
     PatchRecords patches, ApprovalDesk approvals, TimeProvider clock, DrainLeftovers leftovers, IServiceProvider services)
 {
     public async Task<ClusterObservation> LookAsync(string cluster, bool isFresh, CancellationToken cancellationToken) =>
@@ -52,7 +53,7 @@ internal sealed class ClusterStatusReader(
             Runs = await runs.LinesAsync(cluster, cancellationToken),
             Approvals = await approvals.ListAsync(cluster, isOpenOnly: true, cancellationToken),
             Patches = unreadable is not null ? null : PatchView.Of(
-                plan.Spec, row.Version, await patches.ReadAsync(cluster, cancellationToken), secrets.FindUpgrade(cluster),
+                plan.Spec, row.Version, await patches.ReadAsync(cluster, cancellationToken), upgrades.Find(cluster),
                 clock.GetUtcNow()),
             Upgrade = unreadable is null ? await UpgradeAsync(row, cancellationToken) : null,
         };
@@ -90,7 +91,7 @@ internal sealed class ClusterStatusReader(
             .. MachineFindings.OfOutage(plan, look.Outage, work.Runs),
             .. look.Findings,
             .. MachineFindings.Surplus(plan, held),
-            .. LiveFindings.OfNodes(plan, look.Nodes.Values, secrets.FindUpgrade(plan.Name)),
+            .. LiveFindings.OfNodes(plan, look.Nodes.Values, upgrades.Find(plan.Name)),
             .. await RecordedFindings.ReadAsync(new(services, "", plan, cancellationToken)),
         ];
         return findings.ConvertAll(finding => BlockedRemedies.Clear(finding, work));
@@ -98,7 +99,7 @@ internal sealed class ClusterStatusReader(
 
     private async Task<UpgradeView?> UpgradeAsync(ClusterRow row, CancellationToken cancellationToken)
     {
-        var record = secrets.FindUpgrade(row.Name);
+        var record = upgrades.Find(row.Name);
         var work = record is { IsUnfinished: true } ? await WorkAsync(row.Name, cancellationToken) : new();
         return UpgradeView.Of(row, record, work, clock.GetUtcNow());
     }

@@ -141,7 +141,7 @@ public sealed class DryRunTests
         await using var database = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={Directory.GetFiles(stage.Data, "*.db").Single()};Pooling=False");
         await database.OpenAsync(Token);
         var rows = new List<string> { $"{(await stage.MutationsAsync()).Count}" };
-        foreach (var table in (string[])["Clusters", "Nodes", "Ledger", "Documents", "Secrets", "Changes", "Backups", "Instances"])
+        foreach (var table in (string[])["Clusters", "Nodes", "Ledger", "Documents", "Claims", "Secrets", "Changes", "Backups", "Instances"])
         {
             await using var command = database.CreateCommand();
             command.CommandText = $"SELECT * FROM {table}";

@@ -3,8 +3,11 @@ namespace Masterplan.Activities.Etcd.Backups;
 /// <summary>Describes a backup's copy in a bucket. Every later format keeps the member <see cref="Format"/>.</summary>
 internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Parts, ClusterRecords Records)
 {
-    /// <summary>Format 2 added the resolved spec to the cluster's record. Without it, the defaults of format 1 apply.</summary>
-    public const int NewestFormat = 2;
+    /// <summary>
+    /// Format 2 added the resolved spec to the cluster's record. Without it, the defaults of format 1 apply.
+    /// Format 3 has the state of an upgrade as a claim, and no longer as a secret.
+    /// </summary>
+    public const int NewestFormat = 3;
 
     public int Format { get; } = NewestFormat;
 

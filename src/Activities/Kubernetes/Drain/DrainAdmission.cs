@@ -11,10 +11,8 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     /// <summary>A claim without its cordon ends after this time, in case its run was cancelled.</summary>
     private static readonly TimeSpan Reservation = TimeSpan.FromMinutes(5);
 
-    private readonly IDbContextFactory<ClusterDatabase> _databases =
-        scope.Service<IDbContextFactory<ClusterDatabase>>();
-
-    private readonly string _document = $"{ClusterRegistry.DrainsOf(scope.Cluster)}nodes";
+    private readonly ClaimBook _claims = scope.Service<ClaimBook>();
+    private readonly ClaimKey _key = new(scope.Cluster, ClaimKinds.Nodes);
 
     /// <summary>Null if the drain may begin, or has begun. Without an API server, a rollback must still proceed.</summary>
     public static async Task<Progress?> WaitAsync(ClusterScope scope, string name)
@@ -40,7 +38,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         var ended = await EndedAsync(situation);
         var claim = new DrainClaim(node.Name(), scope.Run, situation.Now);
         var verdict = Verdict.Yes;
-        await ChangeAsync(claims =>
+        Change(claims =>
         {
             claims.RemoveAll(ended.Contains);
             verdict = Arbiter.Decide(new Request.Drain(claim.Run, claim.Node), situation with { Drains = claims });
@@ -50,7 +48,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
             return verdict.Refusal;
 
         await Cordon.AddAsync(scope, api, node);
-        await ChangeAsync(claims => Replaced(claims, claim with { IsCordoned = true }));
+        Change(claims => Replaced(claims, claim with { IsCordoned = true }));
         return null;
     }
 
@@ -66,7 +64,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     /// <summary>The claims are read before the nodes, so that each cordon which they report is seen.</summary>
     private async Task<List<DrainClaim>> EndedAsync(Situation situation)
     {
-        var claims = await _databases.FindDocumentAsync<List<DrainClaim>>(_document, scope.CancellationToken) ?? [];
+        var claims = _claims.Find<List<DrainClaim>>(_key) ?? [];
         var ended = new List<DrainClaim>();
         foreach (var claim in claims)
         {
@@ -87,7 +85,6 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     private static List<DrainClaim> Replaced(List<DrainClaim> claims, DrainClaim claim) =>
         [.. claims.Where(other => other.Node != claim.Node), claim];
 
-    private Task<List<DrainClaim>?> ChangeAsync(Func<List<DrainClaim>, List<DrainClaim>> change) =>
-        _databases.ChangeDocumentAsync<List<DrainClaim>>(
-            _document, claims => change(claims ?? []), scope.CancellationToken);
+    private void Change(Func<List<DrainClaim>, List<DrainClaim>> change) =>
+        _claims.Change<List<DrainClaim>>(_key, claims => change(claims ?? []));
 }

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 /// <summary>The extra replica of a Deployment, for the drain of one node.</summary>
@@ -11,34 +13,27 @@ internal sealed record ExtraReplica(WorkloadId Workload, string Run, string Node
 
 internal sealed record SpareWorker(string Name, string Run);
 
-/// <summary>What drains have added to a cluster. Each record is stored before its change, and deleted after the change is undone.</summary>
-internal sealed class DrainRecords(IDbContextFactory<ClusterDatabase> databases)
+/// <summary>The claims on what drains have added to a cluster.</summary>
+internal sealed class DrainRecords(ClaimBook claims)
 {
     public Task<IReadOnlyList<ExtraReplica>> ReplicasAsync(string cluster, CancellationToken cancellationToken) =>
-        ListAsync<ExtraReplica>(ReplicasOf(cluster), cancellationToken);
+        claims.ListAsync<ExtraReplica>(cluster, ClaimKinds.Replicas, cancellationToken);
 
     public Task<IReadOnlyList<SpareWorker>> SparesAsync(string cluster, CancellationToken cancellationToken) =>
-        ListAsync<SpareWorker>(SparesOf(cluster), cancellationToken);
+        claims.ListAsync<SpareWorker>(cluster, ClaimKinds.Spares, cancellationToken);
 
     public async Task<bool> HasAnyOfAsync(string cluster, string run, CancellationToken cancellationToken) =>
         (await SparesAsync(cluster, cancellationToken)).Any(spare => spare.Run == run)
         || (await ReplicasAsync(cluster, cancellationToken)).Any(extra => extra.Run == run);
 
     /// <summary>False if the drain of another node was faster.</summary>
-    public async Task<bool> TryAddAsync(string cluster, ExtraReplica extra, CancellationToken cancellationToken) =>
-        await ExecuteAsync($"""
-            INSERT INTO Documents (Name, Json) VALUES ({NameOf(cluster, extra)}, {JsonSerializer.Serialize(extra)})
-            ON CONFLICT (Name) DO NOTHING
-            """, cancellationToken) > 0;
+    public bool TryAdd(string cluster, ExtraReplica extra) => claims.TryAdd(KeyOf(cluster, extra), extra);
 
-    public Task SaveAsync(string cluster, ExtraReplica extra, CancellationToken cancellationToken) =>
-        WriteAsync(NameOf(cluster, extra), JsonSerializer.Serialize(extra), cancellationToken);
+    public void Save(string cluster, ExtraReplica extra) => claims.Save(KeyOf(cluster, extra), extra);
 
-    public Task SaveAsync(string cluster, SpareWorker spare, CancellationToken cancellationToken) =>
-        WriteAsync(SparesOf(cluster) + spare.Name, JsonSerializer.Serialize(spare), cancellationToken);
+    public void Save(string cluster, SpareWorker spare) => claims.Save(new(cluster, ClaimKinds.Spares, spare.Name), spare);
 
-    public Task ForgetSpareAsync(string cluster, string name, CancellationToken cancellationToken) =>
-        DeleteAsync(SparesOf(cluster) + name, cancellationToken);
+    public void ForgetSpare(string cluster, string name) => claims.Delete(new(cluster, ClaimKinds.Spares, name));
 
     /// <summary>An autoscaler's minimum goes first, or it would add the replica again.</summary>
     public async Task RestoreAsync(string cluster, KubernetesApi api, ExtraReplica extra, CancellationToken cancellationToken)
@@ -46,30 +41,9 @@ internal sealed class DrainRecords(IDbContextFactory<ClusterDatabase> databases)
         string[] order = [RaisedField.Minimum, RaisedField.Replicas, RaisedField.Maximum];
         foreach (var field in extra.Fields.OrderBy(field => Array.IndexOf(order, field.Name)))
             await field.RestoreAsync(api, cancellationToken);
-        await DeleteAsync(NameOf(cluster, extra), cancellationToken);
+        claims.Delete(KeyOf(cluster, extra));
     }
 
-    private static string ReplicasOf(string cluster) => $"{ClusterRegistry.DrainsOf(cluster)}replicas/";
-
-    private static string SparesOf(string cluster) => $"{ClusterRegistry.DrainsOf(cluster)}spares/";
-
-    private static string NameOf(string cluster, ExtraReplica extra) =>
-        $"{ReplicasOf(cluster)}{extra.Workload.Namespace}/{extra.Workload.Name}";
-
-    private async Task<IReadOnlyList<T>> ListAsync<T>(string folder, CancellationToken cancellationToken)
-    {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var rows = await RecordQueries.Of(database).Documents(database, folder).ToListAsync(cancellationToken);
-        return [.. rows.OrderBy(row => row.Name, StringComparer.Ordinal).Select(row => JsonSerializer.Deserialize<T>(row.Json)!)];
-    }
-
-    private Task<int> WriteAsync(string name, string json, CancellationToken cancellationToken) => ExecuteAsync(
-        $"INSERT INTO Documents (Name, Json) VALUES ({name}, {json}) ON CONFLICT (Name) DO UPDATE SET Json = excluded.Json",
-        cancellationToken);
-
-    private Task<int> DeleteAsync(string name, CancellationToken cancellationToken) =>
-        ExecuteAsync($"DELETE FROM Documents WHERE Name = {name}", cancellationToken);
-
-    private Task<int> ExecuteAsync(FormattableString statement, CancellationToken cancellationToken) =>
-        databases.UseAsync(database => database.Database.ExecuteSqlAsync(statement, cancellationToken), cancellationToken);
+    private static ClaimKey KeyOf(string cluster, ExtraReplica extra) =>
+        new(cluster, ClaimKinds.Replicas, $"{extra.Workload.Namespace}/{extra.Workload.Name}");
 }

@@ -120,7 +120,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
     private async Task<string> AddAsync(Workload workload)
     {
         var extra = new ExtraReplica(workload.Id, scope.Run, _name, RaisedField.ForOneMore(workload));
-        if (await _records.TryAddAsync(scope.Cluster, extra, _token))
+        if (_records.TryAdd(scope.Cluster, extra))
             await RaiseAsync(extra);
         return Awaited(workload);
     }
@@ -132,7 +132,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
             foreach (var field in extra.Fields)
                 await field.RaiseAsync(api, _token);
         });
-        await _records.SaveAsync(scope.Cluster, extra with { IsMade = true }, _token);
+        _records.Save(scope.Cluster, extra with { IsMade = true });
     }
 
     /// <summary>False if it had to raise a number. One reset may be a coincidence; a second one is a controller.</summary>
@@ -155,7 +155,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
             }
 
             var again = extra with { IsMade = false, Resets = 1 };
-            await _records.SaveAsync(scope.Cluster, again, _token);
+            _records.Save(scope.Cluster, again);
             await RaiseAsync(again);
             return false;
         }

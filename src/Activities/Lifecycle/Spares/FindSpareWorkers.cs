@@ -31,7 +31,7 @@ public sealed class ForgetSpareWorkers : ClusterActivity, IUnplanned
         foreach (var spare in await records.SparesAsync(scope.Cluster, scope.CancellationToken))
         {
             if (await scope.FindInstanceAsync(spare.Name) is null)
-                await records.ForgetSpareAsync(scope.Cluster, spare.Name, scope.CancellationToken);
+                records.ForgetSpare(scope.Cluster, spare.Name);
         }
 
         return Progress.Done;

@@ -26,7 +26,7 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
         if (spares.Shortage is { } shortage)
             scope.Warn(shortage);
         if (scope.Preview is null)
-            await RecordAsync(scope, spares.Workers);
+            Record(scope, spares.Workers);
         else
             DrainPreview.Of(scope).Spares = spares.Workers;
         scope.Context.Set(Spares, spares.Workers.Select(spare => spare.Name).ToList());
@@ -36,10 +36,10 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    private static async Task RecordAsync(ClusterScope scope, IReadOnlyList<PlannedNode> spares)
+    private static void Record(ClusterScope scope, IReadOnlyList<PlannedNode> spares)
     {
         foreach (var spare in spares)
-            await scope.Service<DrainRecords>().SaveAsync(scope.Cluster, new SpareWorker(spare.Name, scope.Run), scope.CancellationToken);
+            scope.Service<DrainRecords>().Save(scope.Cluster, new SpareWorker(spare.Name, scope.Run));
     }
 
     private async Task<List<string>> PendingAsync(ClusterScope scope)

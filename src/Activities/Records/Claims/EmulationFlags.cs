@@ -29,12 +29,12 @@ internal static class EmulationFlags
             flag.Path, $"The control plane would stay at {flag.Value}, behind kubelets of {target}. Remove the flag first.");
 
     /// <summary>Refuses a spec that changes them before the upgrade is completed or rolled back.</summary>
-    public static void Check(ClusterSpec next, ClusterRow? known, ClusterSecrets secrets)
+    public static void Check(ClusterSpec next, ClusterRow? known, UpgradeClaims upgrades)
     {
         if (!Of(next).Any() || known?.ReadSpec().LastKnown is not { } current)
             return;
         var changed = Of(next).Except(Of(current)).ToList();
-        if (changed.Count == 0 || secrets.FindUpgrade(next.Name) is not { IsUnfinished: true } upgrade)
+        if (changed.Count == 0 || upgrades.Find(next.Name) is not { IsUnfinished: true } upgrade)
             return;
         var message = $"With this flag, the upgrade to {upgrade.To} has no safe way back. "
             + "Complete the upgrade or roll it back first.";

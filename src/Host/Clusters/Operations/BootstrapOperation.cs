@@ -67,7 +67,7 @@ internal sealed class BootstrapOperation : Operation
         var spec = SpecRevision.Revise(known, scope.Cluster, request).Spec;
         var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
-        EmulationFlags.Check(spec, known, scope.Get<ClusterSecrets>());
+        EmulationFlags.Check(spec, known, scope.Get<UpgradeClaims>());
         scope.Get<HealthRequests>().Check(spec, known?.ReadSpec().LastKnown);
         await scope.Get<PlanChecks>().CheckAsync(plan, scope.CancellationToken);
         if (known is null)

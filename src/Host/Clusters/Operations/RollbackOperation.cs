@@ -63,7 +63,7 @@ internal sealed class RollbackOperation : Operation
 
     public override Task<string?> MissedAsync(OperationScope scope)
     {
-        var isBack = scope.Get<ClusterSecrets>().FindUpgrade(scope.Cluster) is { Phase: UpgradePhase.RolledBack };
+        var isBack = scope.Get<UpgradeClaims>().Find(scope.Cluster) is { Phase: UpgradePhase.RolledBack };
         return Task.FromResult(isBack ? null : $"cluster '{scope.Cluster}' is not rolled back");
     }
 
@@ -78,5 +78,5 @@ internal sealed class RollbackOperation : Operation
 
     private static async Task<Rollback> RollbackAsync(OperationScope scope) => Rollback.Of(
         await scope.KnownAsync(), await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken),
-        scope.Get<ClusterSecrets>().FindUpgrade(scope.Cluster), scope.Input.Text(Version));
+        scope.Get<UpgradeClaims>().Find(scope.Cluster), scope.Input.Text(Version));
 }

@@ -64,7 +64,7 @@ internal sealed class UpgradeOperation : Operation
         var version = scope.Input.Text(Version);
         var subject = $"The upgrade of cluster '{scope.Cluster}' to {version}";
         var faults = Faults(KubernetesVersion.Parse(known.Version), version);
-        var record = scope.Get<ClusterSecrets>().FindUpgrade(scope.Cluster);
+        var record = scope.Get<UpgradeClaims>().Find(scope.Cluster);
         faults.AddRange(UpgradeRules.Beside(record, version));
         if (scope.Input.Text(Soak) is { Length: > 0 } soak)
             faults.AddRange(SoakRules.Check(known, record, version, soak));
