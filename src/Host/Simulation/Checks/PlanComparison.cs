@@ -19,7 +19,7 @@ internal static partial class PlanComparison
     private static bool IsKnownBefore(RunPreview plan, string change) =>
         !DependsOnTheMoment().IsMatch(change) && !(plan.Workflow == WorkflowIds.Restore && OfObject().IsMatch(change));
 
-    [GeneratedRegex(@"\Aapi: (Evicting|Scaling|Tainting|Untainting|Defragmenting|Letting|infra-etcd: reboot lock) ")]
+    [GeneratedRegex(@"\Aapi: (Evicting|Scaling|Tainting|Untainting|Compacting|Defragmenting|Letting|infra-etcd: reboot lock) ")]
     private static partial Regex DependsOnTheMoment();
 
     [GeneratedRegex(@"\Aapi: (?!(Creating|Deleting) instance )")]
