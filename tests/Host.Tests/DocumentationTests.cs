@@ -78,7 +78,7 @@ public sealed partial class DocumentationTests
     {
         var code = Directory.GetFiles(Repository.PathOf("src"), "*.cs", SearchOption.AllDirectories).Where(path => !path.Contains("/obj/", StringComparison.Ordinal))
             .SelectMany(path => File.ReadLines(path).Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal)).SelectMany(line => Strings().Matches(line).Select(text => text.Value)));
-        var workflows = Directory.GetFiles(Repository.PathOf("workflows")).SelectMany(File.ReadLines);
+        var workflows = Repository.Workflows.SelectMany(File.ReadLines);
         code.Concat(workflows).Concat(Pages.Select(page => page.Data).SelectMany(page => Text(page).Split('\n'))).Where(text => text.Contains(' ') && Stumbling().IsMatch(text)).ShouldBeEmpty();
     }
 

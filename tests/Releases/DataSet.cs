@@ -13,6 +13,7 @@ public sealed class DataSet
     public const string Passphrase = "the passphrase of a data set";
     public const string Format0 = "format-0";
     public const string Format1 = "format-1";
+    public const string Format3 = "format-3";
     private readonly string _folder;
 
     private DataSet(string folder) => _folder = folder;

@@ -24,4 +24,30 @@ public sealed class EditedWorkflowTests
         (await remote.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldExitWith(15).Summary["next"].ShouldContain("cluster 'demo' still has Kubernetes v1.36");
         await remote.StopAsync();
     }
+
+    [Theory]
+    [InlineData("cluster-upgrade", "Workers", "upgrade demo --to v1.37.1", "node 'demo-worker-1' runs v1.36.5 instead of v1.37.1")]
+    [InlineData("worker-remove", "RemoveNodes", "worker-remove demo --workers 1", "the cloud still has the instance 'demo-worker-2'")]
+    [InlineData("worker-add", "ConfigureWorkers WorkersReady", "worker-add demo --workers 3", "node 'demo-worker-3' has not joined")]
+    public async Task A_workflow_that_only_changes_the_records_is_no_success(string workflow, string steps, string command, string missed)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await using (var records = stage.Records)
+        {
+            var document = (await records.Definitions.FindAsync(workflow, cancellationToken: TestContext.Current.CancellationToken))!.Document;
+            var (activities, connections) = (document["root"]!["activities"]!.AsArray(), document["root"]!["connections"]!.AsArray());
+            foreach (var step in steps.Split(' '))
+            {
+                var next = connections.Single(one => (string?)one!["source"]!["activity"] == step)!;
+                connections.Single(one => (string?)one!["target"]!["activity"] == step)!["target"] = next["target"]!.DeepClone();
+                connections.Remove(next);
+                activities.Remove(activities.Single(one => (string?)one!["id"] == step));
+            }
+
+            await records.Definitions.ImportAsync(document.ToJsonString(), TestContext.Current.CancellationToken);
+        }
+
+        (await stage.RunAsync(command.Split(' '))).ShouldExitWith(15).Summary["next"].ShouldContain(missed);
+    }
 }

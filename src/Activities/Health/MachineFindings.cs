@@ -25,10 +25,6 @@ internal static class MachineFindings
         bool IsBeingChanged(string node) => runs.Any(run => run.Pace != RunPace.Halted && run.IsAt(node) && !run.IsQuiet);
     }
 
-    /// <summary>A restore launches masters in the place of deleted ones, and waits for all others.</summary>
-    public static IReadOnlyList<Remedy> OfLostMasters(string cluster, string when) =>
-        [Remedy.StartMachine, Remedy.RestartMachine, Remedy.DeleteMachine(when), Remedy.Run(when, $"restore {cluster}")];
-
     /// <summary>A removal of masters deletes their machines after it has changed the spec.</summary>
     public static IEnumerable<Finding> Surplus(ClusterPlan plan, IEnumerable<LedgerEntry> held)
     {
@@ -51,7 +47,7 @@ internal static class MachineFindings
             cause = "No master answers, although their instances run. Check first that `operatorCidrs` allow this host.";
         var text = $"{cause} Start or restart the instances in Exoscale's portal. "
             + $"If they are lost, delete them there and run `masterplan restore {plan.Name}`.";
-        var remedies = OfLostMasters(plan.Name, hasLostQuorum ? Remedy.MostMastersLost : Remedy.MasterLost);
+        var remedies = Remedy.OfLostMasters(plan.Name, hasLostQuorum ? Remedy.MostMastersLost : Remedy.MasterLost);
         return new("quorum", "Too many masters are away", text, remedies) { IsOfFailedNode = true };
     }
 

@@ -30,7 +30,12 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     internal static Remedy RepairUnit { get; } = Work(UnitFailed, "Repair the unit or static pod that does not run.");
 
     /// <summary>Masterplan cannot know whether a silent machine is lost or only out of its reach.</summary>
-    internal static Remedy DeleteMachine(string when) => Work(when, "Delete the lost instance in Exoscale's portal.");
+    internal static Remedy DeleteMachine(string when) =>
+        Work(when, "Stop the lost instance in Exoscale's portal, detach its volumes, and delete it.");
+
+    /// <summary>A restore launches masters in the place of deleted ones, and waits for all others.</summary>
+    internal static IReadOnlyList<Remedy> OfLostMasters(string cluster, string when) =>
+        [StartMachine, RestartMachine, DeleteMachine(when), Run(when, $"restore {cluster}")];
 
     public static Remedy Work(string when, string byHand) => new(when, byHand, []);
 

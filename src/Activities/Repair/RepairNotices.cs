@@ -1,4 +1,3 @@
-using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Repair;
@@ -49,7 +48,7 @@ internal sealed class RepairNotices(ClusterPlan plan)
             """;
         return Problem("api", $"No API server of cluster '{Cluster}' answers", message) with
         {
-            Remedies = MachineFindings.OfLostMasters(Cluster, Remedy.MostMastersLost),
+            Remedies = Remedy.OfLostMasters(Cluster, Remedy.MostMastersLost),
         };
     }
 
@@ -98,7 +97,7 @@ internal sealed class RepairNotices(ClusterPlan plan)
         return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message) with
         {
             Remedies = isOnly
-                ? MachineFindings.OfLostMasters(Cluster, Remedy.MostMastersLost)
+                ? Remedy.OfLostMasters(Cluster, Remedy.MostMastersLost)
                 : [Remedy.StartMachine, Remedy.RestartMachine, Remedy.Run(Remedy.MasterLost, command)],
         };
     }

@@ -1,4 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.OpenApi;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Api;

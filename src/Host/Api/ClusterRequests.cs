@@ -1,5 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
-
 namespace Masterplan.Host.Api;
 
 /// <summary>Checks input before the run starts, so that bad input starts none. A repeated request gets the same answer. With

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Api;
 

@@ -1,4 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
 using Microsoft.OpenApi;
 
 namespace Masterplan.Host.Api;

@@ -1,4 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Api;

@@ -10,7 +10,7 @@ internal static class ClusterStatusText
             WriteState(status);
         else
             WriteRuns(status);
-        foreach (var warning in status.Warnings.Concat(status.Leftovers))
+        foreach (var warning in status.Warnings.Concat(status.Leftovers).Append(status.UnappliedSettings).OfType<string>())
             Console.WriteLine($"Warning: {warning}");
         foreach (var line in NewerDefaultsText.Lines(status.Cluster, status.NewerDefaults))
             Console.WriteLine(line);

@@ -1,5 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
-
 namespace Masterplan.Host.Commands;
 
 /// <summary>Asks in a terminal before a run destroys something or costs money.</summary>

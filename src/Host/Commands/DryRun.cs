@@ -1,6 +1,3 @@
-using System.CommandLine;
-using Masterplan.Host.Clusters.Operations;
-
 namespace Masterplan.Host.Commands;
 
 /// <summary>Prints the plan of an operation, and starts no run.</summary>

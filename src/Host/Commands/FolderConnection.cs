@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Commands;

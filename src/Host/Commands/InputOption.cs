@@ -1,5 +1,4 @@
 using System.CommandLine.Parsing;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Commands;
 

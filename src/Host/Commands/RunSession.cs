@@ -1,6 +1,5 @@
 using System.Net.ServerSentEvents;
 using System.Threading.Channels;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Commands;
 

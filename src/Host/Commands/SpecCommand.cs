@@ -1,5 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
-
 namespace Masterplan.Host.Commands;
 
 /// <summary>Prints a cluster's spec, and reads the spec files of other commands.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
-
 namespace Masterplan.Host.Commands;
 
 internal static class UnlockCommand

@@ -1,7 +1,6 @@
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records.Claims;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Composition;
 
@@ -53,7 +52,22 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
         if (instance.ParentInstanceId is not null || Operation.Find(instance.DefinitionId) is not { } operation)
             return null;
         var scope = ScopeOf(instance, cancellationToken);
-        return await scope.FindAsync() is null ? null : await operation.MissedAsync(scope);
+        if (await scope.FindAsync() is null)
+            return null;
+
+        return await operation.MissedAsync(scope) ?? await MissedLiveAsync(instance, operation, scope);
+    }
+
+    /// <summary>A person who skips a step accepts that its work stays undone.</summary>
+    private static async Task<string?> MissedLiveAsync(WorkflowInstance instance, Operation operation, OperationScope scope)
+    {
+        if (await scope.FindPlanAsync() is not { } plan || operation.GoalOf(scope, plan) is not { } goal)
+            return null;
+        if (await new LiveGoalCheck(scope, plan, instance.CreatedAt).MissedAsync(goal) is not { } missed)
+            return null;
+
+        var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), instance.Id, scope.CancellationToken);
+        return RunDetail.Of(tree, changes: []).Incidents.Any(incident => incident.Resolution == "Skipped") ? null : missed;
     }
 
     /// <summary>An ending run cannot wait for pods and instances, so a run of its own removes what is left.</summary>

@@ -1,4 +1,5 @@
 using Masterplan.Host.Clusters.Autoscaling;
+using Masterplan.Host.Clusters.LoadBalancers;
 using Masterplan.Host.Elsa;
 using Masterplan.Host.Elsa.Hub;
 using Masterplan.Host.Elsa.Runs;

@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
 using Masterplan.Runtime.Activities;
-using Masterplan.Runtime.Execution;
 
 namespace Masterplan.Runtime.Previews;
 

@@ -29,7 +29,7 @@ public sealed class DefragmentationTests
     [InlineData("cluster-backup.json")]
     [InlineData("etcd-backup.json")]
     public void Requested_and_scheduled_backups_return_space(string workflow) =>
-        File.ReadAllText(Repository.PathOf("workflows", workflow)).ShouldContain($"Masterplan.{nameof(DefragmentEtcd)}");
+        File.ReadAllText(Repository.WorkflowFile(workflow)).ShouldContain($"Masterplan.{nameof(DefragmentEtcd)}");
 
     [Fact]
     public void No_member_is_touched_while_another_is_not_healthy()

@@ -13,7 +13,7 @@ public sealed class PlanWorkerRemovalTests
     {
         await using var host = await TestHost.StartAsync();
         await host.Registry.AcceptAsync("demo", "workers: {count: 4}", Token);
-        var file = await File.ReadAllTextAsync(Repository.PathOf("workflows", "worker-remove.json"), Token);
+        var file = await File.ReadAllTextAsync(Repository.WorkflowFile("worker-remove.json"), Token);
         await host.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(file, Token);
         var run = await host.Runtime.StartAsync(new StartRequest("worker-remove") { Input = new Dictionary<string, object?> { ["Cluster"] = "demo" } }, Token);
         await host.EndAsync(run);

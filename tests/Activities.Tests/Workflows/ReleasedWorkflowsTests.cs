@@ -24,7 +24,7 @@ public sealed class ReleasedWorkflowsTests
         await using var host = await TestHost.StartAsync();
         var definitions = host.Services.GetRequiredService<IWorkflowDefinitions>();
         var registry = host.Services.GetRequiredService<IActivityRegistry>();
-        var files = Directory.GetFiles(Repository.PathOf(folder), "*.json");
+        var files = Directory.GetFiles(Repository.PathOf(folder), "*.json", SearchOption.AllDirectories);
         files.Length.ShouldBeGreaterThanOrEqualTo(18);
         foreach (var file in files)
         {

@@ -12,12 +12,12 @@ public sealed class WorkflowFilesTests
     private const int MostSteps = 12;
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static TheoryData<string> Files => [.. Directory.GetFiles(Repository.PathOf("workflows"), "*.json").Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Files => [.. Repository.Workflows.Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
 
     [Fact]
     public void The_workflows_of_a_clusters_life_are_there() =>
         new[] { "certificate-renewal", "cluster-backup", "cluster-bootstrap", "cluster-restore", "cluster-teardown", "cluster-upgrade", "encryption-key-rotation", "etcd-backup", "master-configure", "master-replace", "node-launch", "node-reboot", "node-remove", "node-upgrade", "os-maintenance", "webhook", "worker-add", "worker-configure", "worker-remove", "worker-replace" }
-            .ShouldBeSubsetOf(Directory.GetFiles(Repository.PathOf("workflows"), "*.json").Select(path => Path.GetFileNameWithoutExtension(path)));
+            .ShouldBeSubsetOf(Repository.Workflows.Select(path => Path.GetFileNameWithoutExtension(path)));
 
     [Theory]
     [MemberData(nameof(Files))]
@@ -102,9 +102,9 @@ public sealed class WorkflowFilesTests
     /// <summary>UPDATE_GOLDEN=1 formats the files.</summary>
     [Theory]
     [MemberData(nameof(Files))]
-    public void An_activity_takes_a_few_lines(string file) => (Format(JsonNode.Parse(Read(file))!, 0) + "\n").ShouldBeRepositoryFile("workflows", file);
+    public void An_activity_takes_a_few_lines(string file) => (Format(JsonNode.Parse(Read(file))!, 0) + "\n").ShouldBeRepositoryFile(Path.GetRelativePath(Repository.Root, Repository.WorkflowFile(file)));
 
-    private static string Read(string file) => File.ReadAllText(Repository.PathOf("workflows", file));
+    private static string Read(string file) => File.ReadAllText(Repository.WorkflowFile(file));
 
     /// <summary>Writes on one line what fits there, and plain members that follow one another side by side.</summary>
     private static string Format(JsonNode? node, int indent)

@@ -4,7 +4,7 @@ using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Access;
-using Masterplan.Host.Clusters;
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Tests.Web;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters;
 using Masterplan.Host.Clusters.Autoscaling;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Tests.Clusters;
 

@@ -1,4 +1,4 @@
-using Masterplan.Host.Clusters;
+using Masterplan.Host.Clusters.Status;
 
 namespace Masterplan.Host.Tests.Clusters;
 

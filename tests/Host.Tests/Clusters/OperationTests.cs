@@ -21,7 +21,7 @@ public sealed class OperationTests
     {
         foreach (var operation in Operation.All)
         {
-            var workflow = JsonNode.Parse(File.ReadAllText(Repository.PathOf("workflows", $"{operation.Id}.json")))!;
+            var workflow = JsonNode.Parse(File.ReadAllText(Repository.WorkflowFile($"{operation.Id}.json")))!;
             var declared = RunInputReader.Offered(workflow["inputs"]!.AsArray()).Select(input => $"{input["name"]}: {input["type"]}");
             var expected = operation.Inputs.Select(input => $"{input.Name}: {TypeOf(input.Kind)}");
             var route = workflow["root"]!["activities"]!.AsArray().Single(step => $"{step!["type"]}" == "Elsa.HttpEndpoint")!;
@@ -38,7 +38,7 @@ public sealed class OperationTests
             .Where(file => Path.GetExtension(file) is ".cs" or ".razor" && !file.Contains("/obj/", StringComparison.Ordinal));
         var source = string.Concat(files.Select(File.ReadAllText));
         // "webhook" is also the name of an input.
-        var ids = Directory.GetFiles(Repository.PathOf("workflows")).Select(Path.GetFileNameWithoutExtension).Except(["webhook"]);
+        var ids = Repository.Workflows.Select(Path.GetFileNameWithoutExtension).Except(["webhook"]);
 
         ids.Where(id => source.Split($"\"{id}\"").Length > 2).ShouldBeEmpty();
     }

@@ -47,6 +47,24 @@ public sealed class MigrationTests(Server server) : IClassFixture<Server>, IDisp
         (await migrated.QueryAsync(shape)).ShouldBe(await modelled.QueryAsync(shape));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Documents_about_drains_become_claims(bool isPostgres)
+    {
+        var data = await ReleasedAsync(DataSet.Format3, isPostgres);
+        await data.QueryAsync("""
+            INSERT INTO Documents (Name, Json) VALUES ('clusters/demo/drains/replicas/shop/web', '1'), ('clusters/demo/drains/nodes', '2'),
+                ('clusters/drains/drains/spares/drains-worker-spare1', '3'), ('clusters/demo/due/drains/Etcd', '4')
+            """);
+
+        await data.OpenAsync();
+
+        (await data.QueryAsync("SELECT Cluster || '|' || Kind || '|' || Subject || '|' || Json FROM Claims ORDER BY Json"))
+            .ShouldBe(["demo|replicas|shop/web|1", "demo|nodes||2", "drains|spares|drains-worker-spare1|3"]);
+        (await data.QueryAsync("SELECT Json FROM Documents WHERE Name LIKE '%drains%'")).ShouldBe(["4"]);
+    }
+
     [Fact]
     public async Task File_is_copied_before_its_migration_and_only_its_owner_can_read_the_copy()
     {

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
-using Masterplan.Host.Clusters;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution;

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters;
 using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Tests.Manual;

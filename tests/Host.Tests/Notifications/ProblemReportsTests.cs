@@ -1,5 +1,5 @@
-using Masterplan.Host.Clusters;
 using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Host.Clusters.Status;
 
 namespace Masterplan.Host.Tests.Notifications;
 

@@ -2,8 +2,8 @@ using System.Net;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Access;
-using Masterplan.Host.Clusters;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Pages.Forms;
 using Masterplan.Host.Tests.Web;
 using Microsoft.AspNetCore.Http;
@@ -38,19 +38,15 @@ public sealed class FormTests
     [Fact]
     public void Losses_come_first_in_a_plan_and_deletions_before_other_changes()
     {
-        var preview = new BootstrapPreview("demo", "ch-gva-2", "v1.36.5", 1, 1, [], [])
+        var preview = new BootstrapPreview("demo", "ch-gva-2", "v1.36.5", 1, 1, [])
         {
-            Losses = ["The disk of demo-worker-1."],
+            Losses = ["The disk of demo-worker-1.", "A pod."],
             Warnings = ["A warning."],
             Steps = [new(null, PlannedStep.Change, "api", "Labelling"), new("demo-worker-1", PlannedStep.Delete, "api", "Deleting")],
         };
-        var plan = new OperationPlan(Operation.Of<BootstrapOperation>(), RunInput.Of("demo"), ["An effect."])
-        {
-            Losses = ["A pod."],
-            Preview = preview,
-        };
+        var plan = new OperationPlan(Operation.Of<BootstrapOperation>(), RunInput.Of("demo"), ["An effect."]);
 
-        var groups = new PlanView(new("demo", "Change spec"), new(FormCollection.Empty, isConfirmed: false), plan, []).Groups;
+        var groups = new PlanView(new("demo", "Change spec"), new(FormCollection.Empty, isConfirmed: false), plan, preview).Groups;
 
         groups.Select(group => group.Title).ShouldBe(["Losses", "Warnings", "Changes"]);
         groups[0].Sentences.ShouldBe(["The disk of demo-worker-1.", "A pod."]);

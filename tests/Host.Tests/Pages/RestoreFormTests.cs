@@ -1,5 +1,6 @@
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Backups;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Tests.Web;
 using Microsoft.Extensions.DependencyInjection;

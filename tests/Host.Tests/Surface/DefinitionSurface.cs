@@ -14,7 +14,7 @@ internal static class DefinitionSurface
     [
         .. SpecFields(JsonNode.Parse(ClusterSpecSchema.Generate())!, ""),
         .. services.GetRequiredService<IActivityRegistry>().Descriptors.Where(IsShipped).SelectMany(Activity),
-        .. Directory.GetFiles(Repository.PathOf("workflows"), "*.json").SelectMany(Workflow),
+        .. Repository.Workflows.SelectMany(Workflow),
     ];
 
     private static IEnumerable<string> SpecFields(JsonNode schema, string path) =>

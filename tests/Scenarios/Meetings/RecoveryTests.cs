@@ -19,6 +19,37 @@ public sealed class RecoveryTests
         await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
     }
 
+    [Theory]
+    [InlineData("pause", 3)]
+    [InlineData("cancel", 0)]
+    public async Task An_only_master_gets_its_API_server_back_before_a_run_stops(string action, int exitCode)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        using var upgrade = stage.Start("upgrade", "demo", "--to", Meeting.Patch);
+        var run = (await upgrade.NextAsync(line => line["message"].Contains("are being replaced")))!["run"];
+
+        (await stage.RunAsync("runs", action, run)).ShouldExitWith(exitCode);
+
+        await upgrade.EndAsync();
+        await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "nodes")).ExitCode == 0);
+    }
+
+    [Fact]
+    public async Task A_master_is_replaced_beside_the_run_that_its_loss_has_suspended()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        using var drill = new RepairDrill(stage);
+        await drill.PowerOffAsync("demo-master-2");
+        var upgrade = (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch)).ShouldExitWith(3);
+
+        (await stage.RunAsync("master-replace", "demo", "demo-master-2")).ShouldSucceed();
+
+        (await stage.RunAsync("runs", "retry", upgrade.Run)).ShouldSucceed();
+        await stage.ShouldHaveVersionsAsync(Meeting.Patch, Meeting.Patch);
+    }
+
     [Fact]
     public async Task A_worker_that_is_powered_off_neither_stalls_nor_rejects_a_patch()
     {

@@ -25,6 +25,15 @@ public sealed class SoakClaimTests
     }
 
     [Fact]
+    public async Task A_spec_that_emulates_a_version_cannot_go_to_the_next_one()
+    {
+        await using var stage = new Stage();
+        (await stage.ApplyAsync(1, "kubernetes: { apiServer: { flags: { emulated-version: '1.36' } } }")).ShouldSucceed();
+
+        (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Minor)).ShouldExitWith(2).Errors.ShouldContain("emulated-version");
+    }
+
+    [Fact]
     public async Task A_rejected_soak_asks_again_although_health_has_recovered()
     {
         await using var stage = new Stage();

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Clusters;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;

@@ -4,6 +4,14 @@ namespace Masterplan.Scenarios.Simulation;
 
 public sealed class SeedTests
 {
+    private static readonly int[] SixDaySeeds =
+    [
+        207, 208, 215, 217, 226, 230, 234, 239, 240, 247, 250, 253, 254, 263, 271, 278, 279, 291, 299, 314, 317, 318, 348, 355, 371, 373,
+        379, 381, 384, 391, 392, 393, 401, 500, 507, 518, 526, 538,
+    ];
+
+    public static TheoryData<int, int> OfSixDays => [.. SixDaySeeds.Select(seed => (seed, 6))];
+
     [Theory]
     [InlineData(2, 4)]
     [InlineData(3, 4)]
@@ -14,8 +22,6 @@ public sealed class SeedTests
     [Trait("Length", "long")]
     [InlineData(18, 4)]
     [InlineData(103, 2)]
-    [InlineData(207, 6)]
-    [InlineData(208, 6)]
     [InlineData(925, 2)]
     [InlineData(1322, 2)]
     [InlineData(4281, 2)]
@@ -23,6 +29,7 @@ public sealed class SeedTests
     [InlineData(6654, 2)]
     [InlineData(7062, 2)]
     [InlineData(9998, 2)]
+    [MemberData(nameof(OfSixDays))]
     public Task History_that_once_broke_a_promise_keeps_it(int seed, int days) => PlayAsync(seed, days);
 
     private static async Task PlayAsync(int seed, int days)

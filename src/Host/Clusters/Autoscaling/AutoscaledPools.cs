@@ -1,6 +1,5 @@
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Exoscale.Instances;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Autoscaling;
 

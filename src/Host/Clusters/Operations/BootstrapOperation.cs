@@ -1,7 +1,6 @@
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Ignition;
 using Masterplan.Activities.Records.Claims;
-using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(BootstrapOperation))]
 
@@ -76,6 +75,9 @@ internal sealed class BootstrapOperation : Operation
     }
 
     public override Task CheckAsync(OperationScope scope) => CheckedPlanAsync(scope);
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { Registered = [.. plan.AllNodes.Select(node => node.Name)] };
 
     public override async Task<string> VersionAsync(OperationScope scope) =>
         (await scope.FindAsync())?.Version ?? ClusterSpecReader.Read(scope.Input.Text(Spec), scope.Cluster).Kubernetes.Version;

@@ -95,6 +95,9 @@ internal abstract class Operation
     /// <summary>The postcondition: null if it holds, else what a run has left undone. An edited workflow may lack steps.</summary>
     public virtual Task<string?> MissedAsync(OperationScope scope) => Task.FromResult<string?>(null);
 
+    /// <summary>The part of the postcondition that is checked on the live cluster. The plan is that after the run.</summary>
+    public virtual LiveGoal? GoalOf(OperationScope scope, ClusterPlan plan) => null;
+
     public virtual void OnEnded(OperationScope scope)
     {
     }

@@ -1,5 +1,3 @@
-using Masterplan.Activities.Kubernetes.Drain;
-
 namespace Masterplan.Host.Clusters.Operations;
 
 /// <summary>Derives the fields of an operation's form from its inputs, and reads them back.</summary>

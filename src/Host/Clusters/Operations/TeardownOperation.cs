@@ -1,5 +1,5 @@
 using Masterplan.Activities.Records.Claims;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.LoadBalancers;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(TeardownOperation))]

@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Clusters;
+namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>What a bootstrap would do, and its longest chain of waits.</summary>
 internal sealed record BootstrapPreview(

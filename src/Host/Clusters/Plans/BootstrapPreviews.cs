@@ -1,8 +1,7 @@
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Pki;
-using Masterplan.Host.Clusters.Operations;
 
-namespace Masterplan.Host.Clusters;
+namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>Adds what only a bootstrap's plan has: the cost, the time, and warnings about a changed spec.</summary>
 internal sealed class BootstrapPreviews(

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Lifecycle.Planning;
 
-namespace Masterplan.Host.Clusters;
+namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>A plan in words, for the terminal and the browser: losses first, then the changes by node.</summary>
 internal static partial class PlanText

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
 
-namespace Masterplan.Host.Clusters;
+namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>What a run would do, by a preview of its published workflow.</summary>
 internal record RunPreview(string Cluster)

@@ -1,7 +1,6 @@
 using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Host.Clusters.Operations;
 
-namespace Masterplan.Host.Clusters;
+namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>The one plan of an operation, for a dry run, a confirmation and the console.</summary>
 internal sealed class RunPreviews(IServiceProvider services, IWorkflowWalk walk, ActiveRuns active, TimeProvider clock)

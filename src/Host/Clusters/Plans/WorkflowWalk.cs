@@ -1,8 +1,7 @@
 using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Runtime.Previews;
 
-namespace Masterplan.Host.Clusters;
+namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>By id: the shipped workflows that the next run publishes before it starts.</summary>
 internal delegate Task<IReadOnlyDictionary<string, JsonObject>> UnpublishedWorkflows();

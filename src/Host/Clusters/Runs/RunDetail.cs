@@ -1,5 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
-
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IReadOnlyList<Incident> Incidents,

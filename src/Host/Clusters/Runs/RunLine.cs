@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Runs;
 

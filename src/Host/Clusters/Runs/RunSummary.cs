@@ -1,5 +1,4 @@
 using Masterplan.Activities.Drills;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Runs;
 

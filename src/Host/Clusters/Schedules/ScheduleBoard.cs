@@ -1,4 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Runtime.Execution.Triggers;
 
 namespace Masterplan.Host.Clusters.Schedules;

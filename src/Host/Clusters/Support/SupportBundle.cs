@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Repair;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Support;
 

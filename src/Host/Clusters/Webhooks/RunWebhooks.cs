@@ -1,5 +1,4 @@
 using System.Text.Encodings.Web;
-using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Webhooks;
 

@@ -94,6 +94,8 @@ internal static class ClusterHealth
             yield return (Status.Warn("An unknown instance has the cluster's label"), machine);
         foreach (var leftover in cluster.Leftovers)
             yield return (Status.Warn("A drain was not cleaned up"), leftover);
+        if (cluster.UnappliedSettings is { } unapplied)
+            yield return (Status.Warn("Settings are not applied"), unapplied);
         foreach (var warning in cluster.Warnings)
             yield return (Status.Warn("The spec has a warning"), warning);
     }

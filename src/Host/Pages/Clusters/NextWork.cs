@@ -1,4 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Pages.Schedules;
 
 namespace Masterplan.Host.Pages.Clusters;

@@ -1,4 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Pages.Clusters;
 
 namespace Masterplan.Host.Pages.Forms;

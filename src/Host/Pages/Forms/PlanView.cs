@@ -1,6 +1,5 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Pages.Parts;
 
 namespace Masterplan.Host.Pages.Forms;

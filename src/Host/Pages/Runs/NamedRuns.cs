@@ -1,4 +1,3 @@
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Pages.Parts;
 

@@ -135,7 +135,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                 break;
             case Remedy.WorkerLost or Remedy.MasterLost or Remedy.MostMastersLost:
                 foreach (var node in Nodes(node => Hangs(node) && scene.IsMaster(node) == (when != Remedy.WorkerLost)))
-                    await scene.Portal.TryAsync(api => api.Instances.DeleteAsync(node.Id));
+                    await DeleteAsync(node);
                 break;
             case Remedy.UnitFailed:
                 foreach (var node in Nodes(HasFailedUnit))
@@ -156,6 +156,19 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                 scene.World.World.Faults.Set(FaultNames.Quota, isOn: false);
                 break;
         }
+    }
+
+    private async Task DeleteAsync(NodeState node)
+    {
+        await scene.Portal.TryAsync(api => api.Instances.StopAsync(node.Id));
+        await pacer.StayAsync(TimeSpan.FromMinutes(1));
+        await scene.Portal.TryAsync(async api =>
+        {
+            foreach (var volume in (await api.BlockStorage.ListAsync()).Where(volume => volume.Instance?.Id == node.Id))
+                await api.BlockStorage.DetachAsync(volume.Id);
+        });
+        await pacer.StayAsync(TimeSpan.FromMinutes(1));
+        await scene.Portal.TryAsync(api => api.Instances.DeleteAsync(node.Id));
     }
 
     private string Fill(string argument) => argument switch

@@ -62,9 +62,20 @@ internal static class Differences
             { HasOurCordon: true } => "is still cordoned",
             _ when node.Kubelet != version => $"has the kubelet {node.Kubelet} instead of {version}",
             { ApiServer: { } server } when server != version => $"has the API server {server} instead of {version}",
+            { ApiServer: not null } when MissingFlag(scene, node) is { } flag => $"lacks the API server's flag {flag}",
             _ => node.Taints.Where(IsTemporary).Select(taint => $"still has the taint {taint}").FirstOrDefault(),
         };
         return difference is null ? null : $"'{node.Name}' {difference}";
+    }
+
+    /// <summary>Masterplan joins some values with its own.</summary>
+    private static string? MissingFlag(Scene scene, NodeState master)
+    {
+        var lines = master.Machine.Disk.ReadText("/etc/kubernetes/manifests/kube-apiserver.yaml")?.Split('\n') ?? [];
+        return scene.Plan.Spec.Kubernetes.ApiServer.Flags
+            .Where(flag => !lines.Any(line => line.Contains($"--{flag.Key}=") && flag.Value.Split(',').All(line.Contains)))
+            .Select(flag => flag.Key)
+            .FirstOrDefault();
     }
 
     private static bool IsTemporary(string taint) =>

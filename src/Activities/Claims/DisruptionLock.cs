@@ -1,0 +1,57 @@
+namespace Masterplan.Activities.Records;
+
+/// <summary>Upgrades, reboots, removals and renewals exclude each other. The holder extends the lock by taking it again.</summary>
+public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
+{
+    public static readonly TimeSpan Lease = TimeSpan.FromHours(1);
+
+    public static string Turn(string run, string node) => $"{run}/{node}";
+
+    internal static string RunOf(string owner) => owner.Split('/')[0];
+
+    /// <summary>Returns the current holder, which may be another run.</summary>
+    public async Task<LockHolding> TakeAsync(string cluster, string owner, string purpose, CancellationToken cancellationToken = default)
+    {
+        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        var now = clock.GetUtcNow();
+        var row = await database.DisruptionLocks.FindAsync([cluster], cancellationToken);
+        if (row is null)
+            database.DisruptionLocks.Add(row = new() { Cluster = cluster });
+        if (row.Owner is not null && row.Owner != owner && row.ExpiresAt > now)
+            return Holding(row);
+        if (row.Owner != owner)
+            row.Fence++;
+        (row.Owner, row.Purpose, row.ExpiresAt) = (owner, purpose, now + Lease);
+        try
+        {
+            await database.SaveChangesAsync(cancellationToken);
+            return Holding(row);
+        }
+        catch (DbUpdateException)
+        {
+            if (await FindAsync(cluster, cancellationToken) is not { } winner)
+                throw;
+            return winner;
+        }
+    }
+
+    public Task ReleaseAsync(string cluster, string owner, CancellationToken cancellationToken = default) => databases.UseAsync(
+        database => database.DisruptionLocks.Where(row => row.Cluster == cluster && row.Owner == owner)
+            .ExecuteUpdateAsync(row => row.SetProperty(r => r.Owner, (string?)null).SetProperty(r => r.Purpose, (string?)null)
+                .SetProperty(r => r.ExpiresAt, (DateTimeOffset?)null), cancellationToken), cancellationToken);
+
+    public async Task<LockHolding?> FindAsync(string cluster, CancellationToken cancellationToken = default)
+    {
+        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        var row = await database.DisruptionLocks.AsNoTracking().FirstOrDefaultAsync(row => row.Cluster == cluster, cancellationToken);
+        return row?.Owner is null || row.ExpiresAt <= clock.GetUtcNow() ? null : Holding(row);
+    }
+
+    public Task<bool> IsHeldByAsync(string run, CancellationToken cancellationToken = default) => databases.UseAsync(
+        database => database.DisruptionLocks.AnyAsync(row => row.Owner == run || row.Owner!.StartsWith(run + "/"), cancellationToken),
+        cancellationToken);
+
+    private static LockHolding Holding(DisruptionLockRow row) => new(row.Owner!, row.Purpose ?? "", row.Fence, row.ExpiresAt!.Value);
+}
+
+public sealed record LockHolding(string Owner, string Purpose, long Fence, DateTimeOffset ExpiresAt);

@@ -1,0 +1,31 @@
+using k8s.Models;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+public static class Cordon
+{
+    public const string Annotation = "masterplan/cordoned-by";
+
+    public static async Task AddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
+    {
+        if (node.IsCordoned())
+            return;
+        var patch = Patch(true, scope.Run);
+        await scope.ChangeAsync([new(ChangeKind.Api, $"Cordoning node '{node.Metadata.Name}'")],
+            () => api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", patch, scope.CancellationToken));
+    }
+
+    public static async Task<bool> RemoveAsync(KubernetesApi api, V1Node node, CancellationToken cancellationToken)
+    {
+        if (node.Metadata.Annotations?.ContainsKey(Annotation) != true)
+            return false;
+        await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", OutOfService.Remove(Patch(false, null), node), cancellationToken);
+        return true;
+    }
+
+    internal static JsonObject Patch(bool unschedulable, string? run) => new()
+    {
+        ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = run } },
+        ["spec"] = new JsonObject { ["unschedulable"] = unschedulable ? true : null },
+    };
+}

@@ -1,0 +1,16 @@
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+[Activity("Masterplan", "Kubernetes", "Keeps new pods off a node. Does nothing if the node is not registered.",
+    DisplayName = "Cordon node")]
+public sealed class CordonNode : NodeActivity, IPreviewed
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    {
+        var api = await scope.AnyApiServerAsync();
+        if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
+            await Cordon.AddAsync(scope, api, node);
+        return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+}

@@ -1,0 +1,23 @@
+using Masterplan.Activities.Kubernetes.Drain;
+
+namespace Masterplan.Activities.Lifecycle.Spares;
+
+[Activity("Masterplan", "Clusters", "Lists the cluster's spare workers, also those that an earlier run has left.",
+    DisplayName = "Find spare workers")]
+public sealed class FindSpareWorkers : ClusterActivity, IPreviewed
+{
+    [Output(DisplayName = "Spares", Description = "The names of the spare workers.")]
+    public Output<ICollection<string>> Spares { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var recorded = await scope.Service<DrainRecords>().SparesAsync(scope.Cluster, scope.CancellationToken);
+        // A bucket's copy of the cluster's records has the ledger only.
+        var machines = (await scope.HeldAsync()).Where(entry => entry.Kind == ResourceKinds.Instance).Select(entry => entry.Name);
+        var names = recorded.Select(spare => spare.Name).Union(machines);
+        scope.Context.Set(Spares, names.Where(name => scope.Plan.SpareCalled(name) is not null).ToList());
+        return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+}

@@ -1,0 +1,19 @@
+using Masterplan.Activities.Kubernetes.Drain;
+
+namespace Masterplan.Activities.Lifecycle.Spares;
+
+[Activity("Masterplan", "Clusters", "Deletes the records of spare workers whose instances are gone.", DisplayName = "Forget spare workers")]
+public sealed class ForgetSpareWorkers : ClusterActivity, IUnplanned
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var records = scope.Service<DrainRecords>();
+        foreach (var spare in await records.SparesAsync(scope.Cluster, scope.CancellationToken))
+        {
+            if (await scope.FindInstanceAsync(spare.Name) is null)
+                records.ForgetSpare(scope.Cluster, spare.Name);
+        }
+
+        return Progress.Done;
+    }
+}

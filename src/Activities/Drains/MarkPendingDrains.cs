@@ -1,0 +1,20 @@
+using k8s.Models;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+[Activity("Masterplan", "Kubernetes", "Taints workers with PreferNoSchedule until they are uncordoned, so that evicted pods avoid them.",
+    DisplayName = "Mark pending drains")]
+public sealed class MarkPendingDrains : ClusterActivity, IUnplanned
+{
+    [Input(DisplayName = "Workers", Description = "The names of the workers that will be drained. All other nodes lose the taint.")]
+    public Input<List<string>> Workers { get; set; } = new(new List<string>());
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var pending = scope.Context.Get(Workers) ?? [];
+        var api = await scope.AnyApiServerAsync();
+        foreach (var node in await api.NodesAsync(scope.CancellationToken))
+            await (pending.Contains(node.Name()) ? PendingDrain.AddAsync(scope, api, node) : PendingDrain.RemoveAsync(scope, api, node));
+        return Progress.Done;
+    }
+}

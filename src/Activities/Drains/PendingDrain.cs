@@ -1,0 +1,49 @@
+using k8s;
+using k8s.Models;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+/// <summary>A taint for nodes whose drain is still to come. The scheduler prefers other nodes, so that pods need not move again.</summary>
+internal static class PendingDrain
+{
+    private const string Key = "masterplan/drain-pending";
+
+    public static bool Is(V1Taint taint) => taint.Key == Key;
+
+    public static bool Marks(V1Node node) => node.Spec?.Taints?.Any(Is) == true;
+
+    public static Task AddAsync(ClusterScope scope, KubernetesApi api, V1Node node) => Marks(node)
+        ? Task.CompletedTask
+        : SetAsync(scope, api, node, $"Tainting node '{node.Name()}' until its drain",
+            [.. node.Spec?.Taints ?? [], new() { Key = Key, Effect = "PreferNoSchedule" }]);
+
+    public static Task RemoveAsync(ClusterScope scope, KubernetesApi api, V1Node node) => Marks(node)
+        ? SetAsync(scope, api, node, $"Untainting node '{node.Name()}'", [.. node.Spec.Taints.Where(taint => !Is(taint))])
+        : Task.CompletedTask;
+
+    /// <summary>Spare workers take the pods of the first drains. Once a worker of the pool is done, later pods should go there.</summary>
+    public static async Task SteerAsync(ClusterScope scope, KubernetesApi api, V1Node drained)
+    {
+        if (!Marks(drained) || scope.Plan.FindNode(drained.Name()) is not { } planned)
+            return;
+        var pool = (await api.NodesAsync(scope.CancellationToken))
+            .Where(node => scope.Plan.FindNode(node.Name())?.PoolName == planned.PoolName)
+            .ToLookup(node => scope.Plan.SpareCalled(node.Name()) is not null);
+        if (!pool[false].Any(worker => worker.IsReady() && !worker.IsCordoned() && !Marks(worker)))
+            return;
+        foreach (var spare in pool[true])
+            await AddAsync(scope, api, spare);
+    }
+
+    /// <summary>A patch replaces the whole list, so it must fail if the node has changed.</summary>
+    private static Task SetAsync(ClusterScope scope, KubernetesApi api, V1Node node, string what, List<V1Taint> taints)
+    {
+        var patch = new JsonObject
+        {
+            ["metadata"] = new JsonObject { ["resourceVersion"] = node.ResourceVersion() },
+            ["spec"] = new JsonObject { ["taints"] = JsonNode.Parse(KubernetesJson.Serialize(taints)) },
+        };
+        return scope.ChangeAsync([new(ChangeKind.Api, what)],
+            () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
+    }
+}

@@ -1,0 +1,30 @@
+namespace Masterplan.Activities.Lifecycle;
+
+[Activity("Masterplan", "Clusters",
+    "Finds the clusters with an open maintenance window and a node that waits for a reboot. Skips clusters with a conflicting run.",
+    DisplayName = "Find open windows")]
+public sealed class FindOpenWindows : FindClusters
+{
+    private protected override string Workflow => WorkflowIds.Maintenance;
+
+    /// <summary>A run without need would keep people from starting theirs.</summary>
+    protected override async Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
+        CancellationToken cancellationToken)
+    {
+        if (Enum.GetValues<NodeRole>().All(role => MaintenanceWindow.Open(plan.Spec.Maintenance, role, now) is null))
+            return false;
+        var scope = new ClusterScope(context, plan, cancellationToken);
+        foreach (var node in await NodeSurvey.BuiltAsync(scope))
+        {
+            // The run reports a node that does not answer. Stopping at the first one keeps a silent cluster from delaying the others.
+            var survey = await NodeSurvey.TakeAsync(scope, [node]);
+            if (survey.NeedReboot.Count > 0)
+                await AwaitedReboot.NoteAsync(scope, node.Name);
+            if (survey is { Away.Count: > 0 } or { NeedReboot.Count: > 0 })
+                return true;
+        }
+
+        await AwaitedReboot.NoteAsync(scope, node: null);
+        return false;
+    }
+}

@@ -1,0 +1,75 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Lifecycle;
+
+[Activity("Masterplan", "Nodes", "Reboots a node that needs it, and waits until all its units run again.", DisplayName = "Reboot node")]
+public sealed class RebootNode : NodeActivity, IPreviewed
+{
+    /// <summary>update-engine creates it when a new version waits for a reboot. It is in memory, so a boot clears it.</summary>
+    public const string Flag = "/run/reboot-required";
+
+    private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
+    private const string BootBefore = "BootBefore";
+
+    /// <summary>The kubelet delays a shutdown while it ends its pods. Meanwhile, logind refuses another reboot.</summary>
+    private static readonly NodeCommand IsShuttingDown = new(
+        "busctl", "get-property", "org.freedesktop.login1", "/org/freedesktop/login1", "org.freedesktop.login1.Manager",
+        "PreparingForShutdown");
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    {
+        await using var node = await scope.OpenAsync(name);
+        var boot = (await node.MustRunAsync(scope.CancellationToken, "cat", BootIdPath)).Trim();
+        if ((await node.InspectAsync([Flag], scope.CancellationToken)).Count > 0)
+            return await RebootAsync(scope, node, boot);
+        if (await StoppedAsync(scope, node) is { } stopped)
+            return Progress.NotYet($"Node '{name}' has booted; {stopped} is not active yet");
+        return await HasReportedAsync(scope, name, boot) ? Progress.Done
+            : Progress.NotYet($"Node '{name}' has booted; its kubelet has not reported since");
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        await using var node = await scope.OpenAsync(NodeOf(scope));
+        if ((await node.InspectAsync([Flag], scope.CancellationToken)).Count == 0)
+            return;
+
+        await scope.ListAsync(Reboot(node.Name));
+        scope.Preview!.Part<AssumedFiles>().Remove(node.Name, [Flag]);
+    }
+
+    private static Change Reboot(string node) => new(ChangeKind.Restart, $"{node}: reboot");
+
+    /// <summary>Stores the boot id first, so that a repeat knows whether the node has rebooted.</summary>
+    private static async Task<Progress> RebootAsync(ClusterScope scope, INode node, string boot)
+    {
+        if (scope.Context.GetProperty<string>(BootBefore) is not { } before)
+        {
+            scope.Context.SetProperty(BootBefore, boot);
+            return Progress.NotYet($"Node '{node.Name}' is about to reboot", TimeSpan.Zero);
+        }
+
+        if (before != boot)
+            throw new NodeException($"Node '{node.Name}' has rebooted (boot {boot} after {before}) and asks for "
+                + $"another reboot: {Flag} exists. Look at `journalctl -u update-engine` there, then retry the step.", isTransient: false);
+        if ((await node.RunAsync(IsShuttingDown, scope.CancellationToken)).Output.Trim() != "b true")
+        {
+            if (await LastApiServer.ObstacleAsync(scope, node.Name) is { } needed)
+                return needed;
+            await scope.ChangeAsync([Reboot(node.Name)],
+                () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
+        }
+
+        return Progress.NotYet($"Node '{node.Name}' is rebooting", TimeSpan.FromSeconds(5));
+    }
+
+    private static async Task<string?> StoppedAsync(ClusterScope scope, INode node)
+    {
+        var units = (await scope.ConfigurationAsync(node.Name)).Units.Select(unit => unit.Name).ToList();
+        return (await node.InactiveAsync(units, scope.CancellationToken)) is [var first, ..] ? first : null;
+    }
+
+    /// <summary>Until the node's lease expires, the API may report its state from before the reboot.</summary>
+    private static async Task<bool> HasReportedAsync(ClusterScope scope, string name, string boot) =>
+        (await (await scope.AnyApiServerAsync()).NodeAsync(name, scope.CancellationToken))?.Status?.NodeInfo?.BootID == boot;
+}

@@ -1,0 +1,185 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Lifecycle.Settings;
+
+/// <summary>
+/// How far the new settings of one node have come. It counts looks instead of time, so neither a host that was down nor a slow one
+/// makes a good setting fail.
+/// </summary>
+internal sealed record Trial(string Node, IReadOnlyList<string> EarlierPressures)
+{
+    public static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(2);
+
+    /// <summary>Longer than a crashed kubelet stays down, and than load balancers need to use an API server again.</summary>
+    public const int LooksToPass = 10;
+
+    public const int MostLooks = 150;
+
+    /// <summary>A unit that restarts may look crashed once or twice.</summary>
+    public const int MostCrashes = 3;
+
+    public int Looks { get; init; }
+
+    public int Crashes { get; init; }
+
+    /// <summary>In a row.</summary>
+    public int HealthyLooks { get; init; }
+
+    public string Waiting { get; init; } = "";
+
+    /// <summary>Why the new settings failed. From then on, the node returns to its old ones.</summary>
+    public string? Failure { get; init; }
+
+    public bool IsHealthy => HealthyLooks >= (Failure is null ? LooksToPass : 1);
+
+    public bool IsHopeless => HealthyLooks == 0 && (Looks >= MostLooks || (Failure is null && Crashes >= MostCrashes));
+
+    public bool IsOver => IsHealthy || (Failure is not null && IsHopeless);
+
+    public Trial After(Symptom? symptom, int looks = 1) => this with
+    {
+        Looks = Looks + looks,
+        Crashes = Crashes + (symptom is { HasCrashed: true } ? 1 : 0),
+        HealthyLooks = symptom is null ? HealthyLooks + 1 : 0,
+        Waiting = symptom?.Text ?? "it has to stay healthy",
+    };
+}
+
+/// <summary>Moves one node to the settings of the spec, or back to its accepted ones. Each look is safe to repeat.</summary>
+internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, NodeSettings accepted)
+{
+    /// <summary>A node that does not answer has used up a timeout.</summary>
+    private const int LooksOfFault = 5;
+
+    private static readonly (string Field, string State)[] Checkpoints =
+        [("cpuManagerPolicy", "/var/lib/kubelet/cpu_manager_state"), ("memoryManagerPolicy", "/var/lib/kubelet/memory_manager_state")];
+
+    private readonly NodeSettings _wanted = NodeSettings.Of(scope.Plan.Spec, planned.Pool);
+
+    /// <summary>Finds what can be known before anything is changed.</summary>
+    public async Task<IReadOnlyList<ConfigurationFault>> CheckAsync()
+    {
+        await using var node = await scope.OpenAsync(planned.Name);
+        var check = new SettingsCheck(node, await scope.VersionAsync(planned.Name), scope.CancellationToken);
+        foreach (var ((program, path, own), before) in SettingsCheck.Components(_wanted).Zip(SettingsCheck.Components(accepted)))
+        {
+            if (!SettingsFiles.Arguments(own).SequenceEqual(SettingsFiles.Arguments(before.Own)))
+                await check.ComponentAsync(program, path, own);
+        }
+
+        var pool = scope.Plan.Spec.Pools().First(pool => pool.Name == planned.PoolName).Path;
+        if (_wanted.Kubelet != accepted.Kubelet && _wanted.Kubelet != SpecTree.Empty)
+        {
+            var configuration = KubeletFiles.Configuration(scope.Plan.Spec, planned, _wanted);
+            await check.KubeletAsync($"{NodePaths.Binaries}/kubelet", $"{pool}.kubelet", configuration);
+        }
+
+        check.Warnings.ForEach(scope.Warn);
+        return check.Refusals;
+    }
+
+    public async Task<IReadOnlyList<ConfigurationFault>> TakenPathsAsync()
+    {
+        await using var node = await scope.OpenAsync(planned.Name);
+        return [.. (await SettingsInventory.TakenPathsAsync(node, _wanted, scope.CancellationToken)).Select(path => new ConfigurationFault(
+            "", $"'{path}' exists on '{planned.Name}', and Masterplan did not write it. Choose another path, or delete it there."))];
+    }
+
+    public async Task<Trial> LookAsync(Trial trial)
+    {
+        var (settings, other) = trial.Failure is null ? (_wanted, accepted) : (accepted, _wanted);
+        var desired = await scope.ConfigurationAsync(planned.Name, settings: settings);
+        var errors = "";
+        try
+        {
+            await using var node = await scope.OpenAsync(planned.Name);
+            var symptom = await AdvanceAsync(node, desired, await scope.ConfigurationAsync(planned.Name, settings: other), trial);
+            trial = trial.After(symptom);
+            if (trial is { Failure: null, IsHopeless: true })
+                errors = await new NodeHealth(scope, node).ErrorsAsync(symptom!, desired);
+        }
+        catch (Exception exception) when (Transience.IsTransient(exception))
+        {
+            trial = trial.After(new(exception.Message.TrimEnd('.')), LooksOf(exception, trial));
+        }
+
+        if (trial is not { Failure: null, IsHopeless: true })
+            return trial;
+        // The way back begins with the next look, when this verdict is stored.
+        return new(trial.Node, trial.EarlierPressures) { Failure = $"{trial.Waiting}. {errors}".TrimEnd(), Waiting = trial.Waiting };
+    }
+
+    /// <summary>
+    /// An only master may be left without its API server, and no other run would bring that back.
+    /// So its way back waits for the connection, unless somebody cancels the run.
+    /// </summary>
+    private int LooksOf(Exception fault, Trial trial)
+    {
+        if (fault is not NodeException)
+            return 1;
+
+        var isOnlyMaster = planned.Role == NodeRole.Master && scope.Plan.Masters.Count == 1;
+        return isOnlyMaster && trial.Failure is not null && !SafePoint.IsAwaited(scope.Context) ? 0 : LooksOfFault;
+    }
+
+    /// <summary>The changes of a trial that passes, on a node that has its accepted settings.</summary>
+    public async Task PreviewAsync()
+    {
+        var before = await scope.ConfigurationAsync(planned.Name, settings: accepted);
+        var after = await scope.ConfigurationAsync(planned.Name, settings: _wanted);
+        var changes = NodeChanges.Compare(after, before.AllFiles.ToDictionary(file => file.Path, file => file.Fact));
+        var node = new PreviewNode(planned.Name, machine: null, scope.Preview!);
+        var restored = accepted.Sysctls.Keys.Except(_wanted.Sysctls.Keys);
+        await scope.ChangeAsync([.. restored.Select(name => SettingsInventory.Restoration(node.Name, name))], () => Task.CompletedTask);
+        await scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);
+        await scope.RestartAsync(node, [.. changes.Units.Select(unit => unit.Name)]);
+        await scope.RemoveAsync(node, [.. changes.StaticPods.Select(pod => pod.Manifest.Path)]);
+        await StaticPodChange.StartAsync(scope, node, changes.StaticPods);
+        await scope.RemoveAsync(node, [.. SettingsInventory.FilesOf(before).Except(SettingsInventory.FilesOf(after))]);
+    }
+
+    /// <summary>The kubelet changes first, then the API server, then the other pods. Each waits until the one before it works.</summary>
+    private async Task<Symptom?> AdvanceAsync(INode node, NodeConfiguration desired, NodeConfiguration other, Trial trial)
+    {
+        var health = new NodeHealth(scope, node);
+        await WriteAsync(node, desired, other);
+        if (await health.OfUnitsAsync(desired) is { } ofUnit)
+            return ofUnit;
+        var changing = desired.StaticPods.ExceptBy(other.StaticPods.Select(pod => pod.Uid), pod => pod.Uid);
+        foreach (var pods in changing.GroupBy(pod => pod.ChangesAlone))
+        {
+            var starting = await StaticPodChange.AdvanceAsync(scope, node, [.. pods]);
+            foreach (var pod in pods)
+            {
+                if (await health.OfContainerAsync(pod) is { } crash)
+                    return crash;
+            }
+
+            if (starting is not null)
+                return new(starting.Waiting, NodeUnits.Kubelet);
+            if (pods.Key && !await (await scope.ApiServerAsync(node.Name)).IsReadyAsync(scope.CancellationToken))
+                return new($"{StaticPods.ApiServer} is not ready", StaticPods.ApiServer);
+        }
+
+        await SettingsInventory.FinishAsync(scope, node, desired);
+        return await health.InApiAsync(desired, trial.EarlierPressures);
+    }
+
+    private async Task WriteAsync(INode node, NodeConfiguration desired, NodeConfiguration other)
+    {
+        var found = await node.InspectAsync([.. desired.Paths, SettingsInventory.Path], scope.CancellationToken);
+        var changes = NodeChanges.Compare(desired, found);
+        if (changes.Files.Count + changes.Units.Count == 0)
+        {
+            await SettingsInventory.BeginAsync(scope, node, desired);
+            return;
+        }
+
+        // The kubelet does not start with the checkpoint of another policy.
+        var (mine, others) = (desired.Settings.Kubelet.ToJson(), other.Settings.Kubelet.ToJson());
+        var stale = Checkpoints.Where(checkpoint => !JsonNode.DeepEquals(mine[checkpoint.Field], others[checkpoint.Field])).ToList();
+        if (stale.Count > 0)
+            await node.DeleteAsync([.. stale.Select(checkpoint => checkpoint.State)], scope.CancellationToken);
+        await ConfigureNode.WriteAndRestartAsync(scope, node, desired, changes);
+    }
+}

@@ -1,0 +1,68 @@
+using Masterplan.Activities.Nodes.Artifacts;
+
+namespace Masterplan.Activities.Nodes;
+
+[Activity("Masterplan", "Nodes", "Downloads the images and the kubelet of a version to all nodes while everything still runs.",
+    DisplayName = "Prepare nodes")]
+public sealed class PrepareNodes : ClusterActivity, IPreviewed
+{
+    [Required]
+    [Input(DisplayName = "Version", Description = "The Kubernetes version to fetch, as v1.37.1.")]
+    public Input<string> TargetVersion { get; set; } = default!;
+
+    protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
+        PrepareAsync(scope, scope.Plan.AllNodes, scope.Context.Get(TargetVersion) ?? "");
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    internal static async Task<Progress> PrepareAsync(ClusterScope scope, IEnumerable<PlannedNode> nodes, string targetVersion)
+    {
+        var version = KubernetesVersion.Parse(targetVersion);
+        var kubelet = await KubeletAsync(scope, version);
+        return await scope.OnEachAsync(nodes, async node =>
+        {
+            foreach (var pod in (await scope.ConfigurationAsync(node.Name, version)).StaticPods)
+            {
+                // During a soak, the control plane does not follow the node's version.
+                var image = StaticPods.ControlPlane.Contains(pod.Name) ? Images.Component(pod.Name, version) : pod.Image;
+                await node.PullAsync(image, scope.CancellationToken);
+            }
+
+            if (await scope.VersionAsync(node.Name) != version)
+                await FetchAsync(scope, node, kubelet);
+            return null;
+        });
+    }
+
+    internal static async Task FetchAsync(ClusterScope scope, INode node, NodeArtifact artifact)
+    {
+        // A preview knows no checksum, and trusts an earlier download.
+        if (scope.Preview is not null && (await node.RunAsync(new("test", "-e", artifact.Path), scope.CancellationToken)).Succeeded)
+            return;
+
+        var download = new Change(ChangeKind.File, $"{node.Name}: {artifact.Path}");
+        await scope.ChangeAsync([download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
+    }
+
+    /// <summary>A missing or damaged download is repeated before it replaces the working kubelet.</summary>
+    internal static async Task InstallKubeletAsync(ClusterScope scope, INode node, KubernetesVersion version)
+    {
+        var (prepared, installed) = (await KubeletAsync(scope, version), $"{NodePaths.Binaries}/kubelet");
+        await FetchAsync(scope, node, prepared);
+        await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {installed}")],
+            () => node.MustRunAsync(scope.CancellationToken, "mv", "-T", prepared.Path, installed));
+    }
+
+    private static Task<NodeArtifact> KubeletAsync(ClusterScope scope, KubernetesVersion version) =>
+        ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), KubeletPath(version));
+
+    internal static string KubeletPath(KubernetesVersion version) => $"{NodePaths.Downloads}/kubelet-{version}";
+
+    internal static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
+    {
+        // Pinning downloads the file.
+        var checksum = scope.Preview is null
+            ? await scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, url, scope.CancellationToken) : "";
+        return new(NodeArtifacts.Download(scope.Plan.Spec, url), checksum, path) { Login = scope.MirrorLogin() };
+    }
+}

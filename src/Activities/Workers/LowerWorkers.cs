@@ -1,0 +1,32 @@
+namespace Masterplan.Activities.Lifecycle;
+
+[Activity("Masterplan", "Clusters", "Takes removed workers out of the cluster's spec: the number of workers falls, and gaps are skipped.",
+    DisplayName = "Lower number of workers")]
+public sealed class LowerWorkers : ClusterActivity, IPreviewed
+{
+    [Input(DisplayName = "Nodes", Description = "The names of the removed workers.")]
+    public Input<List<string>> Nodes { get; set; } = default!;
+
+    [Input(DisplayName = "Workers", Description = "Retired: the total number of workers that stay.", IsBrowsable = false)]
+    public Input<int?> Workers { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.ReadSpec().EditableYaml();
+        var next = WorkerRemoval.Without(scope.Plan, known, Removed(scope));
+        if (next != known)
+            await scope.AcceptAsync(next);
+        return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    private IReadOnlyCollection<string> Removed(ClusterScope scope)
+    {
+        if (scope.Context.Get(Nodes) is { } named)
+            return named;
+        if (Workers is not null)
+            return WorkerRemoval.Surplus(scope.Plan, scope.Context.Get(Workers));
+        return Nodes is not null ? [] : throw new ConfigurationException($"The step '{scope.Step}'", "nodes", "Name the removed workers.");
+    }
+}

@@ -1,0 +1,102 @@
+using Masterplan.Activities.Approvals;
+
+namespace Masterplan.Host.Clusters.Approvals;
+
+/// <summary>Shows approvals, and takes people's decisions to the runs that wait for them.</summary>
+internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instances, IWorkflowRuntime runtime)
+{
+    private const int LongestReason = 500;
+
+    /// <summary>Newest first. Without a cluster, those of all clusters.</summary>
+    public async Task<IReadOnlyList<ApprovalLine>> ListAsync(string? cluster, bool isOpenOnly, CancellationToken cancellationToken)
+    {
+        var lines = new List<ApprovalLine>();
+        foreach (var approval in (await book.ListAsync(cluster, cancellationToken)).Where(one => !isOpenOnly || one.Decision is null))
+            lines.Add(await DescribeAsync(approval, cancellationToken));
+        return isOpenOnly ? lines.FindAll(line => line.IsOpen) : lines;
+    }
+
+    public async Task<ApprovalLine> ReadAsync(string id, CancellationToken cancellationToken) =>
+        await DescribeAsync(await FindAsync(id, cancellationToken), cancellationToken);
+
+    public async Task<ApprovalLine> DecideAsync(string id, string decision, string? reason, HttpContext context)
+    {
+        var token = context.RequestAborted;
+        var approval = await FindAsync(id, token);
+        context.Concerns(approval.Cluster, approval.Run);
+        reason = string.IsNullOrWhiteSpace(reason) ? null : Printable.Line(reason.Trim());
+        if (reason?.Length > LongestReason)
+            throw new ConfigurationException("The decision", "reason", $"It has {reason.Length} characters; {LongestReason} are possible.");
+        var because = reason is null ? "" : $" Reason: {reason}";
+        var verb = decision == Approval.Approved ? "Approve" : "Reject";
+        AuditTrail.Describe($"{verb} {id}: {approval.Subject}. Plan: {approval.Plan.ReplaceLineEndings(" ").TrimEnd()}{because}");
+
+        var person = context.User.Identity?.Name ?? "";
+        var line = await DescribeAsync(approval, token);
+        if (line.IsOpen)
+            line = await DescribeAsync(await book.DecideAsync(approval, decision, person, reason, token), token);
+        // The step also ends when it finds its approval void.
+        await runtime.TriggerBookmarkAsync(Approval.BookmarkOf(id), cancellationToken: CancellationToken.None);
+        if (line.DecidedBy == person && line.Status.Equals(decision, StringComparison.OrdinalIgnoreCase))
+            return line;
+        throw new RunStateException(approval.Run, $"The approval '{id}' is not open: it {line.Outcome()}");
+    }
+
+    private async Task<Approval> FindAsync(string id, CancellationToken cancellationToken) =>
+        (await book.ListAsync(null, cancellationToken)).FirstOrDefault(one => one.Id == id) ?? throw new ApprovalNotFoundException(id);
+
+    private async Task<ApprovalLine> DescribeAsync(Approval approval, CancellationToken cancellationToken)
+    {
+        var line = ApprovalLine.Of(approval);
+        if (!line.IsOpen)
+            return line;
+        var bookmarks = await instances.BookmarksAsync(approval.Instance, cancellationToken);
+        if (!bookmarks.Any(bookmark => bookmark.Id == Approval.BookmarkOf(approval.Id)))
+            return line with { Status = ApprovalLine.Withdrawn, Reason = "Its run no longer waits for it." };
+        return await book.WhyVoidAsync(approval, cancellationToken) is { } why ? line with { Status = "expired", Reason = why } : line;
+    }
+}
+
+/// <summary>The status is <c>open</c>, <c>approved</c>, <c>rejected</c>, <c>expired</c> (also if it is void) or <c>withdrawn</c>.</summary>
+internal sealed record ApprovalLine(
+    string Id, string Cluster, string Run, string Subject, string Plan, string Status, DateTimeOffset AskedAt, DateTimeOffset ExpiresAt)
+{
+    public const string Open = "open";
+    public const string Withdrawn = "withdrawn";
+
+    public string? DecidedBy { get; init; }
+
+    public DateTimeOffset? DecidedAt { get; init; }
+
+    public string? Reason { get; init; }
+
+    /// <summary>What the rest of the run would destroy or interrupt, at the time of the question.</summary>
+    public IReadOnlyList<string> Consequences { get; init; } = [];
+
+    [JsonIgnore]
+    public bool IsOpen => Status == Open;
+
+    public static ApprovalLine Of(Approval approval) => new(approval.Id, approval.Cluster, approval.Run, approval.Subject, approval.Plan,
+        approval.Decision?.ToLowerInvariant() ?? Open, approval.AskedAt, approval.ExpiresAt)
+    {
+        Consequences = approval.Consequences,
+        DecidedBy = approval.DecidedBy,
+        DecidedAt = approval.DecidedAt,
+        Reason = approval.Reason,
+    };
+
+    /// <summary>The end of a sentence, as in "was approved by ada."</summary>
+    public string Outcome() => this switch
+    {
+        { IsOpen: true } => $"is open until {ExpiresAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC.",
+        { DecidedBy: { } person } => $"was {Status} by {person}. {Reason}".TrimEnd(),
+        { Status: Withdrawn } => $"was withdrawn. {Reason}",
+        _ => $"has expired. {Reason}",
+    };
+}
+
+internal sealed class ApprovalNotFoundException(string id)
+    : MasterplanException($"No approval has the id '{id}'. `masterplan approvals` lists the open ones.", isTransient: false)
+{
+    public override int ExitCode => ExitCodes.BadInput;
+}

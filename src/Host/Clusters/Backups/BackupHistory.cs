@@ -1,0 +1,35 @@
+namespace Masterplan.Host.Clusters.Backups;
+
+/// <summary>A cluster's backups with their reasons, which follow from the runs that took them.</summary>
+internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances instances)
+{
+    public async Task<IReadOnlyList<EtcdBackup>> ListAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var described = new List<EtcdBackup>();
+        foreach (var backup in await backups.ListAsync(cluster, cancellationToken))
+            described.Add(await WithReasonAsync(backup, cancellationToken));
+        return described;
+    }
+
+    public async Task<EtcdBackup> FindAsync(string cluster, string id, CancellationToken cancellationToken) =>
+        await WithReasonAsync(await backups.FindAsync(cluster, id, cancellationToken), cancellationToken);
+
+    public static string Describe(EtcdBackup backup)
+    {
+        var facts = $"{backup.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, Kubernetes {backup.Version}";
+        return backup.Reason is null ? $"{backup.Id} ({facts})" : $"{backup.Id} ({facts}, {backup.Reason})";
+    }
+
+    private async Task<EtcdBackup> WithReasonAsync(EtcdBackup backup, CancellationToken cancellationToken)
+    {
+        if (backup.IsBeforeRestore)
+            return backup with { Reason = "before a restore" };
+        var reason = (await instances.FindAsync(backup.Run, cancellationToken))?.DefinitionId switch
+        {
+            null => null,
+            WorkflowIds.ScheduledBackup => "scheduled",
+            var workflow => Operation.Find(workflow)?.BackupReason ?? $"by the workflow {workflow}",
+        };
+        return backup with { Reason = reason };
+    }
+}

@@ -1,0 +1,33 @@
+using Masterplan.Activities.Records.Claims;
+
+[assembly: Operation(typeof(BackupOperation))]
+
+namespace Masterplan.Host.Clusters.Backups;
+
+internal sealed class BackupOperation : Operation
+{
+    public override string Id => WorkflowIds.Backup;
+
+    public override string Command => "backup";
+
+    public override string Summary => "Take a backup of what a cluster stores, or list its backups.";
+
+    public override string Label => "Back up";
+
+    public override int Rank => 80;
+
+    public override bool ServesAll => true;
+
+    public override Footprint Footprint => Footprint.Harmless;
+
+    public override IReadOnlyList<string> Effects => ["Both etcd clusters are saved. The cluster is not changed."];
+
+    public override string BackupReason => "manual";
+
+    public override string? ClosingText(RunSummary summary)
+    {
+        var list = $"./masterplan backup {summary.Cluster} --list{summary.There}";
+        var restore = $"./masterplan restore {summary.Cluster}{summary.There}";
+        return summary.IsSuccess ? $"The backup is taken; `{list}` lists all, `{restore}` puts one back." : null;
+    }
+}

@@ -1,0 +1,85 @@
+using Masterplan.Activities.Drills;
+using Masterplan.Activities.Records.Claims;
+
+[assembly: Operation(typeof(DrillOperation))]
+
+namespace Masterplan.Host.Clusters.Backups;
+
+internal sealed class DrillOperation : ReportingOperation
+{
+    public static OperationInput Backup { get; } = RestoreOperation.Backup with { IsRequired = false };
+
+    public override string Id => WorkflowIds.Drill;
+
+    public override string Command => "backup";
+
+    public override string Switch => "--verify";
+
+    public override string Summary => "Restore a backup into a throw-away etcd and API server, and read every object; take none.";
+
+    public override string Label => "Verify a backup";
+
+    public override string Page => "drill";
+
+    public override int Rank => 82;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Backup];
+
+    public override bool ServesAll => true;
+
+    public override IReadOnlyList<string> Effects =>
+        ["A master restores the backup into a throw-away etcd and API server, which read every object. The cluster is not changed."];
+
+    protected override DrillKind Kind => DrillKind.Drill;
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        await scope.KnownAsync();
+        var id = scope.Input.Text(Backup) is { Length: > 0 } named ? named : EtcdBackups.Latest;
+        await scope.Get<EtcdBackups>().FindAsync(scope.Cluster, id, scope.CancellationToken);
+    }
+
+    public override Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope) => Of<RestoreOperation>().FieldsAsync(scope);
+
+    protected override string Heading(DrillReport report)
+    {
+        var backup = report.Backup is null ? "The backup" : $"Backup {report.Backup}";
+        var subject = report.Bucket is null ? backup : $"{backup} from bucket '{report.Bucket}'";
+        return report.HasPassed
+            ? $"{subject} is proven: the API server {report.Versions[0]} read {Plural.Of(report.Objects, "object")} "
+                + $"of {Plural.Of(report.Keys, "key")} in etcd. The drill took {report.Seconds:0.0} s."
+            : $"{subject} failed its drill:";
+    }
+}
+
+/// <summary>An operation that changes nothing, and whose run fails if its report has a problem.</summary>
+internal abstract class ReportingOperation : Operation
+{
+    public override Footprint Footprint => Footprint.Harmless;
+
+    protected abstract DrillKind Kind { get; }
+
+    /// <summary>Null unless the cluster's last report is of this run.</summary>
+    public async Task<DrillReport?> ReportAsync(DrillReports reports, string cluster, string run, CancellationToken cancellationToken) =>
+        await reports.FindAsync(cluster, Kind, cancellationToken) is { } report && report.Run == run ? report : null;
+
+    public override async Task<string?> MissedAsync(OperationScope scope) =>
+        await ReportAsync(scope.Get<DrillReports>(), scope.Cluster, scope.Run, scope.CancellationToken) switch
+        {
+            { HasPassed: true } => null,
+            { } report when report.Problems() is { Count: > 0 } problems =>
+                $"it found {Plural.Of(problems.Count, "problem")}: {string.Join(' ', problems.Select(Sentence)).TrimEnd('.')}",
+            _ => "no API server has read the cluster's data",
+        };
+
+    public override string? ClosingText(RunSummary summary)
+    {
+        if (summary is not { Status: "succeeded" or "failed", Report: { } report } || !(report.HasPassed || report.Problems().Count > 0))
+            return null;
+        return string.Join('\n', report.Problems().Select(problem => $"- {Printable.Line(problem)}").Prepend(Heading(report)));
+    }
+
+    protected abstract string Heading(DrillReport report);
+
+    private static string Sentence(string problem) => $"{problem.TrimEnd('.')}.";
+}

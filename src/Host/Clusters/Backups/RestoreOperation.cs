@@ -1,0 +1,85 @@
+using Masterplan.Activities.Records.Claims;
+
+[assembly: Operation(typeof(RestoreOperation))]
+
+namespace Masterplan.Host.Clusters.Backups;
+
+internal sealed class RestoreOperation : Operation
+{
+    private static readonly string[] Interruptions =
+    [
+        "Nothing can be changed for up to a minute.",
+        "Pods that were created or replaced since the backup are stopped, and those of the backup start again. "
+            + "Their Services may be unavailable for a minute or more.",
+        "Admission webhooks that could block the restore fail open until their backend is ready.",
+    ];
+
+    public static OperationInput Backup { get; } =
+        new("Backup", InputKind.Text, "The backup's id, as `backup NAME --list` shows it (default: the newest).")
+        {
+            ValueName = "ID",
+            IsRequired = true,
+            Default = EtcdBackups.Latest,
+            Label = "Backup",
+            FormName = OperationForm.Value,
+        };
+
+    public override string Id => WorkflowIds.Restore;
+
+    public override string Command => "restore";
+
+    public override string Summary => "Restore a cluster from a backup, lost masters included.";
+
+    public override string Label => "Restore";
+
+    public override int Rank => 85;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Backup];
+
+    public override Footprint Footprint => new(Reach.Alone) { Priority = Priority.Recovery, Takes = Parts.Turn };
+
+    public override Consent Consent => Consent.Losses;
+
+    public override string CancelNotice => "if the restore has stopped the control plane, it starts it again first.";
+
+    public override string StartNotice(RunInput input) => $"During a restore: {string.Join(' ', Interruptions)}";
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        await scope.KnownAsync();
+        await scope.Get<EtcdBackups>().FindAsync(scope.Cluster, scope.Input.Text(Backup), scope.CancellationToken);
+    }
+
+    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    {
+        var backup = await scope.Get<BackupHistory>().FindAsync(scope.Cluster, scope.Input.Text(Backup), scope.CancellationToken);
+        var described = BackupHistory.Describe(backup);
+        var version = (await scope.KnownAsync()).Version;
+        string[] unreadable = KubernetesVersion.Parse(backup.Version).Minor > KubernetesVersion.Parse(version).Minor
+            ? [$"The cluster was rolled back to {version}, which cannot read objects and fields that only {backup.Version} knows."] : [];
+        var work = await scope.Get<ActiveRuns>().ReadAsync(scope.Cluster, scope.CancellationToken);
+        var cancels = work.Ask(Id).Cancels.Select(run => $"Run '{run.Id}' of '{run.Workflow}' is cancelled.");
+        var loss = $"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.";
+        return [loss, .. cancels, .. unreadable, .. Interruptions];
+    }
+
+    public override string? ClosingText(RunSummary summary)
+    {
+        if (summary is not { Status: "cancelled", Changes: > 0 })
+            return null;
+        return "The restore was cancelled, and its locks were released. "
+            + $"Bring the cluster to its spec with: ./masterplan bootstrap {summary.Cluster}{summary.There}";
+    }
+
+    /// <summary>Preselects the default of the command, which is never the safety copy of a restore.</summary>
+    public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope)
+    {
+        var backups = await scope.Get<BackupHistory>().ListAsync(scope.Cluster, scope.CancellationToken);
+        var newest = await scope.Get<EtcdBackups>().NewestAsync(scope.Cluster, scope.CancellationToken);
+        var options = backups.Select(backup => backup.Id).ToList();
+        if (newest is null && options.Count > 0)
+            options.Insert(0, "");
+        var labels = backups.ToDictionary(backup => backup.Id, BackupHistory.Describe, StringComparer.Ordinal);
+        return [FormField.Of(Backup) with { Kind = FieldKind.Choice, Value = newest?.Id ?? "", Options = options, Labels = labels }];
+    }
+}

@@ -1,0 +1,42 @@
+using Masterplan.Activities.Records.Claims;
+using Masterplan.Rehearsal.Latencies;
+
+[assembly: Operation(typeof(RenewalOperation))]
+
+namespace Masterplan.Host.Clusters.Certificates;
+
+internal sealed class RenewalOperation : Operation
+{
+    public static OperationInput RenewsAll { get; } = new("All", InputKind.Flag, "With --renew: renew all of them, as after a leak.")
+    {
+        IsIgnoredOnRejoin = true,
+        Label = "Also those with more than 30 days left",
+        FormName = OperationForm.Value,
+    };
+
+    public override string Id => WorkflowIds.Renewal;
+
+    public override string Command => "certificates";
+
+    public override string Switch => "--renew";
+
+    public override string Summary => "Renew those that expire within 30 days, masters one at a time.";
+
+    public override string Label => "Renew certificates";
+
+    public override int Rank => 70;
+
+    public override IReadOnlyList<OperationInput> Inputs => [RenewsAll];
+
+    public override bool ServesAll => true;
+
+    public override IReadOnlyList<string> Effects => ["Masters restart one at a time. Pods continue."];
+
+    public override Footprint Footprint => Footprint.Routine with { Needs = Parts.MasterList, Keeps = Parts.WorkerList };
+
+    public override string? ClosingText(RunSummary summary) =>
+        summary is { IsSuccess: true, Warnings.Count: > 0 } ? summary.SeeWarnings : null;
+
+    public override async Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
+        await scope.FindPlanAsync() is { } plan ? WaitChain.OfRenewal(plan, waits) : 0;
+}

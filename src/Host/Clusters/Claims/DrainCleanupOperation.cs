@@ -1,0 +1,28 @@
+using Masterplan.Activities.Records.Claims;
+using Masterplan.Rehearsal.Latencies;
+
+[assembly: Operation(typeof(DrainCleanupOperation))]
+
+namespace Masterplan.Host.Clusters.Claims;
+
+internal sealed class DrainCleanupOperation : Operation
+{
+    public override string Id => WorkflowIds.DrainCleanup;
+
+    public override string Command => Id;
+
+    public override string Summary => "Remove the spare workers and extra replicas that a cancelled run has left.";
+
+    public override string Label => "Clean up drains";
+
+    public override int Rank => 110;
+
+    public override Footprint Footprint =>
+        Footprint.Routine with { Priority = Priority.Background, Keeps = Parts.WorkerList | Parts.Drains };
+
+    public override IReadOnlyList<string> Effects =>
+        ["Deployments lose the extra replica of an interrupted drain.", "Spare workers are drained and deleted."];
+
+    public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
+        Task.FromResult(WaitChain.OfRemoval(waits));
+}

@@ -1,0 +1,44 @@
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records.Claims;
+
+namespace Masterplan.Host.Clusters.Claims;
+
+/// <summary>Runs at the end of each run of a cluster, so that no workflow can lack it.</summary>
+internal sealed class UnclaimedChanges(
+    IServiceProvider services, IWorkflowInstances instances, ClusterRegistry registry, ILogger<UnclaimedChanges> log)
+{
+    public async Task UndoAsync(WorkflowInstance ending, string cluster, CancellationToken cancellationToken)
+    {
+        var reach = ClusterWorkflows.FootprintOf(ending.DefinitionId).Reach;
+        var isOwed = reach is Reach.Disruptive or Reach.Alone || ending.DefinitionId == WorkflowIds.ScheduledBackup;
+        try
+        {
+            if (isOwed)
+                await UndoAsync(ending, await registry.PlanAsync(cluster, cancellationToken), cancellationToken);
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+        {
+            log.LogInformation("The next run removes what is left in '{Cluster}': {Message}", cluster, exception.Message);
+        }
+    }
+
+    private async Task UndoAsync(WorkflowInstance ending, ClusterPlan plan, CancellationToken cancellationToken)
+    {
+        var scope = new ClusterScope(services, ending.Id, plan, cancellationToken);
+        if (await scope.FindApiServerAsync() is not { } api)
+            return;
+        var markers = new StrayMarkers(scope, api, run => IsClaimedAsync(run, ending, cancellationToken));
+        await markers.RemoveAsync();
+        if (ending.DefinitionId == WorkflowIds.Restore)
+            await markers.RemoveRestoredAsync();
+    }
+
+    /// <summary>A user's own workflow may succeed and leave a node cordoned on purpose.</summary>
+    private async Task<bool> IsClaimedAsync(string id, WorkflowInstance ending, CancellationToken cancellationToken)
+    {
+        if (id == ending.Id || await instances.FindAsync(id, cancellationToken) is not { } run)
+            return false;
+        var isUsers = !ClusterWorkflows.Ids.Contains(run.DefinitionId);
+        return run.FinishedAt is null || (isUsers && run.SubStatus == WorkflowSubStatus.Finished);
+    }
+}

@@ -1,0 +1,69 @@
+namespace Masterplan.Host.Clusters.LoadBalancers;
+
+/// <summary>Starts the workflow 'load-balancers' for clusters whose Services of type LoadBalancer have changed.</summary>
+internal sealed class ServiceWatch(ClusterRegistry registry, ResourceLedger ledger, IKubernetesClients kubernetes, IWorkflowRuntime runtime,
+    TimeProvider clock) : BackgroundService
+{
+    public const string DefinitionId = "load-balancers";
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
+
+    /// <summary>After this time, a run for the same differences is repeated. A quota may have been raised.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromMinutes(5);
+
+    private readonly Dictionary<string, (string Work, DateTimeOffset At)> _begun = new(StringComparer.Ordinal);
+
+    public async Task LookAsync(CancellationToken cancellationToken)
+    {
+        foreach (var cluster in await registry.ListAsync(cancellationToken))
+        {
+            try
+            {
+                var work = await FindWorkAsync(await registry.PlanAsync(cluster.Name, cancellationToken), cancellationToken);
+                if (work.Length == 0 || (_begun.TryGetValue(cluster.Name, out var last) && last.Work == work
+                    && clock.GetUtcNow() - last.At < Rest))
+                    continue;
+                await runtime.StartAsync(new(DefinitionId)
+                {
+                    Input = { [RunInput.ClusterName] = cluster.Name }, CorrelationId = cluster.Name,
+                    Name = $"{DefinitionId} {cluster.Name}", ExclusiveWith = [DefinitionId, WorkflowIds.Teardown],
+                }, cancellationToken);
+                _begun[cluster.Name] = (work, clock.GetUtcNow());
+            }
+            catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+            {
+                // No API server answers, a run is at work, or the cluster is gone or broken. Its status reports that.
+            }
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Period, clock);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+            try
+            {
+                await LookAsync(stoppingToken);
+            }
+            catch (Exception) when (!stoppingToken.IsCancellationRequested)
+            {
+                // The database does not answer, which others report.
+            }
+    }
+
+    private async Task<string> FindWorkAsync(ClusterPlan plan, CancellationToken cancellationToken)
+    {
+        var held = await ledger.ListAsync(plan.Name, cancellationToken);
+        if (await kubernetes.FindReadyAsync(plan, held, cancellationToken) is not { } api)
+            return "";
+        var services = await ExposedServices.ListAsync(api, cancellationToken);
+        var decided = ExposedServices.Decide(plan, services);
+        var elasticIps = held.Where(
+            entry => entry.Kind == ResourceKinds.ElasticIp && entry.Name.StartsWith(plan.ServiceIpPrefix, StringComparison.Ordinal))
+            .ToDictionary(entry => entry.Name[plan.ServiceIpPrefix.Length..], entry => entry.Address ?? "", StringComparer.Ordinal);
+        var missing = decided.Where(service => service.Refusal is null).Select(service => service.Id).Except(elasticIps.Keys);
+        var surplus = elasticIps.Keys.Except(decided.Select(service => service.Id));
+        return string.Join(' ', missing.Concat(surplus).Concat(
+            ExposedServices.Changes(services, decided, elasticIps, ExposedServices.WorkerAddresses(held, plan), DateTimeOffset.UnixEpoch)
+                .Select(change => $"{change.Path} {change.Content}")));
+    }
+}

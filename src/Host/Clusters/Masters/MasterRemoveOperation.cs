@@ -1,0 +1,71 @@
+[assembly: Operation(typeof(MasterRemoveOperation))]
+
+namespace Masterplan.Host.Clusters.Masters;
+
+internal sealed class MasterRemoveOperation : Operation
+{
+    public static OperationInput Masters { get; } =
+        new("Masters", InputKind.Number, "The number of masters that stay: 1 or 3. Those with the highest numbers go.")
+        {
+            ValueName = "N",
+            IsRequired = true,
+            Label = "Masters that stay",
+            FormName = OperationForm.Value,
+        };
+
+    public override string Id => WorkflowIds.MasterRemove;
+
+    public override string Command => Id;
+
+    public override string Summary => "Remove masters down to three or one.";
+
+    public override string Label => "Remove masters";
+
+    public override int Rank => 55;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Masters];
+
+    public override Consent Consent => Consent.Losses;
+
+    public override string BackupReason => "before a removal of masters";
+
+    public override string CancelNotice => "The masters may be half removed. Run the same command again to finish.";
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        // The run writes the new number into the text.
+        (await scope.KnownAsync()).ReadSpec().EditableYaml();
+        await RemovalAsync(scope);
+    }
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) => new() { Shrunk = NodeRole.Master };
+
+    public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => (await RemovalAsync(scope)).Leaving;
+
+    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    {
+        var (staying, leaving) = await RemovalAsync(scope);
+        if (leaving.Count == 0)
+            return [];
+
+        var tolerance = staying.Count == 1
+            ? $"The API is away whenever {staying[0]} restarts, also once in this run. If that master is lost, only a backup helps."
+            : "The cluster then survives the loss of one master instead of two.";
+        return [$"{string.Join(", ", leaving)} are drained and deleted with everything on them.", tolerance];
+    }
+
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var (staying, leaving) = await RemovalAsync(scope);
+        return [$"masters: {staying.Count + leaving.Count} -> {staying.Count}"];
+    }
+
+    public override async Task<string?> MissedAsync(OperationScope scope)
+    {
+        var count = (await scope.PlanAsync()).Masters.Count;
+        return count > scope.Input.Number(Masters) ? $"cluster '{scope.Cluster}' still has {count} masters" : null;
+    }
+
+    private static async Task<MasterRemoval> RemovalAsync(OperationScope scope) =>
+        MasterRemoval.Of(await scope.PlanAsync(), scope.Input.Number(Masters));
+}

@@ -1,0 +1,69 @@
+using Masterplan.Activities.Records.Claims;
+
+[assembly: Operation(typeof(MasterReplaceOperation))]
+
+namespace Masterplan.Host.Clusters.Masters;
+
+internal sealed class MasterReplaceOperation : Operation
+{
+    public static OperationInput Node { get; } = new("Node", InputKind.Text, "The master's name, such as demo-master-2.")
+    {
+        Option = "master",
+        IsRequired = true,
+        Label = "Master",
+        FormName = OperationForm.Value,
+        ChoicesAsync = MastersAsync,
+    };
+
+    public override string Id => WorkflowIds.MasterReplace;
+
+    public override string Command => Id;
+
+    public override string Summary => "Replace the machine of a master, lost or not.";
+
+    public override string Label => "Replace master";
+
+    public override string Page => "master";
+
+    public override int Rank => 50;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Node];
+
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Needs = Parts.MasterList,
+        Keeps = Parts.MasterList | Parts.WorkerList,
+        RecoversMasters = true,
+    };
+
+    public override Consent Consent => Consent.Losses;
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var subject = $"The replacement of a master of cluster '{scope.Cluster}'";
+        var node = scope.Input.Text(Node);
+        var masters = await MastersAsync(scope);
+        if (!masters.Contains(node))
+            throw new ConfigurationException(subject, Node.Path, $"'{node}' is no master of it; they are {string.Join(", ", masters)}.");
+        if (masters.Count == 1)
+        {
+            throw new ConfigurationException(subject, Node.Path,
+                $"'{node}' is the only master: etcd's data would go with it, and no other member has it.");
+        }
+    }
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { Replaced = scope.Input.Text(Node), Registered = [scope.Input.Text(Node)] };
+
+    public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
+        Task.FromResult<IReadOnlyList<string>>([scope.Input.Text(Node)]);
+
+    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>(
+    [
+        $"The instance {scope.Input.Text(Node)} is deleted with its disk and created again. It gets a new address.",
+        "The cluster works with the other masters meanwhile.",
+    ]);
+
+    private static async Task<IReadOnlyList<string>> MastersAsync(OperationScope scope) =>
+        [.. (await scope.PlanAsync()).Masters.Select(master => master.Name)];
+}

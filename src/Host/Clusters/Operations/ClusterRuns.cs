@@ -1,0 +1,190 @@
+using System.Net.Http.Json;
+using Masterplan.Rehearsal.Latencies;
+
+namespace Masterplan.Host.Clusters.Operations;
+
+/// <summary>The only way to start a cluster's workflows: checked first, and never beside a conflicting run.</summary>
+internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime runtime, IWorkflowInstances instances,
+    WebhookAddress webhooks, ActiveRuns active)
+{
+    public async Task CheckAsync(string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
+    {
+        var operation = Operation.Find(definitionId)!;
+        var work = await active.ReadAsync(input.Cluster, cancellationToken);
+        if (work.Obstacle(definitionId) is { } other)
+            throw new AlreadyRunningException(definitionId, input.Cluster, other.Id, other.Workflow);
+
+        await CheckAloneAsync(operation, input, isAdmin, cancellationToken);
+        if (work.Ask(definitionId, await operation.NodesAsync(new(services, input, cancellationToken))).Obstacle is { } busy)
+            throw new AlreadyRunningException(definitionId, input.Cluster, busy.Id, busy.Workflow);
+    }
+
+    /// <summary>All checks of a start, except those of other runs.</summary>
+    public async Task CheckAloneAsync(Operation operation, RunInput input, bool isAdmin, CancellationToken cancellationToken)
+    {
+        var checks = new ClusterChecks(services, input, cancellationToken);
+        if (!isAdmin)
+            await checks.GuardedEarlyAsync();
+        await checks.SameCloudAsync();
+        if (operation.NeedsSecrets)
+            await checks.SecretsAsync();
+        await CheckInputAsync(operation, new(services, input, cancellationToken));
+        if (!isAdmin)
+            await checks.GuardedAsync();
+    }
+
+    /// <summary>Refuses what a start would refuse, whichever runs are active.</summary>
+    public async Task CheckInputAsync(Operation operation, OperationScope scope)
+    {
+        IReadOnlyList<ConfigurationFault> faults = [.. await LackingAsync(operation, scope), .. webhooks.Faults(scope.Input.Webhook)];
+        try
+        {
+            await operation.CheckAsync(scope);
+        }
+        catch (ConfigurationException refused) when (faults.Count > 0)
+        {
+            faults = [.. refused.Faults, .. faults];
+        }
+
+        Refuse(operation.Id, faults);
+    }
+
+    public void CheckForAll(string definitionId, RunInput input) => Refuse(definitionId, webhooks.Faults(input.Webhook));
+
+    public async Task<string> StartAsync(StartRequest request, CancellationToken cancellationToken)
+    {
+        var run = await runtime.StartAsync(await OfClusterAsync(request, cancellationToken), cancellationToken);
+        await RunMarks.WriteAsync(services.GetRequiredService<DataFolder>(), services.GetRequiredService<CloudEndpoint>(), run,
+            cancellationToken);
+        return run;
+    }
+
+    public async Task<StartRequest> OfClusterAsync(StartRequest request, CancellationToken cancellationToken)
+    {
+        var scope = new OperationScope(services, new(request.Input), cancellationToken);
+        var cluster = scope.Cluster;
+        var operation = Operation.Find(request.DefinitionId)!;
+        var version = await operation.VersionAsync(scope);
+        AuditTrail.Describe(await DescribeAsync(request, operation, scope));
+        var cloud = CloudName.Of(services.GetRequiredService<HostSetup>().Cloud?.IsRehearsal);
+        return request with
+        {
+            CorrelationId = cluster,
+            Name = $"{request.DefinitionId} {cluster} {version}".TrimEnd() + CloudName.Suffix(cloud),
+            ExclusiveWith = await ExclusiveWithAsync(request.DefinitionId, cluster, cancellationToken),
+        };
+    }
+
+    /// <summary>Null if no run of this workflow is under way. Throws if the run has other input.</summary>
+    public async Task<string?> SameAsync(string definitionId, RunInput input, CancellationToken cancellationToken)
+    {
+        var cluster = input.Cluster;
+        var working = (await active.ListAsync(cluster, cancellationToken)).FirstOrDefault(run => run.DefinitionId == definitionId)?.Id;
+        var same = working ?? (definitionId == WorkflowIds.Upgrade ? await active.FindSoakingAsync(cluster, cancellationToken) : null);
+        if (same is null)
+            return null;
+        var asked = RunInput.Of(await instances.GetAsync(same, cancellationToken));
+        var compared = Operation.Find(definitionId)!.Inputs.Where(one => !one.IsIgnoredOnRejoin);
+        if (compared.All(one => asked.Text(one) == input.Text(one)))
+            return same;
+        // Another upgrade takes over from a soak.
+        return working is null ? null : throw new AlreadyRunningException(definitionId, cluster, same, definitionId);
+    }
+
+    /// <summary>The run that an earlier request with this key started.</summary>
+    public async Task<string?> RepeatedAsync(string idempotencyKey, RunInput input, CancellationToken cancellationToken)
+    {
+        if ((await instances.ListAsync(new() { IdempotencyKey = idempotencyKey }, cancellationToken)).Items is not [var known])
+            return null;
+        var before = (await instances.GetAsync(known.Id, cancellationToken)).Input;
+        if (input.Values.Any(pair =>
+            !before.TryGetValue(pair.Key, out var value) || RuntimeJson.Serialize(value) != RuntimeJson.Serialize(pair.Value)))
+            throw new ConfigurationException("The header Idempotency-Key", "",
+                $"Its value came before with a request for something else, which started run '{known.Id}'. Send another one.");
+        return known.Id;
+    }
+
+    /// <summary>The store checks these in the transaction of the start, so two requests at the same time cannot both pass.</summary>
+    private async Task<IReadOnlyCollection<string>> ExclusiveWithAsync(
+        string definitionId, string cluster, CancellationToken cancellationToken)
+    {
+        var work = await active.ReadAsync(cluster, cancellationToken);
+        var tolerated = work.Runs
+            .Where(run => new ClusterWork(work.Situation with { Runs = [run] }).Ask(definitionId).IsYes)
+            .Select(run => run.Workflow);
+        // Two upgrades that start at the same time during a soak still take turns at the disruption lock.
+        if (await active.FindSoakingAsync(cluster, cancellationToken) is not null)
+            tolerated = tolerated.Append(WorkflowIds.Upgrade);
+        var excluded = ClusterWorkflows.Ids.Where(other => ClusterWorkflows.Excludes(definitionId, other)).Except(tolerated);
+        return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
+    }
+
+    private static async Task<string> DescribeAsync(StartRequest request, Operation operation, OperationScope scope)
+    {
+        var filter = request.DefinitionVersionId is { } id
+            ? new DefinitionFilter { Ids = [id] }
+            : new DefinitionFilter { DefinitionIds = [operation.Id], Version = VersionOptions.Published };
+        var versions = (await scope.Get<IDefinitionCatalog>().ListAsync(filter, scope.CancellationToken)).Items;
+        var start = versions is [var one] ? $"Start '{operation.Id}' version {one.Version}" : $"Start '{operation.Id}'";
+        var changes = await operation.ChangesAsync(scope);
+        return changes.Count == 0 ? start : $"{start} with {string.Join(", ", changes)}";
+    }
+
+    /// <summary>A workflow that ignored the pool, for example, would change another one.</summary>
+    private static async Task<IEnumerable<ConfigurationFault>> LackingAsync(Operation operation, OperationScope scope)
+    {
+        var asked = operation.Inputs.Where(input => input.IsLater && input.Matters(scope.Input.Text(input))).ToList();
+        if (asked.Count == 0)
+            return [];
+
+        var published = await scope.Get<IWorkflowDefinitions>().FindAsync(operation.Id, VersionOptions.Published, scope.CancellationToken);
+        if (published is null)
+            return [];
+
+        var declared = RunInputReader.Offered(published.Document["inputs"] as JsonArray).Select(one => $"{one["name"]}");
+        return asked.ExceptBy(declared, input => input.Name).Select(input => input.LackedBy(operation));
+    }
+
+    private static void Refuse(string definitionId, IReadOnlyList<ConfigurationFault> faults)
+    {
+        if (faults.Count > 0)
+            throw new ConfigurationException($"The start of '{definitionId}'", faults);
+    }
+}
+
+/// <summary>Records where in the rehearsal's log of waits a run began.</summary>
+internal static class RunMarks
+{
+    public static async Task WriteAsync(DataFolder folder, CloudEndpoint cloud, string run, CancellationToken cancellationToken)
+    {
+        if (!cloud.IsRehearsal)
+            return;
+        using var http = Client(cloud);
+        var status = await http.GetFromJsonAsync<RehearsalStatus>("rehearsal/status", cancellationToken);
+        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(folder, run))!);
+        await File.WriteAllTextAsync(PathOf(folder, run), status!.Latencies.ToString(), cancellationToken);
+    }
+
+    public static async Task<IReadOnlyList<LatencyLog.Entry>> WaitsAsync(
+        DataFolder folder, CloudEndpoint cloud, string run, CancellationToken cancellationToken)
+    {
+        if (!cloud.IsRehearsal || !File.Exists(PathOf(folder, run)))
+            return [];
+        using var http = Client(cloud);
+        var since = await File.ReadAllTextAsync(PathOf(folder, run), cancellationToken);
+        try
+        {
+            return (await http.GetFromJsonAsync<LatencyPage>($"rehearsal/latencies?since={since}", cancellationToken))!.Entries;
+        }
+        catch (HttpRequestException)
+        {
+            // The rehearsal has stopped. The summary is useful without its waits.
+            return [];
+        }
+    }
+
+    private static HttpClient Client(CloudEndpoint cloud) =>
+        new(Surroundings.Current.Transport(new SocketsHttpHandler())) { BaseAddress = new Uri(cloud.Address!, "/") };
+
+    private static string PathOf(DataFolder folder, string run) => Path.Combine(folder.Root, "rehearsal", "marks", run);
+}

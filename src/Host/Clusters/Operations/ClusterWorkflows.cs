@@ -1,0 +1,55 @@
+using Masterplan.Activities.Records.Claims;
+
+namespace Masterplan.Host.Clusters.Operations;
+
+/// <summary>The workflows whose runs count as active runs of a cluster, and what they claim.</summary>
+internal static class ClusterWorkflows
+{
+    private static readonly Dictionary<string, Footprint> OfSchedules = new(StringComparer.Ordinal)
+    {
+        [WorkflowIds.ScheduledBackup] = Footprint.Harmless with { Priority = Priority.Background },
+        [WorkflowIds.WorkerRepair] = Footprint.Routine with
+        {
+            Priority = Priority.Recovery,
+            Needs = Parts.None,
+            Keeps = Parts.WorkerCount | Parts.WorkerList,
+        },
+    };
+
+    public static IReadOnlyList<string> Ids { get; } = [.. Operation.Ids, .. OfSchedules.Keys];
+
+    public static Footprint FootprintOf(string workflow) =>
+        Operation.Find(workflow)?.Footprint ?? OfSchedules.GetValueOrDefault(workflow, Footprint.Routine);
+
+    /// <summary>Such a run explains no outage, and the steps of other runs need not know of it.</summary>
+    public static bool OnlyWatches(string workflow) => FootprintOf(workflow).Reach == Reach.Watching;
+
+    public static ActiveRun RunOf(string id, string workflow, RunPace pace, IReadOnlyList<BusyNode> nodes) =>
+        new(id, workflow, pace, nodes) { Footprint = FootprintOf(workflow) };
+
+    /// <summary>Whether a run of the first must wait for a working run of the second.</summary>
+    public static bool Excludes(string starting, string active) =>
+        !new ClusterWork(new([RunOf("", active, RunPace.Working, [])])).Ask(starting).IsYes;
+}
+
+/// <summary>The active runs of one cluster.</summary>
+internal sealed record ClusterWork(Situation Situation)
+{
+    /// <summary>An edited renewal of an earlier release does not skip the nodes that other runs are changing.</summary>
+    public bool RenewsEveryNode { get; init; }
+
+    public IReadOnlyList<ActiveRun> Runs => Situation.Runs;
+
+    /// <summary>The run that prevents a start of this workflow, or null.</summary>
+    public ActiveRun? Obstacle(string workflow) => Ask(workflow).Obstacle;
+
+    public Verdict Ask(string workflow, params IReadOnlyCollection<string> nodes)
+    {
+        if (workflow == WorkflowIds.Renewal && RenewsEveryNode)
+            nodes = [.. Runs.SelectMany(run => run.BusyNodes).Select(node => node.Name)];
+        var start = new Request.Start(workflow, ClusterWorkflows.FootprintOf(workflow)) { Nodes = nodes };
+        return Arbiter.Decide(start, Situation);
+    }
+
+    public ActiveRun? ObstacleToContinue(string run) => Arbiter.Decide(new Request.Continue(run), Situation).Obstacle;
+}

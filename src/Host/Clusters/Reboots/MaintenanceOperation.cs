@@ -1,0 +1,63 @@
+using Masterplan.Activities.Records.Claims;
+using Masterplan.Rehearsal.Latencies;
+
+[assembly: Operation(typeof(MaintenanceOperation))]
+
+namespace Masterplan.Host.Clusters.Reboots;
+
+internal sealed class MaintenanceOperation : Operation
+{
+    public static OperationInput IgnoreWindows { get; } =
+        new("IgnoreWindows", InputKind.Flag, "Reboot now, whatever the maintenance windows say.")
+        {
+            Option = "--now",
+            IsIgnoredOnRejoin = true,
+        };
+
+    public override string Id => WorkflowIds.Maintenance;
+
+    public override string Command => "maintenance";
+
+    public override string Summary => "Reboot the nodes that wait for it, one at a time, inside the maintenance windows.";
+
+    public override string Label => "Maintenance now";
+
+    public override int Rank => 60;
+
+    public override IReadOnlyList<OperationInput> Inputs => [IgnoreWindows];
+
+    public override bool ServesAll => true;
+
+    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.Drains };
+
+    public override IReadOnlyList<string> Effects =>
+        ["Nodes that wait for an update of their operating system are drained and rebooted one by one."];
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var windows = (await scope.PlanAsync()).Spec.Maintenance;
+        var now = scope.Get<TimeProvider>().GetUtcNow();
+        var isOpen = Enum.GetValues<NodeRole>().Any(role => MaintenanceWindow.Open(windows, role, now) is not null);
+        if (isOpen || scope.Input.Flag(IgnoreWindows))
+            return;
+
+        var masters = MaintenanceWindow.Next(windows, NodeRole.Master, now).Opens;
+        var workers = MaintenanceWindow.Next(windows, NodeRole.Worker, now).Opens;
+        throw new ConfigurationException($"The maintenance of cluster '{scope.Cluster}'", "maintenance",
+            $"No window is open: masters' next opens at {masters:u}, workers' at {workers:u}. `--now` reboots outside of them.");
+    }
+
+    public override string? ClosingText(RunSummary summary) => summary switch
+    {
+        { IsSuccess: true, Warnings.Count: > 0 } => summary.SeeWarnings,
+        { IsSuccess: true, Changes: 0 } => "No node was rebooted. "
+            + $"Either none waits for it, or the rest waits for the next window: `./masterplan runs show {summary.Run}{summary.There}`.",
+        _ => null,
+    };
+
+    public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
+        Task.FromResult(waits.Where(wait => wait.Step == LatencySteps.Boot).Sum(wait => wait.Seconds));
+
+    public override Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form) =>
+        Task.FromResult(new OperationPlan(this, RunInput.Of(scope.Cluster, (IgnoreWindows, true)), Effects));
+}

@@ -1,0 +1,61 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Nodes;
+
+namespace Masterplan.Host.Clusters.Status;
+
+/// <summary>The part of a look that asks disks, clocks, webhooks and the user's own servers.</summary>
+internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider clock)
+{
+    /// <summary>Pages and metrics look every few seconds, and must not send the user's checks as often.</summary>
+    private static readonly TimeSpan KeptIfWell = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan KeptOtherwise = TimeSpan.FromSeconds(15);
+
+    private readonly ConcurrentDictionary<string, Diagnosis> _last = new(StringComparer.Ordinal);
+
+    public Diagnosis? FindRecent(string cluster)
+    {
+        if (!_last.TryGetValue(cluster, out var last))
+            return null;
+        var kept = last is { Findings: [], SilentMasters: [] } ? KeptIfWell : KeptOtherwise;
+        return clock.GetUtcNow() - last.At < kept ? last : null;
+    }
+
+    /// <summary>The user's checks have their own timeout. The rest is left out when the scope's time ends.</summary>
+    public async Task<Diagnosis> ReadAsync(ClusterScope hurried, Task<KubernetesApi?> finding, CancellationToken cancellationToken)
+    {
+        var built = await NodeSurvey.BuiltAsync(hurried);
+        var canAsk = hurried.FindService<INodeConnector>() is not null;
+        var masters = built.Where(node => canAsk && node.Role == NodeRole.Master).Select(node => node.Name).ToList();
+        var reading = Task.WhenAll(masters.Select(master => MasterGauges.ReadAsync(hurried, master)));
+
+        var api = await finding;
+        var patient = new ClusterScope(services, "", hurried.Plan, cancellationToken);
+        List<Finding> findings = [.. await TryAsync(api, ready => LiveFindings.OfWebhooksAsync(ready, hurried.CancellationToken))];
+        var gauges = (await reading).OfType<MasterGauges>().ToList();
+        var answering = gauges.ConvertAll(master => master.Name);
+        findings.AddRange(gauges.SelectMany(master => master.Findings()));
+        findings.AddRange(await TryAsync(api, _ => LiveFindings.OfApiServersAsync(hurried, answering)));
+        if (built.Count > 0)
+            findings.AddRange(await LiveFindings.OfChecksAsync(patient, api));
+        return _last[hurried.Cluster] = new(clock.GetUtcNow(), findings, [.. masters.Except(answering)]);
+    }
+
+    private static async Task<IEnumerable<Finding>> TryAsync(KubernetesApi? api, Func<KubernetesApi, Task<IEnumerable<Finding>>> look)
+    {
+        try
+        {
+            return api is null ? [] : await look(api);
+        }
+        catch (Exception exception) when (ClusterObservations.IsNoAnswer(exception))
+        {
+            return [];
+        }
+    }
+}
+
+/// <summary>The silent masters are those that do not answer over SSH.</summary>
+internal sealed record Diagnosis(DateTimeOffset At, IReadOnlyList<Finding> Findings, IReadOnlyList<string> SilentMasters)
+{
+    public static Diagnosis None { get; } = new(default, [], []);
+}

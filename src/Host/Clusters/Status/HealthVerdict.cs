@@ -1,0 +1,32 @@
+namespace Masterplan.Host.Clusters.Status;
+
+/// <summary>A cluster's health in one word.</summary>
+internal static class HealthVerdict
+{
+    public const string Healthy = "healthy";
+    public const string Changing = "changing";
+    public const string Incomplete = "incomplete";
+    public const string NotBuilt = "not built";
+    public const string Degraded = "degraded";
+    public const string Unreachable = "unreachable";
+    public const string Broken = "broken";
+
+    public static string Of(ClusterStatus cluster)
+    {
+        if (cluster.Problem is not null)
+            return Broken;
+
+        var isEtcdWell = cluster.Etcd.All(etcd => etcd is { HasQuorum: true, AllHealthy: true, IsNearlyFull: false });
+        if (isEtcdWell && cluster.Findings.Count == 0 && cluster.Nodes.All(node => node.IsReady))
+            return Healthy;
+
+        // A run takes nodes and etcd members away on purpose, unless it only reads.
+        var run = cluster.Runs.Where(run => !ClusterWorkflows.OnlyWatches(run.Definition))
+            .FirstOrDefault(run => run.Definition is not (WorkflowIds.Backup or WorkflowIds.ScheduledBackup));
+        if (run is not null)
+            return run.Status == RunLine.UnderWay ? Changing : Incomplete;
+        if (cluster.Nodes.All(node => node.Address is null))
+            return NotBuilt;
+        return cluster.ApiServer is null ? Unreachable : Degraded;
+    }
+}

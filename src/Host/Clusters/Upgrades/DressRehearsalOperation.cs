@@ -1,0 +1,51 @@
+using Masterplan.Activities.Drills;
+
+[assembly: Operation(typeof(DressRehearsalOperation))]
+
+namespace Masterplan.Host.Clusters.Upgrades;
+
+internal sealed class DressRehearsalOperation : ReportingOperation
+{
+    public override string Id => WorkflowIds.DressRehearsal;
+
+    public override string Command => "upgrade";
+
+    public override string Switch => "--rehearse";
+
+    public override string Summary => "Only try the new version on a throw-away copy of the cluster's data, and show the differences.";
+
+    public override string Label => "Rehearse an upgrade";
+
+    public override string Page => "dress-rehearsal";
+
+    public override int Rank => 41;
+
+    public override IReadOnlyList<OperationInput> Inputs => [UpgradeOperation.Version];
+
+    public override IReadOnlyList<string> Effects =>
+        ["On a master, the current and the new API server read a throw-away copy of the cluster's data. The cluster is not changed."];
+
+    protected override DrillKind Kind => DrillKind.DressRehearsal;
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var known = await scope.KnownAsync();
+        var version = scope.Input.Text(UpgradeOperation.Version);
+        var subject = $"The dress rehearsal of cluster '{scope.Cluster}' with {version}";
+        var faults = UpgradeRules.Check(KubernetesVersion.Parse(known.Version), version, new Dictionary<string, KubernetesVersion>());
+        if (faults.ToList() is { Count: > 0 } found)
+            throw new ConfigurationException(subject, found);
+        await scope.CheckPublishedAsync(known.ReadSpec().Spec, version, subject, UpgradeOperation.Version.Path);
+    }
+
+    public override Task<string> VersionAsync(OperationScope scope) => Task.FromResult(scope.Input.Text(UpgradeOperation.Version));
+
+    protected override string Heading(DrillReport report)
+    {
+        if (report.Error is not null || report.Versions is not [var current, var next])
+            return "The dress rehearsal did not get to its end:";
+        var found = report.HasPassed ? "no difference" : Plural.Of(report.Findings.Count, "difference");
+        return $"The dress rehearsal found {found} between {current} and {next} "
+            + $"in {Plural.Of(report.Objects, "object")}, in {report.Seconds:0.0} s{(report.HasPassed ? '.' : ':')}";
+    }
+}

@@ -1,0 +1,81 @@
+using Masterplan.Activities.Patches;
+using Masterplan.Activities.Records.Claims;
+
+[assembly: Operation(typeof(PatchOperation))]
+
+namespace Masterplan.Host.Clusters.Upgrades;
+
+internal sealed class PatchOperation : Operation
+{
+    public static OperationInput Version { get; } =
+        new("Version", InputKind.Text, "The patch version, even if it has failed before (default: the newest that has not).")
+        {
+            Option = "--to",
+            ValueName = "VERSION",
+            Label = "Version (empty: the newest patch)",
+            FormName = OperationForm.Value,
+        };
+
+    public static OperationInput WhenDue { get; } =
+        new("WhenDue", InputKind.Flag, "Do what the schedule would: respect kubernetes.autoUpgrade, the release's age and the calendar.");
+
+    public override string Id => WorkflowIds.Patch;
+
+    public override string Command => "patch";
+
+    public override string Summary => "Install the newest patch version now, and roll back if health gets worse.";
+
+    public override string Label => "Patch now";
+
+    public override int Rank => 47;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Version, WhenDue];
+
+    public override Footprint Footprint => Footprint.Watching;
+
+    public override string CancelNotice => "An upgrade or rollback that this run has started continues, but nothing watches health.";
+
+    public override IReadOnlyList<string> Effects =>
+    [
+        "The upgrade is rehearsed on a copy of the data, and a backup is taken.",
+        "Masters and workers are drained and upgraded now, whatever the maintenance windows say.",
+        "If the upgrade gets stuck, or health gets worse afterwards, it is rolled back.",
+    ];
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var (known, version) = (await scope.KnownAsync(), scope.Input.Text(Version));
+        var (spec, subject) = (known.ReadSpec().Spec, $"The patch of cluster '{scope.Cluster}'");
+        if (version.Length == 0)
+            return;
+        if (scope.Input.Flag(WhenDue))
+            throw new ConfigurationException(subject, WhenDue.Path, "The schedule chooses its own version. Name only one of the two.");
+        if (!new PatchPolicy(spec, KubernetesVersion.Parse(known.Version), new()).IsPatch(version))
+        {
+            throw new ConfigurationException(subject, Version.Path,
+                $"'{version}' is not a higher patch version of {known.Version}. `upgrade` and `rollback` reach other versions.");
+        }
+
+        await scope.CheckPublishedAsync(spec, version, subject, Version.Path);
+    }
+
+    public override Task<string> VersionAsync(OperationScope scope) => Task.FromResult(scope.Input.Text(Version));
+
+    /// <summary>The steps report a patch that was not installed as a warning.</summary>
+    public override async Task<string?> MissedAsync(OperationScope scope)
+    {
+        var record = await scope.Get<PatchRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
+        var runs = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, scope.CancellationToken);
+        if (record.Last is { } last && runs.Any(run => run.Id == last.Run))
+            return last.Outcome == PatchOutcome.Installed ? null : $"cluster '{scope.Cluster}' was not patched to {last.To}";
+        return record.LookProblem is null ? null : "the releases are unknown";
+    }
+
+    public override string? ClosingText(RunSummary summary) => summary switch
+    {
+        { Missed: not null, Warnings.Count: > 0 } =>
+            $"The cluster is not patched. The warnings say why. Next: ./masterplan status {summary.Cluster}{summary.There}",
+        { IsSuccess: true } => $"See the version and the next patch with: ./masterplan status {summary.Cluster}{summary.There}",
+        _ => null,
+    };
+}

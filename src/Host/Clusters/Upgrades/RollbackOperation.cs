@@ -1,0 +1,84 @@
+using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Upgrades;
+
+[assembly: Operation(typeof(RollbackOperation))]
+
+namespace Masterplan.Host.Clusters.Upgrades;
+
+internal sealed class RollbackOperation : Operation
+{
+    public static OperationInput Version { get; } =
+        new("Version", InputKind.Text, "The Kubernetes version to go back to (default: the one before the last upgrade).")
+        {
+            Option = "--to",
+            ValueName = "VERSION",
+            Label = "Version (empty: the one before the last upgrade)",
+            FormName = OperationForm.Value,
+        };
+
+    public override string Id => WorkflowIds.Rollback;
+
+    public override string Command => "rollback";
+
+    public override string Summary => "Take an upgrade back, without losing data.";
+
+    public override string Label => "Roll back";
+
+    public override int Rank => 45;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Version];
+
+    public override string BackupReason => "before a rollback";
+
+    public override string CancelNotice => "The cluster may stay between two versions, until a rollback or an upgrade succeeds.";
+
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Priority = Priority.Recovery,
+        Needs = Parts.MasterList,
+        Takes = Parts.Drains,
+        Keeps = Parts.WorkerList,
+        RecoversMasters = true,
+    };
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var rollback = await RollbackAsync(scope);
+        // A version that the cluster has had needs no answer from a download server.
+        if (scope.Input.Text(Version).Length > 0)
+        {
+            var subject = $"The rollback of cluster '{scope.Cluster}'";
+            await scope.CheckPublishedAsync((await scope.PlanAsync()).Spec, $"{rollback.Target}", subject, Version.Path);
+        }
+    }
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { Kubelet = scope.Get<UpgradeClaims>().Find(scope.Cluster)?.From };
+
+    public override async Task<string> VersionAsync(OperationScope scope) => $"{(await RollbackAsync(scope)).Target}";
+
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var (newest, target) = await RollbackAsync(scope);
+        return [$"Kubernetes: {newest} -> {target}"];
+    }
+
+    public override Task<string?> MissedAsync(OperationScope scope)
+    {
+        var isBack = scope.Get<UpgradeClaims>().Find(scope.Cluster) is { Phase: UpgradePhase.RolledBack };
+        return Task.FromResult(isBack ? null : $"cluster '{scope.Cluster}' is not rolled back");
+    }
+
+    public override string? ClosingText(RunSummary summary) => Of<UpgradeOperation>().ClosingText(summary);
+
+    public override async Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form)
+    {
+        var plan = await base.PlanAsync(scope, form);
+        var rollback = await RollbackAsync(new(scope.Services, plan.Input, scope.CancellationToken));
+        return plan with { Effects = [$"The cluster goes from {rollback.Newest} back to {rollback.Target}, one master at a time."] };
+    }
+
+    private static async Task<Rollback> RollbackAsync(OperationScope scope) => Rollback.Of(
+        await scope.KnownAsync(), await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken),
+        scope.Get<UpgradeClaims>().Find(scope.Cluster), scope.Input.Text(Version));
+}

@@ -1,0 +1,111 @@
+using Masterplan.Activities.Records.Claims;
+
+[assembly: Operation(typeof(WorkerAddOperation))]
+
+namespace Masterplan.Host.Clusters.Workers;
+
+internal sealed class WorkerAddOperation : Operation
+{
+    public static OperationInput Workers { get; } =
+        new("Workers", InputKind.Number, "The total number of workers; never fewer than there are.")
+        {
+            ValueName = "N",
+            IsRequired = true,
+            Label = "Total number of workers",
+            FormName = OperationForm.Value,
+        };
+
+    public static OperationInput Pool { get; } = new("Pool", InputKind.Text, "The workers' pool (default: worker).")
+    {
+        ValueName = "POOL",
+        IsLater = true,
+        Neutral = ClusterPlan.PoolName(null),
+        FormName = "Pool",
+    };
+
+    public override string Id => WorkflowIds.WorkerAdd;
+
+    public override string Command => Id;
+
+    public override string Summary => "Add workers up to a total number.";
+
+    public override string Label => "Workers";
+
+    public override string Page => "workers";
+
+    public override int Rank => 20;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Workers, Pool];
+
+    public override Footprint Footprint =>
+        Footprint.Routine with { Needs = Parts.WorkerCount, Keeps = Parts.WorkerCount | Parts.WorkerList };
+
+    /// <summary>Null if the pool has the number of workers that the input names.</summary>
+    public static async Task<string?> MissedTotalAsync(OperationScope scope)
+    {
+        var workers = (await scope.PlanAsync()).WorkersOf(scope.Input.Text(Pool)).Count;
+        return workers == scope.Input.Number(Workers) ? null : $"cluster '{scope.Cluster}' has {Plural.Of(workers, "worker")}";
+    }
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var workers = scope.Input.Number(Workers) ?? 0;
+        if (workers < 1)
+        {
+            throw new ConfigurationException($"The workers of cluster '{scope.Cluster}'", Workers.Path,
+                $"There cannot be {workers}. Enter the total number, 1 or more.");
+        }
+
+        await scope.KnownAsync();
+        await BootstrapOperation.CheckSpecAsync(scope, new("") { Workers = workers, Pool = scope.Input.Text(Pool) });
+    }
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { Registered = [.. plan.WorkersOf(scope.Input.Text(Pool)).TakeLast(1).Select(worker => worker.Name)] };
+
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var pool = ClusterPlan.PoolName(scope.Input.Text(Pool));
+        var held = (await scope.PlanAsync()).WorkersOf(pool).Count;
+        return [$"workers: {held} -> {scope.Input.Number(Workers)}", $"pool: {pool}"];
+    }
+
+    public override Task<string?> MissedAsync(OperationScope scope) => MissedTotalAsync(scope);
+
+    public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope)
+    {
+        var plan = await scope.PlanAsync();
+        var total = FormField.Of(Workers);
+        if (plan.Spec.WorkerPools.Count == 0)
+            return [total with { Value = $"{plan.Workers.Count}" }];
+
+        var pools = plan.Spec.PoolsOfWorkers().Select(pool => pool.Name).ToList();
+        var labels = pools.ToDictionary(pool => pool, pool => Describe(plan, pool), StringComparer.Ordinal);
+        var choice = FormField.Of(Pool) with { Kind = FieldKind.Choice, Options = pools, Labels = labels };
+        return [choice, total with { Label = "Total number of workers in this pool" }];
+    }
+
+    /// <summary>The form takes any total, so a lower one removes workers.</summary>
+    public override async Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form)
+    {
+        var pool = form[Pool.FormName];
+        var held = (await scope.PlanAsync()).WorkersOf(pool).Count;
+        if (!int.TryParse(form[Workers.FormName], out var total) || total == held)
+        {
+            throw new ConfigurationException($"The workers of cluster '{scope.Cluster}'", Workers.FormName,
+                $"Enter another number than {held}.");
+        }
+
+        var input = RunInput.Of(scope.Cluster, (Workers, total));
+        if (pool.Length > 0)
+            input.Values[Pool.Name] = pool;
+        if (total < held)
+            return new(Of<WorkerRemoveOperation>(), input, []);
+
+        var added = total - held;
+        var effect = added == 1 ? "1 worker is created and joins the cluster." : $"{added} workers are created and join the cluster.";
+        return new(this, input, [effect]);
+    }
+
+    private static string Describe(ClusterPlan plan, string pool) => $"{pool} ({Plural.Of(plan.WorkersOf(pool).Count, "worker")})";
+}

@@ -1,0 +1,111 @@
+using Masterplan.Activities.Records.Claims;
+using Masterplan.Rehearsal.Latencies;
+
+[assembly: Operation(typeof(WorkerRemoveOperation))]
+
+namespace Masterplan.Host.Clusters.Workers;
+
+internal sealed class WorkerRemoveOperation : Operation
+{
+    public static OperationInput Workers { get; } =
+        new("Workers", InputKind.Number, "The total number of workers; never more than there are. Those with the highest numbers go.")
+        {
+            ValueName = "N",
+        };
+
+    public static OperationInput Nodes { get; } =
+        new("Nodes", InputKind.Names, "A worker to remove, such as demo-worker-2. May be repeated.")
+        {
+            Option = "--node",
+            ValueName = "NODE",
+            IsLater = true,
+            Label = "Worker",
+            FormName = OperationForm.Value,
+            ChoicesAsync = async scope => [.. (await scope.PlanAsync()).Workers.Select(worker => worker.Name)],
+        };
+
+    public override string Id => WorkflowIds.WorkerRemove;
+
+    public override string Command => Id;
+
+    public override string Summary => "Remove workers down to a total number, or certain ones.";
+
+    public override string Label => "Remove worker";
+
+    public override string Page => "worker";
+
+    public override int Rank => 30;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Workers, WorkerAddOperation.Pool, Nodes];
+
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Needs = Parts.WorkerCount | Parts.WorkerList,
+        Keeps = Parts.WorkerCount | Parts.WorkerList,
+    };
+
+    public override Consent Consent => Consent.Losses;
+
+    public static IReadOnlyList<string> Leaving(ClusterPlan plan, RunInput input) =>
+        [.. WorkerRemoval.Surplus(plan, input.Number(Workers), input.Text(WorkerAddOperation.Pool), input.Text(Nodes))];
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        // The run writes the new number into the text after the workers are gone.
+        (await scope.KnownAsync()).ReadSpec().EditableYaml();
+        var plan = await scope.PlanAsync();
+        var leaving = Leaving(plan, scope.Input);
+        if (!SpecRevision.RepelsAddOns(plan, leaving) || SpecRevision.RepelsAddOns(plan, []))
+            return;
+
+        // Workers that were never configured run no add-on, and an autoscaler must be able to give them up.
+        var known = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
+        if (known.Any(node => node.ConfiguredAt is not null && leaving.Contains(node.Name)))
+        {
+            throw new ConfigurationException($"The workers of cluster '{scope.Cluster}'", Workers.Path,
+                "Every remaining worker has a NoSchedule or NoExecute taint, so the add-ons would stop. "
+                + "Keep a worker without such taints, or switch the add-ons off.");
+        }
+    }
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) => new() { Shrunk = NodeRole.Worker };
+
+    public override async Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) => Leaving(await scope.PlanAsync(), scope.Input);
+
+    public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => NodesAsync(scope);
+
+    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    {
+        var plan = await scope.PlanAsync();
+        var leaving = Leaving(plan, scope.Input);
+        if (leaving.Count == 0)
+            return [];
+
+        var names = string.Join(", ", leaving);
+        var machines = leaving.Count == 1
+            ? $"{names} is drained and deleted with everything on it."
+            : $"{names} are drained and deleted with everything on them.";
+        return [machines];
+    }
+
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var plan = await scope.PlanAsync();
+        var leaving = Leaving(plan, scope.Input);
+        var total = $"workers: {plan.Workers.Count} -> {plan.Workers.Count - leaving.Count}";
+        return leaving.Count == 0 ? [total] : [total, $"nodes: {string.Join(' ', leaving)}"];
+    }
+
+    public override async Task<string?> MissedAsync(OperationScope scope)
+    {
+        var named = WorkerRemoval.Names(scope.Input.Text(Nodes));
+        if (named.Length == 0)
+            return await WorkerAddOperation.MissedTotalAsync(scope);
+
+        var left = (await scope.PlanAsync()).Workers.FirstOrDefault(worker => named.Contains(worker.Name));
+        return left is null ? null : $"cluster '{scope.Cluster}' still has {left.Name}";
+    }
+
+    public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
+        Task.FromResult(WaitChain.OfRemoval(waits));
+}
