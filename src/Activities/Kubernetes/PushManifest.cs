@@ -37,8 +37,6 @@ public sealed class PushManifest : ClusterActivity, IPreviewed
                 ?? throw new ConfigurationException("The manifest", "manifest", $"Node '{name}' runs no static pod '{wanted}'."))
             .ToList();
         await using var node = await scope.OpenAsync(name);
-        return await LastApiServer.ObstacleAsync(scope, node, pods)
-            ?? await StaticPodChange.AdvanceAsync(scope, node, pods)
-            ?? Progress.Done;
+        return await new MasterChange(scope, name).AdvanceAsync(node, pods) ?? Progress.Done;
     }
 }

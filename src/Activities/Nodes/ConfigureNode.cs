@@ -1,6 +1,5 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle;
 
@@ -13,7 +12,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
         await using var node = await scope.OpenAsync(name);
         var (desired, changes) = await CompareAsync(scope, node);
         var memory = await scope.NodeAsync(name);
-        if (memory.ConfiguredAt is not null && (Disrupts(scope.Plan.Node(name), changes) || await IsInTurnAsync(scope, name)))
+        var change = new MasterChange(scope, name);
+        if (memory.ConfiguredAt is not null && (Disrupts(scope.Plan.Node(name), changes) || await change.HasTurnAsync()))
             return await ChangeInTurnAsync(scope, node, desired, changes);
         await ApplyAsync(scope, node, desired, changes);
         var early = changes.StaticPods.Where(pod => memory.EtcdJoins is null || pod.Name == StaticPods.Etcd).ToList();
@@ -34,7 +34,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
         var memory = await scope.NodeAsync(name);
         await ApplyAsync(scope, node, desired, changes);
         if (memory.ConfiguredAt is not null && Disrupts(scope.Plan.Node(name), changes))
-            await StaticPodChange.ReplaceAsync(scope, node, desired.StaticPods);
+            await new MasterChange(scope, name).ReplaceAsync(node, desired.StaticPods);
         else
             await WriteAsync(scope, node, memory, changes.StaticPods);
 
@@ -80,12 +80,6 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
     private static bool Disrupts(PlannedNode node, NodeChanges changes) =>
         node.Role == NodeRole.Master && (changes.StaticPods.Count > 0 || RestartsEtcd(changes));
 
-    private static string TurnOf(ClusterScope scope, string node) => DisruptionLock.Turn(scope.Run, node);
-
-    /// <summary>After an interruption, the changes of the earlier attempt must run before the lock is released.</summary>
-    private static async Task<bool> IsInTurnAsync(ClusterScope scope, string node) =>
-        (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken))?.Owner == TurnOf(scope, node);
-
     /// <summary>etcd changes first, then the API server, then the other static pods together, and only while every etcd member is
     /// healthy.</summary>
     private static async Task<Progress> ChangeInTurnAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
@@ -94,23 +88,23 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
         var certificates = changes.Certificates.ExceptBy(SettingsInventory.FilesOf(desired), file => file.Path).ToList();
         await scope.UploadAsync(node, certificates);
         changes = changes with { Files = [.. changes.Files.Except(certificates)] };
-        var owner = TurnOf(scope, node.Name);
-        var hasBegun = await IsInTurnAsync(scope, node.Name);
-        var holding = await scope.TakeLockAsync(owner, $"changing what runs on '{node.Name}'");
-        if (holding.Owner != owner)
-            return Progress.NotYet($"Node '{node.Name}' waits for the disruption lock, which "
-                + $"run '{holding.Owner}' holds for {holding.Purpose}");
-        // A master that waits for others releases the lock, because their repair may need it.
-        if (await TakesAwayAsync(scope, node, changes) && await ObstacleAsync(scope, node) is { } obstacle)
+
+        var change = new MasterChange(scope, node.Name);
+        var hasBegun = await change.HasTurnAsync();
+        if (await change.TakeTurnAsync($"changing what runs on '{node.Name}'") is { } locked)
+            return locked;
+
+        // A master that waits for others releases the lock, because their repair may need it. Changes that have begun end first.
+        if (await TakesAwayAsync(scope, node, changes) && await WaitForOthersAsync(scope, change, node) is { } obstacle)
         {
             if (!hasBegun)
-                await scope.DisruptionLock.ReleaseAsync(scope.Cluster, owner, scope.CancellationToken);
-            return Progress.NotYet($"Node '{node.Name}' waits to be changed until {obstacle}");
+                await change.EndTurnAsync();
+            return obstacle;
         }
 
         if (await LastApiServer.ObstacleAsync(scope, node, changes.StaticPods) is { } needed)
         {
-            await scope.DisruptionLock.ReleaseAsync(scope.Cluster, owner, scope.CancellationToken);
+            await change.EndTurnAsync();
             return needed;
         }
 
@@ -120,23 +114,20 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
             return Progress.NotYet($"infra-etcd on '{node.Name}' is restarting");
         foreach (var pods in desired.StaticPods.GroupBy(pod => pod.ChangesAlone ? pod.Name : ""))
         {
-            if (await StaticPodChange.AdvanceAsync(scope, node, [.. pods]) is { } waiting)
+            if (await change.AdvanceAsync(node, [.. pods]) is { } waiting)
                 return waiting;
         }
 
         await RememberAsync(scope, node.Name);
-        await scope.DisruptionLock.ReleaseAsync(scope.Cluster, owner, scope.CancellationToken);
+        await change.EndTurnAsync();
         return Progress.Done;
     }
 
     /// <summary>New masters join through this node. Asking members that do not run yet would keep it busy.</summary>
-    private static async Task<string?> ObstacleAsync(ClusterScope scope, INode node)
-    {
-        if ((await JoinEtcd.InServiceAsync(scope, node.Name)).Count < scope.Plan.Masters.Count - 1)
-            return "all other masters are configured";
-        return await EtcdObserver.FaultsAsync(scope, node) is { Count: > 0 } faults
-            ? $"every etcd member is healthy: {string.Join("; ", faults)}" : null;
-    }
+    private static async Task<Progress?> WaitForOthersAsync(ClusterScope scope, MasterChange change, INode node) =>
+        (await JoinEtcd.InServiceAsync(scope, node.Name)).Count < scope.Plan.Masters.Count - 1
+            ? Progress.NotYet($"Node '{node.Name}' waits to be changed until all other masters are configured")
+            : await change.WaitForEtcdAsync(node);
 
     /// <summary>Starting a stopped member again takes nothing away, and may be what makes etcd healthy.</summary>
     private static async Task<bool> TakesAwayAsync(ClusterScope scope, INode node, NodeChanges changes) =>

@@ -4,10 +4,8 @@ namespace Masterplan.Activities.Nodes;
 internal static class StaticPodChange
 {
     /// <summary>Null once all pods run.</summary>
-    public static async Task<Progress?> AdvanceAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
+    public static async Task<Progress?> WaitAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
     {
-        if (await ReplaceAsync(scope, node, pods) is { } waiting)
-            return waiting;
         if (scope.Preview is not null)
             return null;
         var running = (await SandboxesAsync(scope, node)).Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Uid).ToHashSet();
@@ -16,7 +14,7 @@ internal static class StaticPodChange
             : null;
     }
 
-    /// <summary>Null once the node has the new manifest of every pod.</summary>
+    /// <summary>Null once the node has the new manifest of every pod. Steps reach it through MasterChange.</summary>
     public static async Task<Progress?> ReplaceAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
     {
         var facts = await node.InspectAsync([.. pods.Select(pod => pod.Manifest.Path)], scope.CancellationToken);

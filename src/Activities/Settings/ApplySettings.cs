@@ -1,4 +1,3 @@
-using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records.Claims;
 
@@ -86,16 +85,15 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed
     }
 
     private static async Task<Progress?> ObstacleAsync(ClusterScope scope, string master) =>
-        await EtcdObserver.FaultsAsync(scope) is { Count: > 0 } faults
-            ? Progress.NotYet($"Node '{master}' waits for its settings until every etcd member is healthy: {string.Join("; ", faults)}")
-            : await LastApiServer.ObstacleAsync(scope, master);
+        await new MasterChange(scope, master).WaitForEtcdAsync() ?? await LastApiServer.ObstacleAsync(scope, master);
 
     private static async Task<Progress> ContinueAsync(ClusterScope scope, AcceptedSettings accepted, List<Trial> trials)
     {
-        var turn = DisruptionLock.Turn(scope.Run, trials[0].Node);
-        if (scope.Plan.Node(trials[0].Node).Role == NodeRole.Master
-            && await scope.TakeLockAsync(turn, $"changing the settings of '{trials[0].Node}'") is var holding && holding.Owner != turn)
-            return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
+        var first = scope.Plan.Node(trials[0].Node);
+        var change = new MasterChange(scope, first.Name);
+        if (first.Role == NodeRole.Master && await change.TakeTurnAsync($"changing the settings of '{first.Name}'") is { } locked)
+            return locked;
+
         trials = [.. await Task.WhenAll(trials.Select(trial => LookAsync(scope, accepted, trial)))];
         if (trials.Find(trial => !trial.IsOver) is { } open)
         {
@@ -104,7 +102,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed
             return Progress.NotYet($"Node '{open.Node}' {aim}: {open.Waiting}", Trial.LookPeriod);
         }
 
-        await scope.DisruptionLock.ReleaseAsync(scope.Cluster, turn, scope.CancellationToken);
+        await change.EndTurnAsync();
         foreach (var node in trials.Where(trial => trial.Failure is null).Select(trial => scope.Plan.Node(trial.Node)))
             accepted.Accept(node, NodeSettings.Of(scope.Plan.Spec, node.Pool));
         scope.Secrets.SaveAcceptedSettings(scope.Cluster, accepted);

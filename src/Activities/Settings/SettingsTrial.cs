@@ -148,7 +148,7 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
         var changing = desired.StaticPods.ExceptBy(other.StaticPods.Select(pod => pod.Uid), pod => pod.Uid);
         foreach (var pods in changing.GroupBy(pod => pod.ChangesAlone))
         {
-            var starting = await StaticPodChange.AdvanceAsync(scope, node, [.. pods]);
+            var starting = await new MasterChange(scope, node.Name).AdvanceAsync(node, [.. pods]);
             foreach (var pod in pods)
             {
                 if (await health.OfContainerAsync(pod) is { } crash)

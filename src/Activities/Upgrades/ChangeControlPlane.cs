@@ -47,7 +47,7 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed
             scope.Save(record.With(master.Name, programs, build));
             await using var node = await scope.OpenAsync(master.Name);
             var pods = (await scope.ConfigurationAsync(master.Name)).StaticPods.Where(pod => programs.Contains(pod.Name));
-            await StaticPodChange.ReplaceAsync(scope, node, [.. pods]);
+            await new MasterChange(scope, node.Name).ReplaceAsync(node, [.. pods]);
         }
     }
 
@@ -78,7 +78,7 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed
         await OutdatedRecords.AdoptKeysAsync(scope, node);
         var desired = await scope.ConfigurationAsync(master);
         desired = desired with { StaticPods = [.. desired.StaticPods.Where(pod => programs.Contains(pod.Name))] };
-        if (await StaticPodChange.AdvanceAsync(scope, node, desired.StaticPods) is { } changing)
+        if (await new MasterChange(scope, node.Name).AdvanceAsync(node, desired.StaticPods) is { } changing)
             return changing;
         var isServing = await IsServingAsync(scope, master);
         if (programs.Contains(StaticPods.ApiServer))

@@ -40,7 +40,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
 
         await using var machine = await scope.OpenAsync(name);
         var desired = await DesiredAsync(scope, name, version);
-        await StaticPodChange.ReplaceAsync(scope, machine, desired.StaticPods);
+        await new MasterChange(scope, name).ReplaceAsync(machine, desired.StaticPods);
         if (isDue)
             await UpgradeKubeletAsync(scope, machine, desired, version);
     }
@@ -91,7 +91,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
             return limited;
 
         // An only master has no API server meanwhile, so nothing before this may need one.
-        var stopping = isDue ? await StaticPodChange.ReplaceAsync(scope, machine, desired.StaticPods) : null;
+        var stopping = isDue ? await new MasterChange(scope, name).ReplaceAsync(machine, desired.StaticPods) : null;
         if (stopping?.Delay == TimeSpan.Zero || await scope.FindApiServerAsync() is not { } api)
             return stopping ?? Progress.NotYet("No API server is ready");
         if (isDue)
@@ -106,7 +106,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
             await UpgradeKubeletAsync(scope, machine, desired, version);
         }
 
-        return await StaticPodChange.AdvanceAsync(scope, machine, desired.StaticPods)
+        return await new MasterChange(scope, name).AdvanceAsync(machine, desired.StaticPods)
             ?? Reached(await api.NodeAsync(name, scope.CancellationToken), name, version);
     }
 

@@ -29,7 +29,7 @@ public sealed class DeferredCancelTests
             : await first.Runtime.StartAsync(new("holding"), Token);
         await first.UntilAsync(async () => (await first.Instances.ListAsync(new() { DefinitionId = "inner" }, Token)).Items is [{ SubStatus: WorkflowSubStatus.Suspended }]);
         await first.Runtime.PauseAsync(run, Token);
-        await first.UntilAsync(async () => (await first.Instances.ListAsync(new(), Token)).Items.All(one => one.IsPaused));
+        await UntilThePauseWaitsAsync(first);
         await first.Runtime.CancelAsync(run, Token);
         await first.StopAsync();
 
@@ -41,6 +41,21 @@ public sealed class DeferredCancelTests
         _probes.Ran.ShouldBe(["Hold", "Inner", "Release"]);
         await second.StopAsync();
         Directory.Delete(first.Folder, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_pause_waits_for_the_end_of_the_hold()
+    {
+        await using var runtime = await StartAsync();
+        var run = await runtime.StartRunAsync(Definition("holding", Sequence(Probe("Hold"), Event("Wait", "Go"), Probe("Release"), Probe("After"))));
+        await runtime.UntilAsync(async () => (await runtime.Instances.GetAsync(run, Token)).SubStatus == WorkflowSubStatus.Suspended);
+
+        await runtime.Runtime.PauseAsync(run, Token);
+        await UntilThePauseWaitsAsync(runtime);
+        await runtime.Runtime.PublishEventAsync("Go", cancellationToken: Token);
+
+        await runtime.UntilAsync(async () => (await runtime.Instances.GetAsync(run, Token)).IsPaused);
+        _probes.Ran.ShouldBe(["Hold", "Release"]);
     }
 
     [Fact]
@@ -94,6 +109,12 @@ public sealed class DeferredCancelTests
 
     private static JsonObject Execute(string definition) =>
         Activity("Elsa.ExecuteWorkflow", "Execute", ("workflowDefinitionId", Literal(definition)), ("waitForCompletion", Literal(true)));
+
+    private static Task UntilThePauseWaitsAsync(TestRuntime runtime) => runtime.UntilAsync(async () =>
+    {
+        var holder = (await runtime.Instances.ListAsync(new() { DefinitionId = "holding" }, Token)).Items[0];
+        return (await WarningsAsync(runtime, holder.Id)).Any(warning => warning!.StartsWith("The pause waits", StringComparison.Ordinal));
+    });
 
     private static async Task<IEnumerable<string?>> WarningsAsync(TestRuntime runtime, string run) =>
         (await runtime.Instances.JournalAsync(run, cancellationToken: Token)).Items.Where(entry => entry.EventName == "Warning").Select(entry => entry.Message);

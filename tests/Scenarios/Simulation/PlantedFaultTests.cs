@@ -51,7 +51,11 @@ public sealed class PlantedFaultTests
 
     [Fact]
     public Task Upgrade_that_leaves_out_the_workers_is_found() => ShouldBreakAsync(
-        Promise.Success, "'demo-worker-1' runs v1.36.5", Only("upgrade"), Simulating.Shipped("cluster-upgrade").Without("Workers"));
+        Promise.Recovery, "'demo-worker-1' has the kubelet v1.36.5", Only("upgrade"), Simulating.Shipped("cluster-upgrade").Without("Workers"));
+
+    [Fact]
+    public Task Backup_that_takes_no_snapshot_is_found() => ShouldBreakAsync(
+        Promise.Success, "no snapshot was taken", Only("backup"), Simulating.Shipped("cluster-backup").Without("BackUp"));
 
     [Fact]
     public Task Reboot_that_leaves_its_cordon_is_found() => ShouldBreakAsync(
@@ -85,7 +89,7 @@ public sealed class PlantedFaultTests
 
     private static History Quiet(int days) => Histories(days).First().Keeping(new HashSet<PlannedEvent>());
 
-    /// <summary>Other events would find the faults that Masterplan itself has.</summary>
+    /// <summary>Other events would only make the history longer.</summary>
     private static History Only(string kind)
     {
         var history = Histories(days: 2).First(one => one.Episodes[0].Lead!.Kind.Name == kind);

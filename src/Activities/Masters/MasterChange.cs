@@ -1,0 +1,43 @@
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Records.Claims;
+
+namespace Masterplan.Activities.Kubernetes;
+
+/// <summary>
+/// The one way to replace the static pods of a node in service: in turn, and never at the cost of the last API server.
+/// A worker takes the same way, and finds no obstacle.
+/// </summary>
+internal sealed class MasterChange(ClusterScope scope, string name)
+{
+    private string Turn => DisruptionLock.Turn(scope.Run, name);
+
+    public async Task<bool> HasTurnAsync() =>
+        (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken))?.Owner == Turn;
+
+    /// <summary>For steps that run side by side, in a run that does not hold the disruption lock itself.</summary>
+    public async Task<Progress?> TakeTurnAsync(string purpose)
+    {
+        var holding = await scope.TakeLockAsync(Turn, purpose);
+        return holding.Owner == Turn
+            ? null
+            : Progress.NotYet($"Node '{name}' waits for the disruption lock, which run '{holding.Owner}' holds for {holding.Purpose}");
+    }
+
+    public Task EndTurnAsync() => scope.DisruptionLock.ReleaseAsync(scope.Cluster, Turn, scope.CancellationToken);
+
+    /// <summary>Null if all members of both etcd clusters are healthy, as seen from this node.</summary>
+    public async Task<Progress?> WaitForEtcdAsync(INode? node = null)
+    {
+        var faults = await EtcdObserver.FaultsAsync(scope, node);
+        var text = string.Join("; ", faults);
+        return faults.Count == 0 ? null : Progress.NotYet($"Node '{name}' waits to be changed until every etcd member is healthy: {text}");
+    }
+
+    /// <summary>Null once the node has the new manifest of every pod.</summary>
+    public async Task<Progress?> ReplaceAsync(INode node, IReadOnlyList<StaticPod> pods) =>
+        await LastApiServer.ObstacleAsync(scope, node, pods) ?? await StaticPodChange.ReplaceAsync(scope, node, pods);
+
+    /// <summary>Null once all pods run.</summary>
+    public async Task<Progress?> AdvanceAsync(INode node, IReadOnlyList<StaticPod> pods) =>
+        await ReplaceAsync(node, pods) ?? await StaticPodChange.WaitAsync(scope, node, pods);
+}
