@@ -5,8 +5,25 @@ using Masterplan.Activities.Records.Claims;
 namespace Masterplan.Activities.Approvals;
 
 /// <summary>What a person should know before an approval, from a dry run of the run that asks.</summary>
-internal static class Consequences
+internal sealed class Consequences
 {
+    private string? _asking;
+    private IReadOnlyCollection<string> _deletedBefore = [];
+
+    /// <summary>The walk begins at the start of the run, but the steps before the question are done by now.</summary>
+    public static void NoteQuestion(ClusterScope scope)
+    {
+        var preview = scope.Preview!;
+        var own = preview.Part<Consequences>();
+        if (own._asking != scope.Context.Activity.NodeId)
+            return;
+
+        (own._asking, own._deletedBefore) = (null, [.. preview.Deleted.Select(machine => machine.Name)]);
+        preview.Losses.Clear();
+        preview.Obstacles.Clear();
+        DrainPreview.Of(scope).Forget();
+    }
+
     public static async Task<IReadOnlyList<string>> OfRunAsync(
         ActivityExecutionContext context, string cluster, CancellationToken cancellationToken)
     {
@@ -17,8 +34,10 @@ internal static class Consequences
         {
             var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, cancellationToken);
             var preview = await Preview.OfAsync(context.GetRequiredService<IServiceProvider>(), plan, Footprint.Routine, cancellationToken);
+            var own = preview.Part<Consequences>();
+            own._asking = context.Activity.NodeId;
             await walk.WalkRunAsync(ClusterScope.RunOf(context), preview, cancellationToken);
-            var found = await new PreviewResult(preview).ReadAsync(cancellationToken);
+            var found = await new PreviewResult(preview) { KnownLosses = own._deletedBefore }.ReadAsync(cancellationToken);
             var troubled = found.Workloads.Where(workload => workload.Outcome != WorkloadForecast.Moves);
             return [.. found.Losses, .. found.Obstacles, .. troubled.Select(workload => $"{workload}")];
         }

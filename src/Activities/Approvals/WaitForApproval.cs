@@ -56,6 +56,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
     Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         ((ISucceedsInPreview)this).Succeed(scope.Context);
+        Consequences.NoteQuestion(scope);
         return scope.DescribeAsync($"The run waits for an approval: {scope.Context.Get(Subject)}.");
     }
 

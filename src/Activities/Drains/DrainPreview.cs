@@ -43,6 +43,13 @@ internal sealed class DrainPreview
         }
     }
 
+    /// <summary>Leaves the drains so far out of the forecast.</summary>
+    public void Forget()
+    {
+        lock (_lock)
+            _leaving.Clear();
+    }
+
     public bool Drains(string node)
     {
         lock (_lock)

@@ -2,6 +2,9 @@ namespace Masterplan.Activities.Nodes;
 
 public static class ClusterScopeExtensions
 {
+    /// <summary>Part of the message for a node of the spec that has no machine. No retry helps then.</summary>
+    internal const string NotLaunched = "its instance was not launched";
+
     internal static async Task<NodeConfiguration> ConfigurationAsync(
         this ClusterScope scope, string name, KubernetesVersion? version = null, NodeSettings? settings = null)
     {
@@ -56,7 +59,7 @@ public static class ClusterScopeExtensions
         await scope.FindInstanceAsync(node) is { SshAddress: not null } entry
             ? entry
             : throw new NodeException($"Node '{node}' has no address yet: "
-                + $"its instance was not launched. Run `masterplan bootstrap {scope.Cluster}` to launch it.", isTransient: true);
+                + $"{NotLaunched}. Run `masterplan bootstrap {scope.Cluster}` to launch it.", isTransient: true);
 
     /// <summary>For a node that the same workflow launched: without an address, the launch was skipped.</summary>
     public static async Task<LedgerEntry> LaunchedAsync(this ClusterScope scope, string node) =>

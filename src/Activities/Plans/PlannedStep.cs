@@ -41,7 +41,7 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
     private string? NodeOf(Change change)
     {
         var names = change.Kind == ChangeKind.Api
-            ? Quoted().Matches(change.What).Select(match => match.Groups[1].Value).Where(_ => !change.What.Contains(" group '"))
+            ? Quoted().Matches(change.What).Select(match => match.Groups[1].Value).Where(_ => !change.What.Contains("group '"))
             : [change.What.Split(':')[0]];
         return names.FirstOrDefault(_order.ContainsKey);
     }

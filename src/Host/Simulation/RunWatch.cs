@@ -92,7 +92,10 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
             Stopped?.Invoke(run, "suspended");
         }
 
-        if (happened.EventName == "Completed" || !Patient.Contains(step))
+        // Scheduled backups follow each other while etcd is away, and would keep the world awake for days.
+        if (run.Workflow == WorkflowIds.ScheduledBackup && happened.EventName is "Attempt failed" or "Completed")
+            run.IsRetrying = happened.EventName != "Completed";
+        if (happened.EventName == "Completed" || !(Patient.Contains(step) || run.IsRetrying))
             run.LastWork = clock.GetUtcNow();
     }
 }
@@ -103,6 +106,8 @@ internal sealed record WatchedRun(string Id, string Root, string Workflow)
     public DateTimeOffset LastWork { get; set; }
 
     public bool HasSoaked { get; set; }
+
+    public bool IsRetrying { get; set; }
 
     public List<RunEvent> Incidents { get; } = [];
 

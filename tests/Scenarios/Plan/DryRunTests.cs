@@ -92,6 +92,28 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    public async Task An_approval_names_only_the_losses_that_follow_it()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        (await stage.KubectlAsync("apply", "-f", stage.Write(BarePod))).ShouldSucceed();
+        await EditAsync(stage, "etcd-compaction", "CompactKubernetes",
+            Step("Ask", "Masterplan.WaitForApproval", ("subject", "Drain it")), "Done",
+            Step("Drain", "Masterplan.DrainNode", ("node", "demo-worker-1")));
+        await EditAsync(stage, "etcd-compaction", "CompactKubernetes",
+            Step("Delete", "Masterplan.DeleteInstance", ("node", "demo-worker-2")), "Done",
+            Step("Launch", "Masterplan.LaunchCoreOsNode", ("node", "demo-worker-2")));
+        (await DryRunAsync(stage, "compact demo")).Losses.Count.ShouldBe(2);
+
+        using var compact = stage.Start("compact", "demo");
+        (await compact.NextAsync(line => line["message"].Contains("approvals approve"))).ShouldNotBeNull();
+
+        (await stage.RunAsync("approvals")).Texts("consequences").ShouldBe([Loss]);
+        compact.Stop();
+        await compact.EndAsync();
+    }
+
+    [Fact]
     public async Task A_plan_follows_an_edited_workflow_and_sends_no_request()
     {
         await using var stage = new Stage();

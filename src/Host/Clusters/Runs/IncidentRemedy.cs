@@ -82,6 +82,10 @@ internal static class IncidentRemedy
         + $"does not end. If the manifest or chart is wrong, cancel this run and run `masterplan bootstrap {Name} --spec FILE`.",
         CorrectSpec);
 
+    private static readonly Advice MissingMachine = new(
+        $"Cancel this run, and launch the missing machine with `masterplan bootstrap {Name}`. Then repeat the command.",
+        Remedy.Run(Remedy.Always, Cancel, $"bootstrap {Name}"));
+
     private static readonly Advice OnPurpose = new(
         "The workflow stops here on purpose. Remove the cause that its message names, then skip this step or cancel the run.",
         Remedy.Run(Remedy.Always, Cancel));
@@ -200,6 +204,9 @@ internal static class IncidentRemedy
 
     private static Advice Find(Incident incident)
     {
+        if (incident.Message.Contains(Activities.Nodes.ClusterScopeExtensions.NotLaunched, StringComparison.Ordinal))
+            return MissingMachine;
+
         var fault = incident.ExceptionType.Split('.')[^1];
         if (OfFaults.TryGetValue(fault, out var remedy))
             return remedy;

@@ -41,10 +41,12 @@ internal sealed class Terminal(Scene scene)
         return path;
     }
 
-    /// <summary>Null beside another run or a failure, which would change the cluster after the plan.</summary>
+    /// <summary>Null beside another run, a failure or a starting node, which would change the cluster after the plan.</summary>
     private async Task<RunPreview?> DryRunAsync(IReadOnlyList<string> arguments)
     {
-        var isCalm = scene.Runs.Active.Count == 0 && scene.Injuries is { Open.Count: 0, HasFresh: false };
+        var isCalm = scene.Runs.Active.Count == 0
+            && scene.Injuries is { Open.Count: 0, HasFresh: false }
+            && scene.World.Nodes().All(node => node.IsReady);
         if (!isCalm || Operation.All.All(operation => operation.Command != arguments[0]))
             return null;
 
