@@ -36,6 +36,11 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
             return null;
 
         var ended = await EndedAsync(situation);
+        // A run that ended while the cluster refused changes has left its cordon.
+        if (ended.Exists(old => old.Run != scope.Run && situation.Find(old.Run) is null)
+            && scope.FindService<IUnclaimedChanges>() is { } unclaimed)
+            await unclaimed.UndoAsync(scope, api);
+
         var claim = new DrainClaim(node.Name(), scope.Run, situation.Now);
         var verdict = Verdict.Yes;
         Change(claims =>
@@ -47,7 +52,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         if (!verdict.IsYes)
             return verdict.Refusal;
 
-        await Cordon.AddAsync(scope, api, node);
+        await Cordon.AddAsync(scope, api, await api.NodeAsync(node.Name(), scope.CancellationToken) ?? node);
         Change(claims => Replaced(claims, claim with { IsCordoned = true }));
         return null;
     }

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Notifications;
 using Masterplan.Host.Clusters.Messaging;
 using Masterplan.Host.Clusters.Notifications;
@@ -90,6 +91,7 @@ internal static class HostServices
         .AddSingleton<ClusterKubeconfig>()
         .AddSingleton<ClusterLocks>()
         .AddSingleton<UnclaimedChanges>()
+        .AddSingleton<IUnclaimedChanges>(provider => provider.GetRequiredService<UnclaimedChanges>())
         .AddSingleton<BootstrapPreviews>()
         .AddSingleton<RunPreviews>()
         .AddSingleton<WorkflowWalk>()

@@ -20,6 +20,11 @@ public sealed class SeedTests
 
     [Theory]
     [Trait("Length", "long")]
+    [InlineData(9, 400)]
+    [InlineData(14, 400)]
+    [InlineData(16, 400)]
+    [InlineData(23, 400)]
+    [InlineData(33, 400)]
     [InlineData(18, 4)]
     [InlineData(103, 2)]
     [InlineData(925, 2)]

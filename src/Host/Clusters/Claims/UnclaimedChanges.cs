@@ -6,7 +6,11 @@ namespace Masterplan.Host.Clusters.Claims;
 /// <summary>Runs at the end of each run of a cluster, so that no workflow can lack it.</summary>
 internal sealed class UnclaimedChanges(
     IServiceProvider services, IWorkflowInstances instances, ClusterRegistry registry, ILogger<UnclaimedChanges> log)
+    : IUnclaimedChanges
 {
+    public Task UndoAsync(ClusterScope scope, KubernetesApi api) =>
+        new StrayMarkers(scope, api, run => IsClaimedAsync(run, scope.CancellationToken)).RemoveAsync();
+
     public async Task UndoAsync(WorkflowInstance ending, string cluster, CancellationToken cancellationToken)
     {
         var reach = ClusterWorkflows.FootprintOf(ending.DefinitionId).Reach;
@@ -27,16 +31,16 @@ internal sealed class UnclaimedChanges(
         var scope = new ClusterScope(services, ending.Id, plan, cancellationToken);
         if (await scope.FindApiServerAsync() is not { } api)
             return;
-        var markers = new StrayMarkers(scope, api, run => IsClaimedAsync(run, ending, cancellationToken));
+        var markers = new StrayMarkers(scope, api, async run => run != ending.Id && await IsClaimedAsync(run, cancellationToken));
         await markers.RemoveAsync();
         if (ending.DefinitionId == WorkflowIds.Restore)
             await markers.RemoveRestoredAsync();
     }
 
     /// <summary>A user's own workflow may succeed and leave a node cordoned on purpose.</summary>
-    private async Task<bool> IsClaimedAsync(string id, WorkflowInstance ending, CancellationToken cancellationToken)
+    private async Task<bool> IsClaimedAsync(string id, CancellationToken cancellationToken)
     {
-        if (id == ending.Id || await instances.FindAsync(id, cancellationToken) is not { } run)
+        if (await instances.FindAsync(id, cancellationToken) is not { } run)
             return false;
         var isUsers = !ClusterWorkflows.Ids.Contains(run.DefinitionId);
         return run.FinishedAt is null || (isUsers && run.SubStatus == WorkflowSubStatus.Finished);

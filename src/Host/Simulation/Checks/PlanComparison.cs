@@ -15,9 +15,18 @@ internal static partial class PlanComparison
             .Concat(undone.Select(step => $"it has not made this planned change: {step}"));
     }
 
-    /// <summary>After a restore, a run finds the objects of the backup.</summary>
-    private static bool IsKnownBefore(RunPreview plan, string change) =>
-        !DependsOnTheMoment().IsMatch(change) && !(plan.Workflow == WorkflowIds.Restore && OfObject().IsMatch(change));
+    private static bool IsKnownBefore(RunPreview plan, string change) => plan.Workflow switch
+    {
+        _ when DependsOnTheMoment().IsMatch(change) => false,
+        // The run finds the objects of the backup.
+        WorkflowIds.Restore => !OfObject().IsMatch(change),
+        WorkflowIds.Teardown => true,
+        // The volumes of a drained node may or may not have left it in time.
+        _ => !OfVolumes().IsMatch(change),
+    };
+
+    [GeneratedRegex(@"\Aapi: (Stopping instance|Detaching volume) ")]
+    private static partial Regex OfVolumes();
 
     [GeneratedRegex(@"\Aapi: (Evicting|Scaling|Tainting|Untainting|Compacting|Defragmenting|Letting|infra-etcd: reboot lock) ")]
     private static partial Regex DependsOnTheMoment();
