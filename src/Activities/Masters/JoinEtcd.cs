@@ -39,6 +39,8 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
     {
         var name = NodeOf(scope);
         var (row, members) = (await scope.NodeAsync(name), await InServiceAsync(scope, name));
+        if (members.Count == 0)
+            await scope.RememberAsync(name, alone => alone.EtcdJoins = null);
         if (members.Count == 0 || row.ConfiguredAt is not null || !Joins(row, members))
             return;
         if (scope.Preview!.FindDeleted(name)?.NodeAddress(scope.Plan) is { } address)

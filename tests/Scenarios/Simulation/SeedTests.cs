@@ -25,6 +25,7 @@ public sealed class SeedTests
     [InlineData(16, 400)]
     [InlineData(23, 400)]
     [InlineData(33, 400)]
+    [InlineData(52, 400)]
     [InlineData(18, 4)]
     [InlineData(103, 2)]
     [InlineData(925, 2)]
