@@ -18,7 +18,9 @@ internal sealed class Consequences
         if (own._asking != scope.Context.Activity.NodeId)
             return;
 
-        (own._asking, own._deletedBefore) = (null, [.. preview.Deleted.Select(machine => machine.Name)]);
+        own._deletedBefore = [.. preview.Deleted.Select(machine => machine.Name)];
+        own._asking = null;
+
         preview.Losses.Clear();
         preview.Obstacles.Clear();
         DrainPreview.Of(scope).Forget();
@@ -33,11 +35,15 @@ internal sealed class Consequences
         try
         {
             var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, cancellationToken);
-            var preview = await Preview.OfAsync(context.GetRequiredService<IServiceProvider>(), plan, Footprint.Routine, cancellationToken);
+            var services = context.GetRequiredService<IServiceProvider>();
+            var preview = await Preview.OfAsync(services, plan, Footprint.Routine, cancellationToken);
+
             var own = preview.Part<Consequences>();
             own._asking = context.Activity.NodeId;
             await walk.WalkRunAsync(ClusterScope.RunOf(context), preview, cancellationToken);
-            var found = await new PreviewResult(preview) { KnownLosses = own._deletedBefore }.ReadAsync(cancellationToken);
+
+            var result = new PreviewResult(preview) { KnownLosses = own._deletedBefore };
+            var found = await result.ReadAsync(cancellationToken);
             var troubled = found.Workloads.Where(workload => workload.Outcome != WorkloadForecast.Moves);
             return [.. found.Losses, .. found.Obstacles, .. troubled.Select(workload => $"{workload}")];
         }
