@@ -3,36 +3,58 @@ using Microsoft.AspNetCore.DataProtection;
 namespace Masterplan.Activities.Etcd.Backups;
 
 // Each part is encrypted for its own name. The manifest is written last and removed first, so a backup with a manifest is complete.
-public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, ISecretStore secrets, EtcdBackups backups,
-    IDataProtector protector, TimeProvider clock)
+public sealed class BackupCopies(
+    IDbContextFactory<ClusterDatabase> databases,
+    ISecretStore secrets,
+    EtcdBackups backups,
+    IDataProtector protector,
+    TimeProvider clock)
 {
     private const string Manifest = "manifest";
 
-    public async Task<IReadOnlyList<string>> UpdateAsync(Bucket bucket, string cluster, int keep, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> UpdateAsync(
+        Bucket bucket, string cluster, int keep, CancellationToken cancellationToken)
     {
         var there = await ListAsync(bucket, cluster, cancellationToken);
-        var here = (await backups.ListAsync(cluster, cancellationToken)).ToDictionary(backup => backup.Id);
-        var all = NewestFirst(here.Keys.Union(Whole(there)), clock.GetUtcNow()).ToLookup(id => backups.IsKept(cluster, id));
-        var kept = all[false].Take(keep).Concat(all[true]).ToList();
+        var local = await backups.ListAsync(cluster, cancellationToken);
+        var here = local.ToDictionary(backup => backup.Id);
+
+        var all = NewestFirst(here.Keys.Union(Whole(there)), clock.GetUtcNow());
+        var byMark = all.ToLookup(id => backups.IsKept(cluster, id));
+        var kept = byMark[false].Take(keep).Concat(byMark[true]).ToList();
         var copied = here.Keys.Intersect(kept).Except(Whole(there)).ToList();
+
         // The manifest of the latest backup is written again, with the records of now.
-        foreach (var id in copied.Union(kept.Where(id => here.GetValueOrDefault(id) is { IsBeforeRestore: false }).Take(1)))
+        var latest = kept.Where(id => here.GetValueOrDefault(id) is { IsBeforeRestore: false }).Take(1);
+        foreach (var id in copied.Union(latest))
+        {
             if (!await IsNewerAsync(bucket, there[id], cancellationToken))
                 await CopyAsync(bucket, cluster, id, [.. there[id]], cancellationToken);
+        }
+
         foreach (var names in there.Where(backup => !kept.Contains(backup.Key)))
-            if (!await IsNewerAsync(bucket, names, cancellationToken))
-                foreach (var name in names.OrderByDescending(IsManifest))
-                    await bucket.DeleteAsync(name, cancellationToken);
+        {
+            if (await IsNewerAsync(bucket, names, cancellationToken))
+                continue;
+
+            foreach (var name in names.OrderByDescending(IsManifest))
+                await bucket.DeleteAsync(name, cancellationToken);
+        }
+
         return copied;
     }
 
     /// <summary>Also restores the cluster's records if the cluster is unknown here.</summary>
-    public async Task<(string Id, bool IsNew)> FetchAsync(Bucket bucket, string cluster, string id, CancellationToken cancellationToken)
+    public async Task<(string Id, bool IsNew)> FetchAsync(
+        Bucket bucket, string cluster, string id, CancellationToken cancellationToken)
     {
         var (backup, parts, records) = await FindAsync(bucket, cluster, id, cancellationToken);
+
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var isNew = !await database.Clusters.AnyAsync(row => row.Name == cluster, cancellationToken);
-        if (!await database.Backups.AnyAsync(row => row.Cluster == cluster && row.Id == backup.Id, cancellationToken))
+        var hasBackup = await database.Backups
+            .AnyAsync(row => row.Cluster == cluster && row.Id == backup.Id, cancellationToken);
+        if (!hasBackup)
         {
             foreach (var name in parts)
                 secrets.Write(name, await ReadAsync(bucket, name, cancellationToken));
@@ -41,6 +63,7 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
 
         if (isNew)
             records.Add(database, secrets);
+
         await database.SaveChangesAsync(cancellationToken);
         return (backup.Id, isNew);
     }
@@ -48,17 +71,22 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
     /// <summary>Whether the bucket has a complete copy. Throws if its manifest cannot be read.</summary>
     internal async Task<bool> HasAsync(Bucket bucket, EtcdBackup backup, CancellationToken cancellationToken)
     {
-        var names = await bucket.ListAsync($"{EtcdBackups.FolderOf(backup.Cluster, backup.Id)}/", cancellationToken);
+        var folder = EtcdBackups.FolderOf(backup.Cluster, backup.Id);
+        var names = await bucket.ListAsync($"{folder}/", cancellationToken);
         if (names.FirstOrDefault(IsManifest) is not { } name)
             return false;
+
         var subject = $"Backup '{backup.Id}' in bucket '{bucket}'";
-        var manifest = BackupManifest.Read(await ReadAsync(bucket, name, cancellationToken), subject);
+        var content = await ReadAsync(bucket, name, cancellationToken);
+        var manifest = BackupManifest.Read(content, subject);
         if (manifest.Parts.Except(names).FirstOrDefault() is { } missing)
             throw new SecretException($"{subject} is damaged: '{missing}' is missing.");
+
         return true;
     }
 
-    internal async Task<byte[]> ReadPartAsync(Bucket bucket, EtcdBackup backup, EtcdCluster etcd, int part, CancellationToken token)
+    internal async Task<byte[]> ReadPartAsync(
+        Bucket bucket, EtcdBackup backup, EtcdCluster etcd, int part, CancellationToken token)
     {
         var name = EtcdBackups.NameOf(backup.Cluster, backup.Id, etcd, part);
         return EtcdBackups.Unpack(name, await ReadAsync(bucket, name, token));
@@ -68,7 +96,9 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
     internal static IEnumerable<string> NewestFirst(IEnumerable<string> ids, DateTimeOffset now)
     {
         var latest = (now + EtcdBackups.Skew).ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture) + "~";
-        return ids.OrderBy(id => string.CompareOrdinal(id, latest) > 0).ThenByDescending(id => id, StringComparer.Ordinal);
+        return ids
+            .OrderBy(id => string.CompareOrdinal(id, latest) > 0)
+            .ThenByDescending(id => id, StringComparer.Ordinal);
     }
 
     private static bool IsManifest(string name) => name.EndsWith($"/{Manifest}", StringComparison.Ordinal);
@@ -76,50 +106,70 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
     private static IEnumerable<string> Whole(ILookup<string, string> there) =>
         there.Where(backup => backup.Any(IsManifest)).Select(backup => backup.Key);
 
-    private static async Task<ILookup<string, string>> ListAsync(Bucket bucket, string cluster, CancellationToken cancellationToken)
+    private static async Task<ILookup<string, string>> ListAsync(
+        Bucket bucket, string cluster, CancellationToken cancellationToken)
     {
         var folder = EtcdBackups.FolderOf(cluster, "");
-        return (await bucket.ListAsync(folder, cancellationToken))
-            .ToLookup(name => name[folder.Length..].Split('/')[0], StringComparer.Ordinal);
+        var names = await bucket.ListAsync(folder, cancellationToken);
+        return names.ToLookup(name => name[folder.Length..].Split('/')[0], StringComparer.Ordinal);
     }
 
-    private async Task CopyAsync(Bucket bucket, string cluster, string id, HashSet<string> there, CancellationToken cancellationToken)
+    private async Task CopyAsync(
+        Bucket bucket, string cluster, string id, HashSet<string> there, CancellationToken cancellationToken)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var row = await database.Backups.AsNoTracking()
             .FirstOrDefaultAsync(row => row.Cluster == cluster && row.Id == id, cancellationToken);
+
         var folder = EtcdBackups.FolderOf(cluster, id) + "/";
         var parts = secrets.List(folder);
         foreach (var name in parts.Where(name => !there.Contains(name)))
             await WriteAsync(bucket, name, secrets.Read(name) ?? [], cancellationToken);
+
         if (row is null || parts.Count == 0 || secrets.List(folder).Count < parts.Count)
-            throw new EtcdException($"Backup '{id}' of cluster '{cluster}' was removed while it was copied", isTransient: true);
-        var manifest = new BackupManifest(row, parts, await ClusterRecords.ReadAsync(database, secrets, cluster, cancellationToken));
-        await WriteAsync(bucket, folder + Manifest, JsonSerializer.SerializeToUtf8Bytes(manifest), cancellationToken);
+        {
+            throw new EtcdException(
+                $"Backup '{id}' of cluster '{cluster}' was removed while it was copied",
+                isTransient: true);
+        }
+
+        var records = await ClusterRecords.ReadAsync(database, secrets, cluster, cancellationToken);
+        var manifest = JsonSerializer.SerializeToUtf8Bytes(new BackupManifest(row, parts, records));
+        await WriteAsync(bucket, folder + Manifest, manifest, cancellationToken);
     }
 
-    private async Task<BackupManifest> FindAsync(Bucket bucket, string cluster, string id, CancellationToken cancellationToken)
+    private async Task<BackupManifest> FindAsync(
+        Bucket bucket, string cluster, string id, CancellationToken cancellationToken)
     {
-        var whole = NewestFirst(Whole(await ListAsync(bucket, cluster, cancellationToken)), clock.GetUtcNow()).ToList();
+        var there = await ListAsync(bucket, cluster, cancellationToken);
+        var whole = NewestFirst(Whole(there), clock.GetUtcNow()).ToList();
         foreach (var one in whole.Where(one => id is EtcdBackups.Latest || id == one))
         {
-            var content = await ReadAsync(bucket, $"{EtcdBackups.FolderOf(cluster, one)}/{Manifest}", cancellationToken);
+            var name = $"{EtcdBackups.FolderOf(cluster, one)}/{Manifest}";
+            var content = await ReadAsync(bucket, name, cancellationToken);
             var manifest = BackupManifest.Read(content, $"Backup '{one}' in bucket '{bucket}'");
             if (id == one || !manifest.Backup.IsBeforeRestore)
                 return manifest;
         }
 
-        throw new ConfigurationException($"The backup of cluster '{cluster}'", "backup",
-            $"Bucket '{bucket}' does not have it. It has {(whole.Count == 0 ? "none of this cluster" : string.Join(", ", whole))}.");
+        var available = whole.Count == 0 ? "none of this cluster" : string.Join(", ", whole);
+        throw new ConfigurationException(
+            $"The backup of cluster '{cluster}'",
+            "backup",
+            $"Bucket '{bucket}' does not have it. It has {available}.");
     }
 
     /// <summary>A copy that a newer release wrote is neither replaced nor deleted.</summary>
-    private async Task<bool> IsNewerAsync(Bucket bucket, IEnumerable<string> names, CancellationToken cancellationToken)
+    private async Task<bool> IsNewerAsync(
+        Bucket bucket, IEnumerable<string> names, CancellationToken cancellationToken)
     {
         try
         {
-            return names.FirstOrDefault(IsManifest) is { } manifest
-                && BackupManifest.FormatOf(await ReadAsync(bucket, manifest, cancellationToken)) > BackupManifest.NewestFormat;
+            if (names.FirstOrDefault(IsManifest) is not { } manifest)
+                return false;
+
+            var content = await ReadAsync(bucket, manifest, cancellationToken);
+            return BackupManifest.FormatOf(content) > BackupManifest.NewestFormat;
         }
         catch (SecretException)
         {
@@ -140,8 +190,11 @@ public sealed class BackupCopies(IDbContextFactory<ClusterDatabase> databases, I
         }
         catch (CryptographicException exception)
         {
-            throw new SecretException($"'{name}' in bucket '{bucket}' could not be decrypted: {exception.Message} It is damaged, or this "
-                + "machine's key ring (MASTERPLAN_KEYS) is not the one that it was encrypted with. Restore the key ring.", exception);
+            throw new SecretException(
+                $"'{name}' in bucket '{bucket}' could not be decrypted: {exception.Message} "
+                + "It is damaged, or this machine's key ring (MASTERPLAN_KEYS) is not the one that it was encrypted with. "
+                + "Restore the key ring.",
+                exception);
         }
     }
 }

@@ -16,11 +16,17 @@ internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Pa
 
     public static BackupManifest Read(byte[] content, string name)
     {
-        if (FormatOf(content) is > NewestFormat and var format)
-            throw new NewerCopyException($"{name} was written by a newer Masterplan: it has format {format}, and this program supports "
-                + $"format {NewestFormat}. Nothing was changed. Use the newer program, or name an older backup.");
+        var format = FormatOf(content);
+        if (format > NewestFormat)
+        {
+            throw new NewerCopyException(
+                $"{name} was written by a newer Masterplan: it has format {format}, and this program supports format {NewestFormat}. "
+                + "Nothing was changed. Use the newer program, or name an older backup.");
+        }
+
         return JsonSerializer.Deserialize<BackupManifest>(content)!;
     }
 }
 
-internal sealed class NewerCopyException(string message) : MasterplanException(message, isTransient: false, exitCode: 11);
+internal sealed class NewerCopyException(string message)
+    : MasterplanException(message, isTransient: false, exitCode: 11);

@@ -15,8 +15,16 @@ public sealed class Bucket : IDisposable
 
     public Bucket(BucketAddress address, BucketKey? key)
     {
-        (_address, _key) = (address, key ?? throw new BucketException($"Bucket '{address}' was not opened: this host has no key "
-            + $"for it. Set {BucketKey.IdSetting} and {BucketKey.SecretSetting}, restart the host, then retry.", isTransient: false));
+        if (key is null)
+        {
+            throw new BucketException(
+                $"Bucket '{address}' was not opened: this host has no key for it. "
+                + $"Set {BucketKey.IdSetting} and {BucketKey.SecretSetting}, restart the host, then retry.",
+                isTransient: false);
+        }
+
+        _address = address;
+        _key = key;
         _connection = new(address);
         _client = new(new BasicAWSCredentials(key.Id, key.Secret), new AmazonS3Config
         {
@@ -41,10 +49,13 @@ public sealed class Bucket : IDisposable
             var page = await AskAsync(token => _client.ListObjectsV2Async(request, token), cancellationToken);
             if (page is { Name: null, IsTruncated: null })
                 throw NotS3();
-            names.AddRange((page.S3Objects ?? []).Select(found => found.Key[_address.Folder.Length..]));
+
+            var objects = page.S3Objects ?? [];
+            names.AddRange(objects.Select(found => found.Key[_address.Folder.Length..]));
             request.ContinuationToken = page.NextContinuationToken;
         }
         while (request.ContinuationToken is { Length: > 0 });
+
         return names;
     }
 
@@ -56,11 +67,17 @@ public sealed class Bucket : IDisposable
         return content.ToArray();
     }, cancellationToken);
 
-    public Task WriteAsync(string name, byte[] content, CancellationToken cancellationToken) =>
-        AskAsync(token => _client.PutObjectAsync(new PutObjectRequest
+    public Task WriteAsync(string name, byte[] content, CancellationToken cancellationToken) => AskAsync(token =>
+    {
+        var request = new PutObjectRequest
         {
-            BucketName = _address.Name, Key = _address.Folder + name, InputStream = new MemoryStream(content), UseChunkEncoding = false,
-        }, token), cancellationToken);
+            BucketName = _address.Name,
+            Key = _address.Folder + name,
+            InputStream = new MemoryStream(content),
+            UseChunkEncoding = false,
+        };
+        return _client.PutObjectAsync(request, token);
+    }, cancellationToken);
 
     public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
         AskAsync(token => _client.DeleteObjectAsync(_address.Name, _address.Folder + name, token), cancellationToken);
@@ -85,8 +102,11 @@ public sealed class Bucket : IDisposable
         }
         catch (Exception exception) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new BucketException($"Bucket '{_address}' did not answer within {AnswerDeadline.Limit.TotalSeconds:0} s. "
-                + "Check its address, and any firewall or proxy on the way.", isTransient: true, exception);
+            throw new BucketException(
+                $"Bucket '{_address}' did not answer within {AnswerDeadline.Limit.TotalSeconds:0} s. "
+                + "Check its address, and any firewall or proxy on the way.",
+                isTransient: true,
+                exception);
         }
         catch (Exception exception) when (exception is AmazonUnmarshallingException or System.Xml.XmlException)
         {
@@ -98,49 +118,83 @@ public sealed class Bucket : IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or AmazonClientException)
         {
-            throw new BucketException($"Bucket '{_address}' could not be reached: {exception.Message}", isTransient: true, exception);
+            throw Unreachable(exception);
         }
     }
 
-    private BucketException NotS3(Exception? cause = null) => new(
-        $"Bucket '{_address}' answered with something other than the S3 protocol. Check its address, and any proxy on the way.",
-        isTransient: cause is AmazonServiceException { StatusCode: var status } && Transience.IsTransient(status), cause);
+    private BucketException Unreachable(Exception cause) =>
+        new($"Bucket '{_address}' could not be reached: {cause.Message}", isTransient: true, cause);
+
+    private BucketException NotS3(Exception? cause = null)
+    {
+        var message = $"Bucket '{_address}' answered with something other than the S3 protocol. "
+            + "Check its address, and any proxy on the way.";
+        var isTransient = cause is AmazonServiceException fault && Transience.IsTransient(fault.StatusCode);
+        return new(message, isTransient, cause);
+    }
 
     private BucketException Explain(AmazonServiceException fault) => fault.StatusCode switch
     {
         HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => new(
-            $"Bucket '{_address}' refused the key '{_key.Id}' ({fault.ErrorCode}). Check {BucketKey.IdSetting} "
-                + $"and {BucketKey.SecretSetting} of this host, and whether the key's role allows this bucket.", isTransient: false, fault),
-        HttpStatusCode.NotFound =>
-            new($"Bucket '{_address}' or an object of it does not exist ({fault.ErrorCode}). Create the bucket, or correct its name.",
-                isTransient: false, fault),
-        0 => new($"Bucket '{_address}' could not be reached: {fault.Message}", isTransient: true, fault),
-        var status => new($"Bucket '{_address}' answered with {(int)status} ({fault.ErrorCode})", Transience.IsTransient(status), fault),
+            $"Bucket '{_address}' refused the key '{_key.Id}' ({fault.ErrorCode}). "
+            + $"Check {BucketKey.IdSetting} and {BucketKey.SecretSetting} of this host, and whether the key's role allows this bucket.",
+            isTransient: false,
+            fault),
+        HttpStatusCode.NotFound => new(
+            $"Bucket '{_address}' or an object of it does not exist ({fault.ErrorCode}). "
+            + "Create the bucket, or correct its name.",
+            isTransient: false,
+            fault),
+        0 => Unreachable(fault),
+        var status => new(
+            $"Bucket '{_address}' answered with {(int)status} ({fault.ErrorCode})",
+            Transience.IsTransient(status),
+            fault),
     };
 }
 
 public sealed record BucketAddress(Uri Endpoint, string Name, bool IsRehearsal = false)
 {
-    private static readonly Regex RegionPattern = new(@"^(sos-(?<region>[a-z0-9-]+)\.exo\.io|s3\.(?<region>[a-z0-9-]+)\.amazonaws\.com)\z");
+    private static readonly Regex RegionPattern =
+        new(@"^(sos-(?<region>[a-z0-9-]+)\.exo\.io|s3\.(?<region>[a-z0-9-]+)\.amazonaws\.com)\z");
 
     /// <summary>Servers other than Exoscale's and AWS' accept the default.</summary>
-    public string Region => RegionPattern.Match(Endpoint.Host) is { Success: true } match ? match.Groups["region"].Value : "us-east-1";
+    public string Region
+    {
+        get
+        {
+            var match = RegionPattern.Match(Endpoint.Host);
+            return match.Success ? match.Groups["region"].Value : "us-east-1";
+        }
+    }
 
     /// <summary>A rehearsal must not replace the backups of a real cluster with the same spec.</summary>
     public string Folder => IsRehearsal ? "rehearsal/" : "";
 
-    public static BucketAddress? Of(ClusterSpec spec, bool isRehearsal) =>
-        spec.Backup.Bucket.Length == 0 ? null : new(
-            new(spec.Backup.Endpoint.Length > 0 ? spec.Backup.Endpoint : $"https://sos-{spec.Zone}.exo.io"),
-            spec.Backup.Bucket, isRehearsal);
+    public static BucketAddress? Of(ClusterSpec spec, bool isRehearsal)
+    {
+        var backup = spec.Backup;
+        if (backup.Bucket.Length == 0)
+            return null;
+
+        var endpoint = backup.Endpoint.Length > 0 ? backup.Endpoint : $"https://sos-{spec.Zone}.exo.io";
+        return new(new Uri(endpoint), backup.Bucket, isRehearsal);
+    }
 
     /// <summary>Reads https://SERVER/BUCKET and https://SERVER/BUCKET/rehearsal.</summary>
-    public static BucketAddress? Parse(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var uri)
-            && uri is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "", Segments: [_, var name, .. var rest] }
-            && rest is [] or ["rehearsal"]
-            ? new(new(uri, "/"), name.TrimEnd('/'), IsRehearsal: rest.Length > 0)
-            : null;
+    public static BucketAddress? Parse(string text)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var uri))
+            return null;
+
+        if (uri is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
+            return null;
+
+        if (uri.Segments is not [_, var name, .. var rest] || rest is not ([] or ["rehearsal"]))
+            return null;
+
+        return new(new Uri(uri, "/"), name.TrimEnd('/'), IsRehearsal: rest.Length > 0);
+    }
 
     public override string ToString() => $"{Endpoint}{Name}/{Folder}".TrimEnd('/');
 }

@@ -18,17 +18,22 @@ internal sealed class BucketConnection(BucketAddress address) : HttpClientFactor
     private sealed class PageFilter(BucketAddress address)
         : DelegatingHandler(Surroundings.Current.Transport(new SocketsHttpHandler { AllowAutoRedirect = false }))
     {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var response = await base.SendAsync(request, cancellationToken);
+            var status = response.StatusCode;
+
             // Swift labels its empty answers as HTML.
-            var isEmpty = response.StatusCode == System.Net.HttpStatusCode.NoContent || response.Content.Headers.ContentLength == 0;
+            var isEmpty = status == System.Net.HttpStatusCode.NoContent || response.Content.Headers.ContentLength == 0;
             if (isEmpty || response.Content.Headers.ContentType?.MediaType != "text/html")
                 return response;
-            var status = response.StatusCode;
+
             response.Dispose();
-            throw new BucketException($"Bucket '{address}' answered with a web page (status {(int)status}) instead of the S3 protocol. "
-                + "Check its address, and any proxy on the way.", Transience.IsTransient(status));
+            throw new BucketException(
+                $"Bucket '{address}' answered with a web page (status {(int)status}) instead of the S3 protocol. "
+                + "Check its address, and any proxy on the way.",
+                Transience.IsTransient(status));
         }
     }
 }

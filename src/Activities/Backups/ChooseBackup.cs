@@ -10,17 +10,23 @@ public sealed class ChooseBackup : ClusterActivity, IPreviewed
     [Output(DisplayName = "Chosen", Description = "The id of the backup that was found.")]
     public Output<string> Chosen { get; set; } = default!;
 
-    [Output(DisplayName = "Revision", Description = "The revision at which "
-        + "the restored etcd clusters continue. It is higher than any before, so that every client reads everything again.")]
+    [Output(
+        DisplayName = "Revision",
+        Description = "The revision at which the restored etcd clusters continue. "
+            + "It is higher than any before, so that every client reads everything again.")]
     public Output<string> Revision { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var backup = await scope.Context.GetRequiredService<EtcdBackups>()
-            .FindAsync(scope.Cluster, scope.Context.Get(Backup) ?? "", scope.CancellationToken);
+        var backups = scope.Context.GetRequiredService<EtcdBackups>();
+        var id = scope.Context.Get(Backup) ?? "";
+        var backup = await backups.FindAsync(scope.Cluster, id, scope.CancellationToken);
         scope.Context.Set(Chosen, backup.Id);
+
         // No cluster makes 10,000 writes a second for years, and each restore begins higher than the one before.
-        scope.Context.Set(Revision, (scope.Clock.GetUtcNow().ToUnixTimeSeconds() * 10_000).ToString(CultureInfo.InvariantCulture));
+        var revision = scope.Clock.GetUtcNow().ToUnixTimeSeconds() * 10_000;
+        scope.Context.Set(Revision, revision.ToString(CultureInfo.InvariantCulture));
+
         scope.Context.JournalData["Backup"] = backup.Id;
         return Progress.Done;
     }

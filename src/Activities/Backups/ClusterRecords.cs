@@ -4,7 +4,10 @@ namespace Masterplan.Activities.Records;
 
 /// <summary>Everything that another Masterplan needs to take over a cluster, with the secrets in plain text.</summary>
 internal sealed record ClusterRecords(
-    ClusterRow Cluster, IReadOnlyList<LedgerRow> Ledger, IReadOnlyList<NodeRow> Nodes, IReadOnlyList<ArtifactPinRow> ArtifactPins,
+    ClusterRow Cluster,
+    IReadOnlyList<LedgerRow> Ledger,
+    IReadOnlyList<NodeRow> Nodes,
+    IReadOnlyList<ArtifactPinRow> ArtifactPins,
     IReadOnlyDictionary<string, byte[]> Secrets)
 {
     /// <summary>Only that of an upgrade, because the others end with their runs.</summary>
@@ -21,8 +24,11 @@ internal sealed record ClusterRecords(
         var claims = await queries.Claims(database, cluster, ClaimKinds.Upgrade).ToListAsync(cancellationToken);
 
         var backups = $"clusters/{cluster}/backups/";
-        var names = secrets.List($"clusters/{cluster}/").Where(name => !name.StartsWith(backups, StringComparison.Ordinal));
-        return new(row, ledger, nodes, pins, names.ToDictionary(name => name, name => secrets.Read(name) ?? [])) { Claims = claims };
+        var contents = secrets.List($"clusters/{cluster}/")
+            .Where(name => !name.StartsWith(backups, StringComparison.Ordinal))
+            .ToDictionary(name => name, name => secrets.Read(name) ?? []);
+
+        return new(row, ledger, nodes, pins, contents) { Claims = claims };
     }
 
     /// <summary>Writes the secrets. The caller saves the rows.</summary>
@@ -30,6 +36,7 @@ internal sealed record ClusterRecords(
     {
         foreach (var (name, content) in Secrets)
             secrets.Write(name, content);
+
         database.Clusters.Add(Cluster);
         database.Ledger.AddRange(Ledger);
         database.Nodes.AddRange(Nodes);

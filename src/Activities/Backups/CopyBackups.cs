@@ -1,20 +1,25 @@
 namespace Masterplan.Activities.Etcd.Backups;
 
 [Activity("Masterplan", "etcd",
-    "Copies new backups, encrypted, to the bucket that the spec names, and removes the oldest there. Does nothing without a bucket.",
+    "Copies new backups, encrypted, to the bucket that the spec names, and removes the oldest there. "
+    + "Does nothing without a bucket.",
     DisplayName = "Copy to bucket")]
 public sealed class CopyBackups : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if (BucketAddress.Of(scope.Plan.Spec, scope.Context.GetRequiredService<IClouds>().IsRehearsal) is not { } address)
+        var isRehearsal = scope.Context.GetRequiredService<IClouds>().IsRehearsal;
+        if (BucketAddress.Of(scope.Plan.Spec, isRehearsal) is not { } address)
             return Progress.Done;
+
         var failures = scope.Context.GetRequiredService<CopyFailures>();
         try
         {
             using var bucket = new Bucket(address, scope.Context.GetService<BucketKey>());
-            var copied = await scope.Context.GetRequiredService<BackupCopies>()
-                .UpdateAsync(bucket, scope.Cluster, scope.Plan.Spec.Backup.Keep, scope.CancellationToken);
+            var copies = scope.Context.GetRequiredService<BackupCopies>();
+            var keep = scope.Plan.Spec.Backup.Keep;
+            var copied = await copies.UpdateAsync(bucket, scope.Cluster, keep, scope.CancellationToken);
+
             scope.Context.JournalData["Bucket"] = $"{address}";
             scope.Context.JournalData["Copied"] = string.Join(", ", copied);
             await failures.ClearAsync(scope.Cluster, scope.CancellationToken);
@@ -24,14 +29,19 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
             await failures.RecordAsync(scope.Cluster, exception.Message, scope.CancellationToken);
             if (exception is not BucketException { IsTransient: false } || !scope.Context.Get(MayFail))
                 throw;
+
             scope.Context.AddExecutionLogEntry("Warning", exception.Message);
         }
 
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
-        scope.Plan.Spec.Backup.Bucket is { Length: > 0 } bucket && scope.Preview!.Effects.Contains(BackupEtcd.Effect)
-            ? scope.DescribeAsync($"The backup is copied to bucket '{bucket}'.")
-            : Task.CompletedTask;
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var bucket = scope.Plan.Spec.Backup.Bucket;
+        if (string.IsNullOrEmpty(bucket) || !scope.Preview!.Effects.Contains(BackupEtcd.Effect))
+            return Task.CompletedTask;
+
+        return scope.DescribeAsync($"The backup is copied to bucket '{bucket}'.");
+    }
 }

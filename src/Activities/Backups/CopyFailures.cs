@@ -7,14 +7,20 @@ public sealed class CopyFailures(IDbContextFactory<ClusterDatabase> databases, T
     {
         var name = DocumentOf(cluster);
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var json = await database.Documents.Where(row => row.Name == name).Select(row => row.Json).FirstOrDefaultAsync(cancellationToken);
+        var json = await database.Documents
+            .Where(row => row.Name == name)
+            .Select(row => row.Json)
+            .FirstOrDefaultAsync(cancellationToken);
+
         return json is null ? null : JsonSerializer.Deserialize<CopyFailure>(json);
     }
 
     public async Task RecordAsync(string cluster, string message, CancellationToken cancellationToken = default)
     {
-        var since = (await FindAsync(cluster, cancellationToken))?.Since ?? clock.GetUtcNow();
+        var earlier = await FindAsync(cluster, cancellationToken);
+        var since = earlier?.Since ?? clock.GetUtcNow();
         var json = JsonSerializer.Serialize(new CopyFailure(since, message));
+
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         // A teardown may have deleted the cluster meanwhile.
         await database.Database.ExecuteSqlAsync($"""

@@ -17,13 +17,16 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     /// <summary>Bytes before compression.</summary>
     public const int PartLength = 1 << 20;
 
-    public async Task<IReadOnlyList<EtcdBackup>> ListAsync(string cluster, CancellationToken cancellationToken = default)
+    public async Task<IReadOnlyList<EtcdBackup>> ListAsync(
+        string cluster, CancellationToken cancellationToken = default)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var rows = await database.Backups.AsNoTracking().Where(row => row.Cluster == cluster && row.Snapshots != null)
-            .OrderByDescending(row => row.TakenAt).ToListAsync(cancellationToken);
-        return [.. rows.Select(row => new EtcdBackup(row.Cluster, row.Id, row.Run, row.TakenAt, row.Version, row.IsBeforeRestore,
-            JsonSerializer.Deserialize<IReadOnlyList<EtcdSnapshot>>(row.Snapshots!)!))];
+        var rows = await database.Backups.AsNoTracking()
+            .Where(row => row.Cluster == cluster && row.Snapshots != null)
+            .OrderByDescending(row => row.TakenAt)
+            .ToListAsync(cancellationToken);
+
+        return [.. rows.Select(BackupOf)];
     }
 
     public async Task<EtcdBackup?> NewestAsync(string cluster, CancellationToken cancellationToken = default) =>
@@ -32,25 +35,44 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     public async Task<EtcdBackup> FindAsync(string cluster, string id, CancellationToken cancellationToken = default)
     {
         var all = await ListAsync(cluster, cancellationToken);
-        return (id == Latest ? Newest(all) : all.FirstOrDefault(backup => backup.Id == id))
-            ?? throw new ConfigurationException($"The backup of cluster '{cluster}'", "backup", id == Latest
-                ? $"It has none yet; `masterplan backup {cluster}` takes one."
-                : $"It has none that is called '{id}'; `masterplan backup {cluster} --list` lists those that it has.");
+        var found = id == Latest ? Newest(all) : all.FirstOrDefault(backup => backup.Id == id);
+        if (found is not null)
+            return found;
+
+        var fault = id == Latest
+            ? $"It has none yet; `masterplan backup {cluster}` takes one."
+            : $"It has none that is called '{id}'; `masterplan backup {cluster} --list` lists those that it has.";
+        throw new ConfigurationException($"The backup of cluster '{cluster}'", "backup", fault);
     }
 
     /// <summary>Removes unfinished backups of the same run, and those older than an hour.</summary>
-    public async Task<string> BeginAsync(string cluster, string run, string version, bool isBeforeRestore = false,
+    public async Task<string> BeginAsync(
+        string cluster,
+        string run,
+        string version,
+        bool isBeforeRestore = false,
         CancellationToken cancellationToken = default)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var now = clock.GetUtcNow();
         var left = now - Longest;
-        await RemoveAsync(database,
-            await database.Backups.Where(row => row.Cluster == cluster && row.Snapshots == null && (row.Run == run || row.TakenAt < left))
-            .ToListAsync(cancellationToken), cancellationToken);
-        var id = $"{now.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture)}-{run[..Math.Min(4, run.Length)]}";
-        database.Backups.Add(
-            new() { Cluster = cluster, Id = id, Run = run, TakenAt = now, Version = version, IsBeforeRestore = isBeforeRestore });
+        var unfinished = await database.Backups
+            .Where(row => row.Cluster == cluster && row.Snapshots == null && (row.Run == run || row.TakenAt < left))
+            .ToListAsync(cancellationToken);
+        await RemoveAsync(database, unfinished, cancellationToken);
+
+        var time = now.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
+        var shortRun = run[..Math.Min(4, run.Length)];
+        var id = $"{time}-{shortRun}";
+        database.Backups.Add(new()
+        {
+            Cluster = cluster,
+            Id = id,
+            Run = run,
+            TakenAt = now,
+            Version = version,
+            IsBeforeRestore = isBeforeRestore,
+        });
         await database.SaveChangesAsync(cancellationToken);
         return id;
     }
@@ -60,15 +82,20 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         using var compressed = new MemoryStream();
         using (var stream = new BrotliStream(compressed, CompressionLevel.Fastest, leaveOpen: true))
             stream.Write(content.Span);
+
         secrets.Write(NameOf(cluster, id, etcd, part), compressed.ToArray());
     }
 
     public byte[] Read(EtcdBackup backup, EtcdCluster etcd, int part)
     {
         var name = NameOf(backup.Cluster, backup.Id, etcd, part);
-        var compressed = secrets.Read(name)
-            ?? throw new SecretException($"Part {part} of the {etcd.Id}-etcd snapshot of backup '{backup.Id}' is missing: there is no "
-                + $"secret '{name}'. Restore another backup: `masterplan backup {backup.Cluster} --list`.");
+        if (secrets.Read(name) is not { } compressed)
+        {
+            throw new SecretException(
+                $"Part {part} of the {etcd.Id}-etcd snapshot of backup '{backup.Id}' is missing: there is no secret '{name}'. "
+                + $"Restore another backup: `masterplan backup {backup.Cluster} --list`.");
+        }
+
         return Unpack(name, compressed);
     }
 
@@ -87,14 +114,19 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         }
     }
 
-    public async Task CompleteAsync(string cluster, string id, IReadOnlyList<EtcdSnapshot> snapshots,
-        CancellationToken cancellationToken = default)
+    public async Task CompleteAsync(
+        string cluster, string id, IReadOnlyList<EtcdSnapshot> snapshots, CancellationToken cancellationToken = default)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var row = await database.Backups.FirstOrDefaultAsync(row => row.Cluster == cluster && row.Id == id, cancellationToken)
-            ?? throw new EtcdException(
+        var row = await database.Backups
+            .FirstOrDefaultAsync(row => row.Cluster == cluster && row.Id == id, cancellationToken);
+        if (row is null)
+        {
+            throw new EtcdException(
                 $"Backup '{id}' of cluster '{cluster}' was removed before it was complete; the next attempt takes another",
                 isTransient: true);
+        }
+
         row.Snapshots = JsonSerializer.Serialize(snapshots);
         await database.SaveChangesAsync(cancellationToken);
     }
@@ -104,42 +136,67 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var latest = clock.GetUtcNow() + Skew;
         var whole = database.Backups.Where(row => row.Cluster == cluster && row.Snapshots != null);
-        var newestFirst = await whole.OrderBy(row => row.TakenAt > latest).ThenByDescending(row => row.TakenAt)
+        var newestFirst = await whole
+            .OrderBy(row => row.TakenAt > latest)
+            .ThenByDescending(row => row.TakenAt)
             .ToListAsync(cancellationToken);
-        await RemoveAsync(database, [.. newestFirst.Where(row => !IsKept(cluster, row.Id)).Skip(keep)], cancellationToken);
+
+        var surplus = newestFirst.Where(row => !IsKept(cluster, row.Id)).Skip(keep).ToList();
+        await RemoveAsync(database, surplus, cancellationToken);
     }
 
     /// <summary>Backups of a cluster that starts empty must not push out those with its data. Copies carry the mark along.</summary>
-    internal void KeepPresent(string cluster) => secrets.Write(
-        KeptBefore(cluster), Encoding.ASCII.GetBytes(clock.GetUtcNow().ToString("yyyyMMdd-HHmmss~", CultureInfo.InvariantCulture)));
+    internal void KeepPresent(string cluster)
+    {
+        var mark = clock.GetUtcNow().ToString("yyyyMMdd-HHmmss~", CultureInfo.InvariantCulture);
+        secrets.Write(KeptBefore(cluster), Encoding.ASCII.GetBytes(mark));
+    }
 
     /// <summary>Such a backup stays until the teardown, and does not count towards the number that the spec keeps.</summary>
     internal bool IsKept(string cluster, string id) =>
-        secrets.Read(KeptBefore(cluster)) is { } mark && string.CompareOrdinal(id, Encoding.ASCII.GetString(mark)) < 0;
+        secrets.Read(KeptBefore(cluster)) is { } mark
+        && string.CompareOrdinal(id, Encoding.ASCII.GetString(mark)) < 0;
 
     private static string KeptBefore(string cluster) => $"clusters/{cluster}/backups-kept-before";
+
+    private static EtcdBackup BackupOf(BackupRow row)
+    {
+        var snapshots = JsonSerializer.Deserialize<IReadOnlyList<EtcdSnapshot>>(row.Snapshots!)!;
+        return new(row.Cluster, row.Id, row.Run, row.TakenAt, row.Version, row.IsBeforeRestore, snapshots);
+    }
 
     private EtcdBackup? Newest(IReadOnlyList<EtcdBackup> all) =>
         all.FirstOrDefault(backup => !backup.IsBeforeRestore && backup.TakenAt <= clock.GetUtcNow() + Skew);
 
     /// <summary>The row goes last, so that a repeat finds what is left.</summary>
-    private async Task RemoveAsync(ClusterDatabase database, IReadOnlyList<BackupRow> rows, CancellationToken cancellationToken)
+    private async Task RemoveAsync(
+        ClusterDatabase database, IReadOnlyList<BackupRow> rows, CancellationToken cancellationToken)
     {
         foreach (var row in rows)
         {
             secrets.DeleteAll(FolderOf(row.Cluster, row.Id));
+
             // Another backup may have removed it meanwhile.
-            await database.Backups.Where(one => one.Cluster == row.Cluster && one.Id == row.Id).ExecuteDeleteAsync(cancellationToken);
+            await database.Backups
+                .Where(one => one.Cluster == row.Cluster && one.Id == row.Id)
+                .ExecuteDeleteAsync(cancellationToken);
             database.Entry(row).State = EntityState.Detached;
         }
     }
 
     internal static string FolderOf(string cluster, string id) => $"clusters/{cluster}/backups/{id}";
 
-    internal static string NameOf(string cluster, string id, EtcdCluster etcd, int part) => $"{FolderOf(cluster, id)}/{etcd.Id}/{part:d6}";
+    internal static string NameOf(string cluster, string id, EtcdCluster etcd, int part) =>
+        $"{FolderOf(cluster, id)}/{etcd.Id}/{part:d6}";
 }
 
-public sealed record EtcdBackup(string Cluster, string Id, string Run, DateTimeOffset TakenAt, string Version, bool IsBeforeRestore,
+public sealed record EtcdBackup(
+    string Cluster,
+    string Id,
+    string Run,
+    DateTimeOffset TakenAt,
+    string Version,
+    bool IsBeforeRestore,
     IReadOnlyList<EtcdSnapshot> Snapshots)
 {
     /// <summary>Why it was taken, such as "scheduled". Null if its run is not known.</summary>

@@ -1,23 +1,29 @@
 namespace Masterplan.Activities.Etcd.Backups;
 
-[Activity("Masterplan", "etcd", "Finds the clusters whose last backup is "
-    + "older than their spec allows. Skips unfinished clusters, and those with a conflicting run.", DisplayName = "Find due backups")]
+[Activity("Masterplan", "etcd",
+    "Finds the clusters whose last backup is older than their spec allows. "
+    + "Skips unfinished clusters, and those with a conflicting run.",
+    DisplayName = "Find due backups")]
 public sealed class FindDueBackups : FindClusters
 {
     private protected override string Workflow => WorkflowIds.ScheduledBackup;
 
     private protected override bool NeedsLock => false;
 
-    protected override async Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
-        CancellationToken cancellationToken)
+    protected override async Task<bool> IsDueAsync(
+        ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken)
     {
         if (plan.Spec.Backup.EveryHours == 0)
             return false;
+
         var last = await context.GetRequiredService<EtcdBackups>().NewestAsync(plan.Name, cancellationToken);
         if (last?.TakenAt.AddHours(plan.Spec.Backup.EveryHours) > now)
             return false;
+
         var nodes = await context.GetRequiredService<ClusterRegistry>().NodesAsync(plan.Name, cancellationToken);
-        var built = plan.Masters.Count(master => nodes.Any(node => node.Name == master.Name && node.ConfiguredAt is not null));
+        var configured = nodes.Where(node => node.ConfiguredAt is not null);
+        var built = plan.Masters.Count(master => configured.Any(node => node.Name == master.Name));
+
         // A cluster that gets another master, or a replacement, has data already.
         var hasData = last is not null || nodes.Any(node => node.EtcdJoins is not null);
         return built == plan.Masters.Count || (built > 0 && hasData);

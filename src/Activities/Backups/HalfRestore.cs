@@ -6,31 +6,43 @@ internal static class HalfRestore
     public static async Task RefuseAsync(ClusterScope scope, string master)
     {
         // A swap takes its master out of service first, so a cluster in service needs no look at its nodes.
-        if ((await JoinEtcd.InServiceAsync(scope, except: "")).Count == scope.Plan.Masters.Count)
+        var inService = await JoinEtcd.InServiceAsync(scope, except: "");
+        if (inService.Count == scope.Plan.Masters.Count)
             return;
+
         if (!await WasStagedAsync(scope, master))
             return;
-        var waiting = await AskMembersAsync(scope, (node, etcd) => RestoredData.WaitingRunAsync(node, etcd, scope.CancellationToken));
+
+        var waiting = await AskMembersAsync(
+            scope, (node, etcd) => RestoredData.WaitingRunAsync(node, etcd, scope.CancellationToken));
         foreach (var run in waiting.Distinct())
         {
             var begun = await AskMembersAsync(scope, async (node, etcd) =>
-                await new RestoredData(node, etcd, run, scope.CancellationToken).HasBegunAsync() ? node.Name : null);
+            {
+                var data = new RestoredData(node, etcd, run, scope.CancellationToken);
+                return await data.HasBegunAsync() ? node.Name : null;
+            });
             if (begun.Count == 0)
                 continue;
+
             var where = string.Join(", ", begun.Distinct());
-            throw new EtcdException($"The restore of run '{run}' has replaced only a part of etcd's data, on {where}. "
+            throw new EtcdException(
+                $"The restore of run '{run}' has replaced only a part of etcd's data, on {where}. "
                 + "The members cannot form a cluster, so none was started. "
-                + $"Cancel this run, then run `masterplan restore {scope.Cluster}`.", isTransient: false);
+                + $"Cancel this run, then run `masterplan restore {scope.Cluster}`.",
+                isTransient: false);
         }
     }
 
     private static async Task<bool> WasStagedAsync(ClusterScope scope, string master)
     {
         await using var node = await scope.OpenAsync(master);
-        return (await node.InspectAsync(RestoredData.Marks, scope.CancellationToken)).Count > 0;
+        var marks = await node.InspectAsync(RestoredData.Marks, scope.CancellationToken);
+        return marks.Count > 0;
     }
 
-    private static async Task<List<string>> AskMembersAsync(ClusterScope scope, Func<INode, EtcdCluster, Task<string?>> ask)
+    private static async Task<List<string>> AskMembersAsync(
+        ClusterScope scope, Func<INode, EtcdCluster, Task<string?>> ask)
     {
         var answers = new List<string?>();
         foreach (var master in scope.Plan.Masters)

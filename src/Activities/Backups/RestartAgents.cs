@@ -1,6 +1,7 @@
 namespace Masterplan.Activities.Nodes;
 
-[Activity("Masterplan", "Nodes", "Restarts flanneld and the kubelet of every node once, which then register again. Containers continue.",
+[Activity("Masterplan", "Nodes",
+    "Restarts flanneld and the kubelet of every node once, which then register again. Containers continue.",
     DisplayName = "Restart node agents")]
 public sealed class RestartAgents : ClusterActivity, IPreviewed
 {
@@ -15,9 +16,14 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
     private static async Task<Progress?> RestartAsync(ClusterScope scope, INode node)
     {
         var mark = TextFile.Readable(NodePaths.AgentsRestarted, $"{scope.Run}\n");
-        if ((await node.InspectAsync([mark.Path], scope.CancellationToken)).GetValueOrDefault(mark.Path) == mark.Fact)
+        var found = await node.InspectAsync([mark.Path], scope.CancellationToken);
+        if (found.GetValueOrDefault(mark.Path) == mark.Fact)
             return null;
-        await scope.RestartAsync(node, scope.Plan.Spec.Network.IsFlannel() ? [NodeUnits.Flanneld, NodeUnits.Kubelet] : [NodeUnits.Kubelet]);
+
+        string[] agents = scope.Plan.Spec.Network.IsFlannel()
+            ? [NodeUnits.Flanneld, NodeUnits.Kubelet]
+            : [NodeUnits.Kubelet];
+        await scope.RestartAsync(node, agents);
         await node.UploadAsync([mark], scope.CancellationToken);
         return null;
     }

@@ -1,7 +1,9 @@
 namespace Masterplan.Activities.Etcd.Backups;
 
-[Activity("Masterplan", "etcd", "Ends the control planes and etcd members of all masters "
-    + "at once, and replaces etcd's data with the staged data. The old data is kept until the next restore.", DisplayName = "Restore etcd")]
+[Activity("Masterplan", "etcd",
+    "Ends the control planes and etcd members of all masters at once, and replaces etcd's data with the staged data. "
+    + "The old data is kept until the next restore.",
+    DisplayName = "Restore etcd")]
 public sealed class RestoreEtcd : ClusterActivity, IPreviewed
 {
     private static readonly string[] ControlPlane =
@@ -15,13 +17,17 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
         var masters = scope.NamedOrAll(Node, scope.Plan.Masters);
         if (HoldCancel(scope) is { } holding)
             return holding;
+
         if (Node is null && SafePoint.IsAwaited(scope.Context) && await TryTurnBackAsync(scope))
             return Progress.NotYet("The restore is cancelled, and etcd keeps its data");
+
         // Data must not move while a member or an API server uses it.
-        if (await scope.OnEachAsync(masters, node => StopAsync(scope, node)) is { IsDone: false } stopping)
+        var stopping = await scope.OnEachAsync(masters, node => StopAsync(scope, node));
+        if (stopping is { IsDone: false })
             return stopping;
+
         await scope.OnEachAsync(masters, node => SwapAsync(scope, node));
-        scope.Secrets.SaveEncryptionKeys(scope.Cluster, EncryptionKey.Revive(scope.Secrets.EncryptionKeys(scope.Cluster)));
+        ReviveEncryptionKeys(scope);
         return Progress.Done;
     }
 
@@ -34,8 +40,10 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
             await TakeOutOfServiceAsync(scope, master.Name);
         }
 
-        scope.Secrets.SaveEncryptionKeys(scope.Cluster, EncryptionKey.Revive(scope.Secrets.EncryptionKeys(scope.Cluster)));
-        await scope.OnEachAsync(masters.Where(master => !scope.IsAssumed(master.Name)), async node =>
+        ReviveEncryptionKeys(scope);
+
+        var existing = masters.Where(master => !scope.IsAssumed(master.Name));
+        await scope.OnEachAsync(existing, async node =>
         {
             await StopAsync(scope, node);
             await scope.RestartAsync(node, [NodeUnits.InfraEtcd]);
@@ -44,21 +52,36 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
     }
 
     /// <summary>The hold ends when the run releases the disruption lock, after the control plane is healthy.</summary>
-    internal static Progress? HoldCancel(ClusterScope scope) => SafePoint.Leave(scope.Context,
-        "A restore must not leave etcd's data half replaced, or the control plane stopped.", "The control plane is about to stop");
+    internal static Progress? HoldCancel(ClusterScope scope) => SafePoint.Leave(
+        scope.Context,
+        "A restore must not leave etcd's data half replaced, or the control plane stopped.",
+        "The control plane is about to stop");
+
+    private static void ReviveEncryptionKeys(ClusterScope scope)
+    {
+        var keys = scope.Secrets.EncryptionKeys(scope.Cluster);
+        scope.Secrets.SaveEncryptionKeys(scope.Cluster, EncryptionKey.Revive(keys));
+    }
 
     /// <summary>Starts the control plane with its own data. False if data was replaced already, or no master has any.</summary>
     private static async Task<bool> TryTurnBackAsync(ClusterScope scope)
     {
-        var changes = await scope.Context.GetRequiredService<ChangeLog>().ListAsync(scope.Run, scope.CancellationToken);
-        var swaps = scope.Plan.Masters.SelectMany(master => EtcdCluster.All.Select(etcd => Swap(master.Name, etcd).What));
+        var log = scope.Context.GetRequiredService<ChangeLog>();
+        var changes = await log.ListAsync(scope.Run, scope.CancellationToken);
+        var swaps =
+            from master in scope.Plan.Masters
+            from etcd in EtcdCluster.All
+            select Swap(master.Name, etcd).What;
         if (swaps.Any(swap => changes.Any(change => change.EndsWith(swap, StringComparison.Ordinal))))
             return false;
+
         var inService = await JoinEtcd.InServiceAsync(scope, except: "");
         if (inService.Count == 0)
             return false;
+
         foreach (var master in inService.Keys)
             await StartAgainAsync(scope, master);
+
         SafePoint.Reach(scope.Context);
         return true;
     }
@@ -68,21 +91,31 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
     {
         try
         {
-            var manifests = (await scope.ConfigurationAsync(master)).StaticPods
-                .Where(pod => ControlPlane.Contains(pod.Name)).Select(pod => pod.Manifest).ToList();
+            var configuration = await scope.ConfigurationAsync(master);
+            var manifests = configuration.StaticPods
+                .Where(pod => ControlPlane.Contains(pod.Name))
+                .Select(pod => pod.Manifest)
+                .ToList();
+
             await using var node = await scope.OpenAsync(master);
             await node.MustRunAsync(scope.CancellationToken, "systemctl", "enable", "--no-reload", NodeUnits.InfraEtcd);
-            await scope.RestartAsync(node, await node.InactiveAsync([NodeUnits.InfraEtcd], scope.CancellationToken));
-            var found = await node.InspectAsync([.. manifests.Select(manifest => manifest.Path)], scope.CancellationToken);
-            await scope.UploadAsync(node, [.. manifests.Where(manifest => !found.ContainsKey(manifest.Path))]);
+            var inactive = await node.InactiveAsync([NodeUnits.InfraEtcd], scope.CancellationToken);
+            await scope.RestartAsync(node, inactive);
+
+            var paths = manifests.ConvertAll(manifest => manifest.Path);
+            var found = await node.InspectAsync(paths, scope.CancellationToken);
+            var missing = manifests.FindAll(manifest => !found.ContainsKey(manifest.Path));
+            await scope.UploadAsync(node, missing);
         }
         catch (NodeException exception)
         {
-            scope.Context.AddExecutionLogEntry("Warning", $"The control plane of '{master}' was not started again: {exception.Message}");
+            var warning = $"The control plane of '{master}' was not started again: {exception.Message}";
+            scope.Context.AddExecutionLogEntry("Warning", warning);
         }
     }
 
-    private static Change Swap(string master, EtcdCluster etcd) => new(ChangeKind.File, $"{master}: {etcd.DataFolder}");
+    private static Change Swap(string master, EtcdCluster etcd) =>
+        new(ChangeKind.File, $"{master}: {etcd.DataFolder}");
 
     /// <summary>All masters stop together, so they also start etcd together again.</summary>
     internal static Task TakeOutOfServiceAsync(ClusterScope scope, string master) =>
@@ -90,12 +123,14 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
 
     private static async Task<Progress?> SwapAsync(ClusterScope scope, INode node)
     {
-        foreach (var data in EtcdCluster.All.Select(etcd => new RestoredData(node, etcd, scope.Run, scope.CancellationToken)))
+        foreach (var etcd in EtcdCluster.All)
         {
+            var data = new RestoredData(node, etcd, scope.Run, scope.CancellationToken);
             if (await data.IsDoneAsync())
                 continue;
+
             // The change is recorded first. Without that record, a cancel relies on the master being in service.
-            await scope.ChangeAsync([Swap(node.Name, data.Etcd)], async () =>
+            await scope.ChangeAsync([Swap(node.Name, etcd)], async () =>
             {
                 await TakeOutOfServiceAsync(scope, node.Name);
                 await data.SwapAsync();
@@ -107,19 +142,29 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
 
     internal static async Task<Progress?> StopAsync(ClusterScope scope, INode node)
     {
-        if ((await node.InactiveAsync([NodeUnits.InfraEtcd], scope.CancellationToken)).Count == 0)
-            await scope.ChangeAsync(
-                [new(ChangeKind.Restart, $"{node.Name}: {NodeUnits.InfraEtcd} stopped")],
-                async () =>
-                {
-                    await node.MustRunAsync(scope.CancellationToken, "systemctl", "disable", "--now", "--no-block", "--no-reload",
-                        NodeUnits.InfraEtcd);
-                    await node.MustRunAsync(scope.CancellationToken, "systemctl", "kill", "--signal=SIGKILL", NodeUnits.InfraEtcd);
-                });
+        var inactive = await node.InactiveAsync([NodeUnits.InfraEtcd], scope.CancellationToken);
+        if (inactive.Count == 0)
+        {
+            var stop = new Change(ChangeKind.Restart, $"{node.Name}: {NodeUnits.InfraEtcd} stopped");
+            await scope.ChangeAsync([stop], () => KillInfraEtcdAsync(node, scope.CancellationToken));
+        }
+
         if (await StaticPodChange.EndAsync(scope, node, ControlPlane) is { } stopping)
             return stopping;
-        var state = (await node.RunAsync(new("systemctl", "is-active", NodeUnits.InfraEtcd), scope.CancellationToken)).Output.Trim();
-        return state is "inactive" or "failed" ? null : Progress.NotYet($"infra-etcd on '{node.Name}' is {state}");
+
+        var result = await node.RunAsync(new("systemctl", "is-active", NodeUnits.InfraEtcd), scope.CancellationToken);
+        var state = result.Output.Trim();
+        if (state is "inactive" or "failed")
+            return null;
+
+        return Progress.NotYet($"infra-etcd on '{node.Name}' is {state}");
+    }
+
+    private static async Task KillInfraEtcdAsync(INode node, CancellationToken cancellationToken)
+    {
+        await node.MustRunAsync(
+            cancellationToken, "systemctl", "disable", "--now", "--no-block", "--no-reload", NodeUnits.InfraEtcd);
+        await node.MustRunAsync(cancellationToken, "systemctl", "kill", "--signal=SIGKILL", NodeUnits.InfraEtcd);
     }
 }
 
@@ -153,16 +198,30 @@ internal sealed class RestoredData(INode node, EtcdCluster etcd, string run, Can
         var beside = await data.BesideAsync();
         if (!beside.Contains(data.Fresh) || !beside.Contains(data.Staged.Path))
             return null;
-        return Encoding.UTF8.GetString(await node.ReadAsync(data.Staged.Path, 0, 256, cancellationToken)).Trim();
+
+        var content = await node.ReadAsync(data.Staged.Path, 0, 256, cancellationToken);
+        return Encoding.UTF8.GetString(content).Trim();
     }
 
-    public async Task<bool> HasBegunAsync() => await IsDoneAsync() || (await BesideAsync()).Contains(Before);
+    public async Task<bool> HasBegunAsync()
+    {
+        if (await IsDoneAsync())
+            return true;
+
+        var beside = await BesideAsync();
+        return beside.Contains(Before);
+    }
 
     public async Task SwapAsync()
     {
         if (!await IsStagedAsync())
-            throw new NodeException($"Node '{node.Name}' has no staged data for its {etcd.Id}-etcd "
-                + "member: the step that stages it was skipped. Cancel this run, then run the restore again.", isTransient: false);
+        {
+            throw new NodeException(
+                $"Node '{node.Name}' has no staged data for its {etcd.Id}-etcd member: the step that stages it was skipped. "
+                + "Cancel this run, then run the restore again.",
+                isTransient: false);
+        }
+
         var beside = await BesideAsync();
         // If the staged data is gone, an earlier attempt has moved it.
         if (beside.Contains(Fresh))
@@ -178,7 +237,8 @@ internal sealed class RestoredData(INode node, EtcdCluster etcd, string run, Can
     private async Task<List<string>> BesideAsync()
     {
         var folder = Path.GetDirectoryName(etcd.DataFolder)!;
-        var names = (await node.MustRunAsync(cancellationToken, "ls", "-1", folder)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var listing = await node.MustRunAsync(cancellationToken, "ls", "-1", folder);
+        var names = listing.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return [.. names.Select(name => $"{folder}/{name}")];
     }
 
@@ -186,12 +246,18 @@ internal sealed class RestoredData(INode node, EtcdCluster etcd, string run, Can
     {
         if (!beside.Contains(etcd.DataFolder))
             return;
-        var older = beside.Where(path => path.StartsWith($"{etcd.DataFolder}.before-", StringComparison.Ordinal)).ToList();
+
+        var prefix = $"{etcd.DataFolder}.before-";
+        var older = beside.Where(path => path.StartsWith(prefix, StringComparison.Ordinal)).ToList();
         if (older.Count > 0)
             await node.MustRunAsync(cancellationToken, ["rm", "-rf", .. older]);
+
         await node.MustRunAsync(cancellationToken, "mv", "-T", etcd.DataFolder, Before);
     }
 
-    private async Task<bool> HasAsync(NodeFile mark) =>
-        (await node.InspectAsync([mark.Path], cancellationToken)).GetValueOrDefault(mark.Path) == mark.Fact;
+    private async Task<bool> HasAsync(NodeFile mark)
+    {
+        var found = await node.InspectAsync([mark.Path], cancellationToken);
+        return found.GetValueOrDefault(mark.Path) == mark.Fact;
+    }
 }

@@ -9,18 +9,37 @@ internal static class SnapshotRestore
     private const int WriteLength = 8 * EtcdBackups.PartLength;
 
     public static async Task CarryAsync(
-        EtcdBackup backup, EtcdCluster etcd, Func<int, Task<byte[]>> readPart, INode node, string file, CancellationToken cancellationToken)
+        EtcdBackup backup,
+        EtcdCluster etcd,
+        Func<int, Task<byte[]>> readPart,
+        INode node,
+        string file,
+        CancellationToken cancellationToken)
     {
         var snapshot = backup.Of(etcd);
         var subject = $"The {etcd.Id}-etcd snapshot of backup '{backup.Id}'";
         var others = $"`masterplan backup {backup.Cluster} --list`";
+
         await node.DeleteAsync([file], cancellationToken);
-        if (await SendAsync(snapshot.Size, readPart, node, file, cancellationToken) is var read && read != snapshot.Sha256)
-            throw new EtcdException($"{subject} is damaged: expected SHA-256 {snapshot.Sha256}, found {read}. Use another backup: {others}",
+        var read = await SendAsync(snapshot.Size, readPart, node, file, cancellationToken);
+        if (read != snapshot.Sha256)
+        {
+            throw new EtcdException(
+                $"{subject} is damaged: expected SHA-256 {snapshot.Sha256}, found {read}. "
+                + $"Use another backup: {others}",
                 isTransient: false);
-        if ((await node.InspectAsync([file], cancellationToken)).GetValueOrDefault(file)?.Sha256 is var found && found != snapshot.Sha256)
-            throw new EtcdException($"{subject} arrived damaged on '{node.Name}': expected SHA-256 {snapshot.Sha256}, "
-                + $"found {found ?? "no file"}. If this repeats, restore another backup: {others}", isTransient: true);
+        }
+
+        var facts = await node.InspectAsync([file], cancellationToken);
+        var arrived = facts.GetValueOrDefault(file)?.Sha256;
+        if (arrived != snapshot.Sha256)
+        {
+            var found = arrived ?? "no file";
+            throw new EtcdException(
+                $"{subject} arrived damaged on '{node.Name}': expected SHA-256 {snapshot.Sha256}, found {found}. "
+                + $"If this repeats, restore another backup: {others}",
+                isTransient: true);
+        }
     }
 
     public static NodeCommand Command(string file, string folder, RestoredMember member, long bump) => new(
@@ -41,16 +60,19 @@ internal static class SnapshotRestore
         long size, Func<int, Task<byte[]>> readPart, INode node, string file, CancellationToken cancellationToken)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var (filling, sending) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        var filling = new ArrayBufferWriter<byte>();
+        var sending = new ArrayBufferWriter<byte>();
         var writing = Task.CompletedTask;
         try
         {
             for (var (at, part) = (0L, 0); at < size; at += WriteLength)
             {
                 filling.ResetWrittenCount();
-                for (; (long)part * EtcdBackups.PartLength < Math.Min(at + WriteLength, size); part++)
+                var end = Math.Min(at + WriteLength, size);
+                for (; (long)part * EtcdBackups.PartLength < end; part++)
                     filling.Write<byte>(await readPart(part));
                 hash.AppendData(filling.WrittenSpan);
+
                 await writing;
                 (filling, sending) = (sending, filling);
                 writing = node.WriteAsync(file, at, sending.WrittenMemory, cancellationToken);

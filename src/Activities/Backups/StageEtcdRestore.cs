@@ -10,7 +10,9 @@ public sealed class StageEtcdRestore : ClusterActivity, IUnplanned
     public Input<string> Backup { get; set; } = default!;
 
     [Required]
-    [Input(DisplayName = "Revision", Description = "The revision at which the etcd clusters continue, the same on all masters.")]
+    [Input(
+        DisplayName = "Revision",
+        Description = "The revision at which the etcd clusters continue, the same on all masters.")]
     public Input<string> Revision { get; set; } = default!;
 
     [Input(DisplayName = "Node", Description = "Retired: limits the step to one master.", IsBrowsable = false)]
@@ -21,32 +23,44 @@ public sealed class StageEtcdRestore : ClusterActivity, IUnplanned
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
         var backup = await backups.FindAsync(scope.Cluster, scope.Context.Get(Backup) ?? "", scope.CancellationToken);
         var revision = long.Parse(scope.Context.Get(Revision) ?? "", CultureInfo.InvariantCulture);
+
         return await scope.OnEachAsync(scope.NamedOrAll(Node, scope.Plan.Masters), async node =>
         {
-            foreach (var data in EtcdCluster.All.Select(etcd => new RestoredData(node, etcd, scope.Run, scope.CancellationToken)))
+            foreach (var etcd in EtcdCluster.All)
             {
+                var data = new RestoredData(node, etcd, scope.Run, scope.CancellationToken);
                 if (await data.IsStagedAsync())
                     continue;
-                await SnapshotRestore.CarryAsync(backup, data.Etcd, part => Task.FromResult(backups.Read(backup, data.Etcd, part)), node,
-                    data.Etcd.SnapshotFile, scope.CancellationToken);
+
+                Task<byte[]> ReadPart(int part) => Task.FromResult(backups.Read(backup, etcd, part));
+                await SnapshotRestore.CarryAsync(backup, etcd, ReadPart, node, etcd.SnapshotFile, scope.CancellationToken);
+
                 await node.MustRunAsync(scope.CancellationToken, "rm", "-rf", data.Fresh);
-                await node.MustRunAsync(await CommandAsync(scope, backup, node, data, revision), scope.CancellationToken);
+                var restore = await CommandAsync(scope, backup, node, data, revision);
+                await node.MustRunAsync(restore, scope.CancellationToken);
+
                 await data.MarkStagedAsync();
-                await node.DeleteAsync([data.Etcd.SnapshotFile], scope.CancellationToken);
+                await node.DeleteAsync([etcd.SnapshotFile], scope.CancellationToken);
             }
 
             return null;
         });
     }
 
-    private static async Task<NodeCommand> CommandAsync(ClusterScope scope, EtcdBackup backup, INode node, RestoredData data, long revision)
+    private static async Task<NodeCommand> CommandAsync(
+        ClusterScope scope, EtcdBackup backup, INode node, RestoredData data, long revision)
     {
-        var (etcd, masters) = (data.Etcd, await scope.MasterAddressesAsync());
+        var etcd = data.Etcd;
+        var masters = await scope.MasterAddressesAsync();
+        var address = await scope.AddressAsync(node.Name);
+        var peers = masters.Select(master => $"{master.Key}={etcd.PeerUrl(master.Value)}");
         var member = new RestoredMember(
             node.Name,
-            etcd.PeerUrl(await scope.AddressAsync(node.Name)),
-            string.Join(',', masters.Select(master => $"{master.Key}={etcd.PeerUrl(master.Value)}")),
-            $"{scope.Cluster}-{etcd.Id}-{scope.Run}");
-        return SnapshotRestore.Command(etcd.SnapshotFile, data.Fresh, member, Math.Max(1, revision - backup.Of(etcd).Revision));
+            etcd.PeerUrl(address),
+            InitialCluster: string.Join(',', peers),
+            Token: $"{scope.Cluster}-{etcd.Id}-{scope.Run}");
+
+        var bump = Math.Max(1, revision - backup.Of(etcd).Revision);
+        return SnapshotRestore.Command(etcd.SnapshotFile, data.Fresh, member, bump);
     }
 }

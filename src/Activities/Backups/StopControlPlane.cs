@@ -4,7 +4,8 @@ namespace Masterplan.Activities.Etcd.Backups;
 
 [Browsable(false)]
 [Activity("Masterplan", "Nodes",
-    "Stops the control plane and both etcd members of a master, until it is configured again. Retired: 'Restore etcd' does this itself.",
+    "Stops the control plane and both etcd members of a master, until it is configured again. "
+    + "Retired: 'Restore etcd' does this itself.",
     DisplayName = "Stop control plane")]
 public sealed class StopControlPlane : NodeActivity
 {
@@ -12,9 +13,11 @@ public sealed class StopControlPlane : NodeActivity
     {
         if (RestoreEtcd.HoldCancel(scope) is { } holding)
             return holding;
+
         await using var node = await scope.OpenAsync(name);
         if (await RestoreEtcd.StopAsync(scope, node) is { } stopping)
             return stopping;
+
         await RestoreEtcd.TakeOutOfServiceAsync(scope, name);
         return Progress.Done;
     }
