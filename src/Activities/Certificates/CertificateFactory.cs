@@ -25,26 +25,33 @@ public sealed class CertificateFactory(TimeProvider clock)
     public IssuedCertificate CreateAuthority(string commonName)
     {
         var keys = CreateKeys();
-        var generator = Begin(Name(commonName, ""), Name(commonName, ""), keys.Public, keys.Public, AuthorityLifetime);
+        var name = Name(commonName, "");
+        var generator = Begin(name, name, keys.Public, keys.Public, AuthorityLifetime);
+
+        var usage = new KeyUsage(KeyUsage.DigitalSignature | KeyUsage.KeyCertSign | KeyUsage.CrlSign);
         generator.AddExtension(X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: true));
-        generator.AddExtension(X509Extensions.KeyUsage, critical: true,
-            new KeyUsage(KeyUsage.DigitalSignature | KeyUsage.KeyCertSign | KeyUsage.CrlSign));
+        generator.AddExtension(X509Extensions.KeyUsage, critical: true, usage);
+
         using var signingKey = Pem.ReadKey(keys.Private);
         return Finish(generator, keys.Private, signingKey);
     }
 
-    public IssuedCertificate CreateLeaf(CertificateProfile profile, IssuedCertificate authority, TimeSpan? lifetime = null)
+    public IssuedCertificate CreateLeaf(
+        CertificateProfile profile, IssuedCertificate authority, TimeSpan? lifetime = null)
     {
-        var (issuer, signingKey) =
-            _authorities.GetOrAdd(authority, pem => (Pem.ReadCertificate(pem.Certificate), Pem.ReadKey(pem.PrivateKey)));
+        var (issuer, signingKey) = _authorities.GetOrAdd(authority, Import);
         var keys = CreateKeys();
-        var generator = Begin(issuer.SubjectDN, Name(profile.CommonName, profile.Organization), keys.Public,
-            issuer.SubjectPublicKeyInfo, lifetime ?? LeafLifetime);
+        var subject = Name(profile.CommonName, profile.Organization);
+        var generator = Begin(
+            issuer.SubjectDN, subject, keys.Public, issuer.SubjectPublicKeyInfo, lifetime ?? LeafLifetime);
+
+        var purposes = new ExtendedKeyUsage([.. Usages(profile.Purposes)]);
         generator.AddExtension(X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: false));
         generator.AddExtension(X509Extensions.KeyUsage, critical: true, new KeyUsage(KeyUsage.DigitalSignature));
-        generator.AddExtension(X509Extensions.ExtendedKeyUsage, critical: false, new ExtendedKeyUsage([.. Usages(profile.Purposes)]));
+        generator.AddExtension(X509Extensions.ExtendedKeyUsage, critical: false, purposes);
         if (profile.DnsNames.Count + profile.Addresses.Count > 0)
             generator.AddExtension(X509Extensions.SubjectAlternativeName, critical: false, AlternativeNames(profile));
+
         return Finish(generator, keys.Private, signingKey);
     }
 
@@ -56,8 +63,11 @@ public sealed class CertificateFactory(TimeProvider clock)
         return new(Pem.Write("PUBLIC KEY", keys.Public.GetDerEncoded()), keys.Private);
     }
 
-    private X509V3CertificateGenerator Begin(X509Name issuer, X509Name subject, SubjectPublicKeyInfo key,
-        SubjectPublicKeyInfo issuerKey, TimeSpan lifetime)
+    private static (X509Certificate, ECDsa) Import(IssuedCertificate authority) =>
+        (Pem.ReadCertificate(authority.Certificate), Pem.ReadKey(authority.PrivateKey));
+
+    private X509V3CertificateGenerator Begin(
+        X509Name issuer, X509Name subject, SubjectPublicKeyInfo key, SubjectPublicKeyInfo issuerKey, TimeSpan lifetime)
     {
         var now = clock.GetUtcNow().UtcDateTime;
         var generator = new X509V3CertificateGenerator();
@@ -67,10 +77,11 @@ public sealed class CertificateFactory(TimeProvider clock)
         generator.SetNotBefore(now - Backdating);
         generator.SetNotAfter(now - Backdating + lifetime);
         generator.SetSubjectPublicKeyInfo(key);
-        generator.AddExtension(X509Extensions.SubjectKeyIdentifier, critical: false,
-            X509ExtensionUtilities.CreateSubjectKeyIdentifier(key));
-        generator.AddExtension(X509Extensions.AuthorityKeyIdentifier, critical: false,
-            X509ExtensionUtilities.CreateAuthorityKeyIdentifier(issuerKey));
+
+        var keyId = X509ExtensionUtilities.CreateSubjectKeyIdentifier(key);
+        var issuerKeyId = X509ExtensionUtilities.CreateAuthorityKeyIdentifier(issuerKey);
+        generator.AddExtension(X509Extensions.SubjectKeyIdentifier, critical: false, keyId);
+        generator.AddExtension(X509Extensions.AuthorityKeyIdentifier, critical: false, issuerKeyId);
         return generator;
     }
 
@@ -85,12 +96,18 @@ public sealed class CertificateFactory(TimeProvider clock)
     private static (SubjectPublicKeyInfo Public, string Private) CreateKeys()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        return (SubjectPublicKeyInfo.GetInstance(key.ExportSubjectPublicKeyInfo()), Pem.Write("PRIVATE KEY", key.ExportPkcs8PrivateKey()));
+        var publicKey = SubjectPublicKeyInfo.GetInstance(key.ExportSubjectPublicKeyInfo());
+        var privateKey = Pem.Write("PRIVATE KEY", key.ExportPkcs8PrivateKey());
+        return (publicKey, privateKey);
     }
 
-    private static X509Name Name(string commonName, string organization) => organization.Length == 0
-        ? new X509Name([X509Name.CN], [commonName])
-        : new X509Name([X509Name.O, X509Name.CN], [organization, commonName]);
+    private static X509Name Name(string commonName, string organization)
+    {
+        if (organization.Length == 0)
+            return new X509Name([X509Name.CN], [commonName]);
+
+        return new X509Name([X509Name.O, X509Name.CN], [organization, commonName]);
+    }
 
     private static IEnumerable<KeyPurposeID> Usages(KeyPurposes purposes)
     {
@@ -103,9 +120,14 @@ public sealed class CertificateFactory(TimeProvider clock)
     private static GeneralNames AlternativeNames(CertificateProfile profile) => new(
     [
         .. profile.DnsNames.Select(name => new GeneralName(GeneralName.DnsName, name)),
-        .. profile.Addresses.Select(
-            address => new GeneralName(GeneralName.IPAddress, new DerOctetString(IPAddress.Parse(address).GetAddressBytes()))),
+        .. profile.Addresses.Select(AddressName),
     ]);
+
+    private static GeneralName AddressName(string address)
+    {
+        var bytes = IPAddress.Parse(address).GetAddressBytes();
+        return new GeneralName(GeneralName.IPAddress, new DerOctetString(bytes));
+    }
 
     /// <summary>The system's library also signs faster.</summary>
     private sealed class Signer(ECDsa key) : MemoryStream, ISignatureFactory, IStreamCalculator<IBlockResult>
@@ -119,7 +141,10 @@ public sealed class CertificateFactory(TimeProvider clock)
         public IBlockResult GetResult()
         {
             lock (key)
-                return new SimpleBlockResult(key.SignData(ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence));
+            {
+                var signature = key.SignData(ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
+                return new SimpleBlockResult(signature);
+            }
         }
     }
 }
@@ -140,7 +165,11 @@ internal static class Pem
 {
     public static string Write(string label, byte[] content) => PemEncoding.WriteString(label, content) + "\n";
 
-    public static X509Certificate ReadCertificate(string pem) => new(Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]));
+    public static X509Certificate ReadCertificate(string pem)
+    {
+        var base64 = pem[PemEncoding.Find(pem).Base64Data];
+        return new(Convert.FromBase64String(base64));
+    }
 
     public static ECDsa ReadKey(string pem)
     {

@@ -1,3 +1,5 @@
+using System.Net;
+using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.X509;
 
@@ -17,12 +19,24 @@ public sealed record CertificateFacts
 
     public string Issuer => Value(_certificate.IssuerDN, X509Name.CN);
 
-    public KeyPurposes Purposes =>
-        (_certificate.GetExtendedKeyUsage() ?? []).Aggregate(KeyPurposes.None, (purposes, usage) => purposes | Purpose(usage));
+    public KeyPurposes Purposes
+    {
+        get
+        {
+            var usages = _certificate.GetExtendedKeyUsage() ?? [];
+            return usages.Aggregate(KeyPurposes.None, (purposes, usage) => purposes | Purpose(usage));
+        }
+    }
 
-    public IReadOnlyList<string> AlternativeNames =>
-        [.. (_certificate.GetSubjectAlternativeNames() ?? []).Select(name => name[1]?.ToString() ?? "").Select(Normal)
-            .Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> AlternativeNames
+    {
+        get
+        {
+            var entries = _certificate.GetSubjectAlternativeNames() ?? [];
+            var names = entries.Select(entry => entry[1]?.ToString() ?? "");
+            return [.. names.Select(Normal).Order(StringComparer.Ordinal)];
+        }
+    }
 
     public static CertificateFacts Read(string pem) => new(Pem.ReadCertificate(pem));
 
@@ -37,17 +51,25 @@ public sealed record CertificateFacts
             && IsSignedBy(authority);
     }
 
-    private bool IsSignedBy(string authority) => _certificate.IsSignatureValid(Pem.ReadCertificate(authority).GetPublicKey());
+    private bool IsSignedBy(string authority) =>
+        _certificate.IsSignatureValid(Pem.ReadCertificate(authority).GetPublicKey());
 
-    private static string Value(X509Name name, Org.BouncyCastle.Asn1.DerObjectIdentifier oid) =>
+    private static string Value(X509Name name, DerObjectIdentifier oid) =>
         name.GetValueList(oid) is { Count: > 0 } values ? values[0] : "";
 
-    private static KeyPurposes Purpose(Org.BouncyCastle.Asn1.DerObjectIdentifier usage) =>
-        usage.Equals(KeyPurposeID.id_kp_serverAuth) ? KeyPurposes.Server
-        : usage.Equals(KeyPurposeID.id_kp_clientAuth) ? KeyPurposes.Client
-        : KeyPurposes.None;
+    private static KeyPurposes Purpose(DerObjectIdentifier usage)
+    {
+        if (usage.Equals(KeyPurposeID.id_kp_serverAuth))
+            return KeyPurposes.Server;
 
-    private static string Normal(string name) => System.Net.IPAddress.TryParse(name, out var address) ? address.ToString() : name;
+        if (usage.Equals(KeyPurposeID.id_kp_clientAuth))
+            return KeyPurposes.Client;
+
+        return KeyPurposes.None;
+    }
+
+    private static string Normal(string name) =>
+        IPAddress.TryParse(name, out var address) ? address.ToString() : name;
 }
 
 [Flags]

@@ -7,16 +7,27 @@ public static class CertificateHolders
 
 public sealed class CertificateInventory(ClusterSecrets secrets, CertificateFactory factory)
 {
-    public IReadOnlyList<HeldCertificate> List(ClusterPlan plan) =>
-    [
-        .. from holder in plan.AllNodes.Select(node => node.Name).Append(CertificateHolders.People)
-           from held in secrets.Certificates(plan.Name, holder)
-           let facts = CertificateFacts.Read(held.Value.Certificate)
-           orderby facts.NotAfter
-           select new HeldCertificate(holder, held.Key, facts.CommonName, facts.Issuer, facts.NotAfter, factory.Left(facts)),
-    ];
+    public IReadOnlyList<HeldCertificate> List(ClusterPlan plan)
+    {
+        var holders = plan.AllNodes.Select(node => node.Name).Append(CertificateHolders.People);
+        var certificates =
+            from holder in holders
+            from held in secrets.Certificates(plan.Name, holder)
+            let facts = CertificateFacts.Read(held.Value.Certificate)
+            orderby facts.NotAfter
+            select new HeldCertificate(
+                holder, held.Key, facts.CommonName, facts.Issuer, facts.NotAfter, factory.Left(facts));
+
+        return [.. certificates];
+    }
 
     public TimeSpan? Shortest(ClusterPlan plan) => List(plan) is [var first, ..] ? first.Left : null;
 }
 
-public sealed record HeldCertificate(string Holder, string Id, string CommonName, string Authority, DateTimeOffset NotAfter, TimeSpan Left);
+public sealed record HeldCertificate(
+    string Holder,
+    string Id,
+    string CommonName,
+    string Authority,
+    DateTimeOffset NotAfter,
+    TimeSpan Left);

@@ -28,52 +28,83 @@ public static class CertificateProfiles
     /// <summary>Masterplan's server knows a cluster's autoscaler by this common name.</summary>
     public static string AutoscalerOf(string cluster) => $"{ClusterAutoscaler}:{cluster}";
 
-    public static IReadOnlyList<CertificateProfile> ForCluster(ClusterPlan plan) =>
-    [
-        CertificateProfile.ForClient(SuperAdmin, CertificateAuthorityName.Kubernetes, "kubernetes-super-admin", "system:masters"),
-        .. AddOnCatalog.All.OfType<ICertificateHolder>().Select(addOn => addOn.CertificateFor(plan)).OfType<CertificateProfile>(),
-    ];
+    public static IReadOnlyList<CertificateProfile> ForCluster(ClusterPlan plan)
+    {
+        var superAdmin = CertificateProfile.ForClient(
+            SuperAdmin, CertificateAuthorityName.Kubernetes, "kubernetes-super-admin", "system:masters");
+        var ofAddOns = AddOnCatalog.All
+            .OfType<ICertificateHolder>()
+            .Select(addOn => addOn.CertificateFor(plan))
+            .OfType<CertificateProfile>();
+
+        return [superAdmin, .. ofAddOns];
+    }
 
     /// <summary>A node with a public address may have another in a private network.</summary>
     public static IReadOnlyList<CertificateProfile> ForNode(
         ClusterPlan plan, PlannedNode node, string address, string elasticIp, string? privateAddress = null)
     {
-        IReadOnlyList<CertificateProfile> profiles = node.Role == NodeRole.Master
-            ? [.. EveryNode(plan, node, address), .. ControlPlane(plan, node, address, elasticIp), .. Etcd(node, address)]
-            : EveryNode(plan, node, address);
-        return privateAddress is null || privateAddress == address
-            ? profiles
-            : [.. profiles.Select(
-                profile => profile.Addresses.Count == 0 ? profile : profile with { Addresses = [.. profile.Addresses, privateAddress] })];
+        IReadOnlyList<CertificateProfile> profiles = EveryNode(plan, node, address);
+        if (node.Role == NodeRole.Master)
+            profiles = [.. profiles, .. ControlPlane(plan, node, address, elasticIp), .. Etcd(node, address)];
+
+        if (privateAddress is null || privateAddress == address)
+            return profiles;
+
+        return [.. profiles.Select(profile => WithPrivateAddress(profile, privateAddress))];
     }
 
-    private static CertificateProfile[] EveryNode(ClusterPlan plan, PlannedNode node, string address) =>
-    [
-        CertificateProfile.ForClient(KubeletClient, CertificateAuthorityName.Kubernetes, $"system:node:{node.Name}", "system:nodes"),
-        new(KubeletServer, CertificateAuthorityName.Kubernetes, $"system:node:{node.Name}", "system:nodes", KeyPurposes.Server,
-            [node.Name], [address]),
-        CertificateProfile.ForClient(KubeProxy, CertificateAuthorityName.Kubernetes, "system:kube-proxy"),
-        .. plan.Spec.Network.IsFlannel() ? [CertificateProfile.ForClient(Flanneld, CertificateAuthorityName.InfraEtcd, EtcdUsers.Flanneld)]
-            : Array.Empty<CertificateProfile>(),
-    ];
+    private static CertificateProfile WithPrivateAddress(CertificateProfile profile, string privateAddress)
+    {
+        if (profile.Addresses.Count == 0)
+            return profile;
+
+        return profile with { Addresses = [.. profile.Addresses, privateAddress] };
+    }
+
+    private static CertificateProfile[] EveryNode(ClusterPlan plan, PlannedNode node, string address)
+    {
+        var authority = CertificateAuthorityName.Kubernetes;
+        var user = $"system:node:{node.Name}";
+        List<CertificateProfile> profiles =
+        [
+            CertificateProfile.ForClient(KubeletClient, authority, user, "system:nodes"),
+            new(KubeletServer, authority, user, "system:nodes", KeyPurposes.Server, [node.Name], [address]),
+            CertificateProfile.ForClient(KubeProxy, authority, "system:kube-proxy"),
+        ];
+        if (plan.Spec.Network.IsFlannel())
+            profiles.Add(CertificateProfile.ForClient(Flanneld, CertificateAuthorityName.InfraEtcd, EtcdUsers.Flanneld));
+
+        return [.. profiles];
+    }
 
     private static CertificateProfile[] ControlPlane(ClusterPlan plan, PlannedNode node, string address, string elasticIp)
     {
         var kubernetes = plan.Spec.Kubernetes;
         string[] names =
         [
-            node.Name, "kubernetes", "kubernetes.default", "kubernetes.default.svc", $"kubernetes.default.svc.{kubernetes.ClusterDomain}",
-            "localhost", .. kubernetes.EndpointName.Length > 0 ? [kubernetes.EndpointName] : Array.Empty<string>(),
+            node.Name,
+            "kubernetes",
+            "kubernetes.default",
+            "kubernetes.default.svc",
+            $"kubernetes.default.svc.{kubernetes.ClusterDomain}",
+            "localhost",
         ];
+        if (kubernetes.EndpointName.Length > 0)
+            names = [.. names, kubernetes.EndpointName];
+
+        var serviceAddress = ServiceNetwork.ApiServerAddress(kubernetes.ServiceCidr);
+        var authority = CertificateAuthorityName.Kubernetes;
         return
         [
-            new(ApiServer, CertificateAuthorityName.Kubernetes, "kube-apiserver", "", KeyPurposes.Server, names,
-                [ServiceNetwork.ApiServerAddress(kubernetes.ServiceCidr), address, elasticIp, "127.0.0.1"]),
-            CertificateProfile.ForClient(ApiServerKubeletClient, CertificateAuthorityName.Kubernetes, "kube-apiserver-kubelet-client"),
-            CertificateProfile.ForClient(ApiServerEtcdClient, CertificateAuthorityName.KubernetesEtcd, "kube-apiserver-etcd-client"),
+            new(ApiServer, authority, "kube-apiserver", "", KeyPurposes.Server, names,
+                [serviceAddress, address, elasticIp, "127.0.0.1"]),
+            CertificateProfile.ForClient(ApiServerKubeletClient, authority, "kube-apiserver-kubelet-client"),
+            CertificateProfile.ForClient(
+                ApiServerEtcdClient, CertificateAuthorityName.KubernetesEtcd, "kube-apiserver-etcd-client"),
             CertificateProfile.ForClient(FrontProxyClient, CertificateAuthorityName.FrontProxy, "front-proxy-client"),
-            CertificateProfile.ForClient(ControllerManager, CertificateAuthorityName.Kubernetes, "system:kube-controller-manager"),
-            CertificateProfile.ForClient(Scheduler, CertificateAuthorityName.Kubernetes, "system:kube-scheduler"),
+            CertificateProfile.ForClient(ControllerManager, authority, "system:kube-controller-manager"),
+            CertificateProfile.ForClient(Scheduler, authority, "system:kube-scheduler"),
         ];
     }
 
@@ -81,14 +112,17 @@ public static class CertificateProfiles
     {
         string[] names = [node.Name, "localhost"];
         string[] addresses = [address, "127.0.0.1", "::1"];
+        var kubernetesEtcd = CertificateAuthorityName.KubernetesEtcd;
+        var infraEtcd = CertificateAuthorityName.InfraEtcd;
         return
         [
-            new(EtcdServer, CertificateAuthorityName.KubernetesEtcd, node.Name, "", KeyPurposes.Both, names, addresses),
-            new(EtcdPeer, CertificateAuthorityName.KubernetesEtcd, node.Name, "", KeyPurposes.Both, names, addresses),
-            CertificateProfile.ForClient(EtcdHealthcheck, CertificateAuthorityName.KubernetesEtcd, "kube-etcd-healthcheck-client"),
-            new(InfraEtcdServer, CertificateAuthorityName.InfraEtcd, node.Name, "", KeyPurposes.Both, names, addresses),
-            new(InfraEtcdPeer, CertificateAuthorityName.InfraEtcd, node.Name, "", KeyPurposes.Both, names, addresses),
-            CertificateProfile.ForClient(InfraEtcdClient, CertificateAuthorityName.InfraEtcd, EtcdUsers.Root),
+            new(EtcdServer, kubernetesEtcd, node.Name, "", KeyPurposes.Both, names, addresses),
+            new(EtcdPeer, kubernetesEtcd, node.Name, "", KeyPurposes.Both, names, addresses),
+            CertificateProfile.ForClient(EtcdHealthcheck, kubernetesEtcd, "kube-etcd-healthcheck-client"),
+
+            new(InfraEtcdServer, infraEtcd, node.Name, "", KeyPurposes.Both, names, addresses),
+            new(InfraEtcdPeer, infraEtcd, node.Name, "", KeyPurposes.Both, names, addresses),
+            CertificateProfile.ForClient(InfraEtcdClient, infraEtcd, EtcdUsers.Root),
         ];
     }
 }
@@ -114,8 +148,8 @@ public sealed record CertificateProfile(
     IReadOnlyList<string> DnsNames,
     IReadOnlyList<string> Addresses)
 {
-    public static CertificateProfile ForClient(string id, CertificateAuthorityName authority, string commonName,
-        string organization = "") =>
+    public static CertificateProfile ForClient(
+        string id, CertificateAuthorityName authority, string commonName, string organization = "") =>
         new(id, authority, commonName, organization, KeyPurposes.Client, [], []);
 }
 

@@ -1,7 +1,8 @@
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Certificates",
-    "Lists the nodes that can get new certificates now. Skips and reports nodes that are away, or that another run is changing.",
+    "Lists the nodes that can get new certificates now. "
+    + "Skips and reports nodes that are away, or that another run is changing.",
     DisplayName = "Choose nodes to renew")]
 public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
 {
@@ -14,22 +15,37 @@ public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var busy = await BusyAsync(scope);
-        var free = (await NodeSurvey.BuiltAsync(scope)).Where(node => !busy.Contains(node.Name)).ToList();
+        var built = await NodeSurvey.BuiltAsync(scope);
+        var free = built.Where(node => !busy.Contains(node.Name)).ToList();
         var survey = await NodeSurvey.TakeAsync(scope, free);
         if (survey.LookAgain(scope) is { } waiting)
             return waiting;
 
-        var chosen = free.Where(node => !survey.Away.ContainsKey(node.Name)).ToLookup(node => node.Role, node => node.Name);
+        var chosen = free
+            .Where(node => !survey.Away.ContainsKey(node.Name))
+            .ToLookup(node => node.Role, node => node.Name);
         var hasAllMasters = chosen[NodeRole.Master].Count() == scope.Plan.Masters.Count;
         if (!hasAllMasters && !chosen.Contains(NodeRole.Worker))
-            return Progress.NotYet($"No node can be renewed now. `masterplan status {scope.Cluster}` shows its nodes and runs");
+        {
+            return Progress.NotYet(
+                $"No node can be renewed now. `masterplan status {scope.Cluster}` shows its nodes and runs");
+        }
 
         survey.ReportAway(scope);
         foreach (var node in busy)
-            scope.Context.AddExecutionLogEntry("Warning", $"Node '{node.Key}' was skipped, because run '{node.First()}' is changing it.");
+        {
+            var run = node.First();
+            var warning = $"Node '{node.Key}' was skipped, because run '{run}' is changing it.";
+            scope.Context.AddExecutionLogEntry("Warning", warning);
+        }
+
         if (!hasAllMasters)
-            scope.Context.AddExecutionLogEntry("Warning", "No master was renewed, because a restart is safe only with all of them. "
-                + "Bring the skipped master back or replace it, then renew again.");
+        {
+            var warning = "No master was renewed, because a restart is safe only with all of them. "
+                + "Bring the skipped master back or replace it, then renew again.";
+            scope.Context.AddExecutionLogEntry("Warning", warning);
+        }
+
         scope.Context.Set(Masters, hasAllMasters ? chosen[NodeRole.Master].ToList() : []);
         scope.Context.Set(Workers, chosen[NodeRole.Worker].ToList());
         return Progress.Done;

@@ -1,21 +1,33 @@
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Certificates", "Finds the clusters whose certificates are due for renewal: in the masters' maintenance "
-    + "window, or at any time in the last week. Skips clusters with a conflicting run.", DisplayName = "Find due certificates")]
+[Activity("Masterplan", "Certificates",
+    "Finds the clusters whose certificates are due for renewal: in the masters' maintenance window, or at any time in the last week. "
+    + "Skips clusters with a conflicting run.",
+    DisplayName = "Find due certificates")]
 public sealed class FindEndingCertificates : FindClusters
 {
     /// <summary>With less time left, certificates are renewed outside the window too.</summary>
     private static readonly TimeSpan Urgent = TimeSpan.FromDays(7);
 
-    [Input(DisplayName = "Renew before", Description = "A certificate that is valid for less than this is renewed.",
+    [Input(
+        DisplayName = "Renew before",
+        Description = "A certificate that is valid for less than this is renewed.",
         DefaultValue = "30.00:00:00")]
     public Input<TimeSpan> RenewBefore { get; set; } = new(IssueCertificate.UsualRenewBefore);
 
     private protected override string Workflow => WorkflowIds.Renewal;
 
-    protected override Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
-        CancellationToken cancellationToken) => Task.FromResult(
-        context.GetRequiredService<CertificateInventory>().Shortest(plan) is { } left
-        && left <= context.Get(RenewBefore)
-        && (left <= Urgent || MaintenanceWindow.Open(plan.Spec.Maintenance, NodeRole.Master, now) is not null));
+    protected override Task<bool> IsDueAsync(
+        ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var shortest = context.GetRequiredService<CertificateInventory>().Shortest(plan);
+        if (shortest is not { } left || left > context.Get(RenewBefore))
+            return Task.FromResult(false);
+
+        if (left <= Urgent)
+            return Task.FromResult(true);
+
+        var window = MaintenanceWindow.Open(plan.Spec.Maintenance, NodeRole.Master, now);
+        return Task.FromResult(window is not null);
+    }
 }

@@ -10,7 +10,9 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
     [Input(DisplayName = "Node", Description = "The node; empty issues the administrators' certificates.")]
     public Input<string> Node { get; set; } = new("");
 
-    [Input(DisplayName = "Renew before", Description = "A certificate that is valid for less than this is renewed.",
+    [Input(
+        DisplayName = "Renew before",
+        Description = "A certificate that is valid for less than this is renewed.",
         DefaultValue = "30.00:00:00")]
     public Input<TimeSpan> RenewBefore { get; set; } = new(UsualRenewBefore);
 
@@ -20,32 +22,52 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
-        scope.Preview!.Closed.ContainsKey(scope.Context.Get(Node) ?? "") ? Task.CompletedTask : AttemptAsync(scope);
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var node = scope.Context.Get(Node) ?? "";
+        if (scope.Preview!.Closed.ContainsKey(node))
+            return Task.CompletedTask;
+
+        return AttemptAsync(scope);
+    }
 
     private static async Task IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
     {
         var holder = node.Length == 0 ? CertificateHolders.People : node;
-        var profiles = node.Length == 0
-            ? CertificateProfiles.ForCluster(scope.Plan)
-            : await ProfilesAsync(scope, await scope.LaunchedAsync(node));
+        var profiles = await ProfilesAsync(scope, node);
         var factory = scope.Service<CertificateFactory>();
         var held = scope.Secrets.Certificates(scope.Cluster, holder);
-        var wanted = profiles.ToDictionary(profile => profile.Id,
-            profile => Keep(profile) ?? factory.CreateLeaf(profile, Authority(scope, profile)), StringComparer.Ordinal);
-        if (wanted.Count != held.Count || wanted.Any(pair => !held.TryGetValue(pair.Key, out var before) || before != pair.Value))
+        var wanted = profiles.ToDictionary(profile => profile.Id, KeepOrIssue, StringComparer.Ordinal);
+
+        var hasChanged = wanted.Count != held.Count
+            || wanted.Any(pair => !held.TryGetValue(pair.Key, out var before) || before != pair.Value);
+        if (hasChanged)
             scope.Secrets.SaveCertificates(scope.Cluster, holder, wanted);
 
-        IssuedCertificate? Keep(CertificateProfile profile) =>
-            held.TryGetValue(profile.Id, out var certificate) && CertificateFacts.Read(certificate.Certificate) is var facts
-                && factory.Left(facts) > renewBefore && facts.Says(profile, Authority(scope, profile).Certificate)
-                ? certificate
-                : null;
+        IssuedCertificate KeepOrIssue(CertificateProfile profile)
+        {
+            if (held.TryGetValue(profile.Id, out var certificate))
+            {
+                var facts = CertificateFacts.Read(certificate.Certificate);
+                if (factory.Left(facts) > renewBefore && facts.Says(profile, Authority(scope, profile).Certificate))
+                    return certificate;
+            }
+
+            return factory.CreateLeaf(profile, Authority(scope, profile));
+        }
     }
 
-    private static async Task<IReadOnlyList<CertificateProfile>> ProfilesAsync(ClusterScope scope, LedgerEntry node) =>
-        CertificateProfiles.ForNode(scope.Plan, scope.Plan.Node(node.Name), node.SshAddress!, await scope.ElasticIpAsync(),
-            node.PrivateAddress);
+    private static async Task<IReadOnlyList<CertificateProfile>> ProfilesAsync(ClusterScope scope, string name)
+    {
+        if (name.Length == 0)
+            return CertificateProfiles.ForCluster(scope.Plan);
+
+        var launched = await scope.LaunchedAsync(name);
+        var planned = scope.Plan.Node(launched.Name);
+        var address = launched.SshAddress!;
+        var elasticIp = await scope.ElasticIpAsync();
+        return CertificateProfiles.ForNode(scope.Plan, planned, address, elasticIp, launched.PrivateAddress);
+    }
 
     private static IssuedCertificate Authority(ClusterScope scope, CertificateProfile profile) =>
         scope.Secrets.Authority(scope.Cluster, profile.Authority);

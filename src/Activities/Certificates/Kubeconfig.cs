@@ -4,7 +4,8 @@ public static class Kubeconfig
 {
     private const string Scopes = "--oidc-extra-scope=email, --oidc-extra-scope=groups";
 
-    public static string Render(string cluster, string server, string authority, string user, IssuedCertificate certificate) =>
+    public static string Render(
+        string cluster, string server, string authority, string user, IssuedCertificate certificate) =>
         Render(cluster, server, authority, user, $"""
             client-certificate-data: {Base64(certificate.Certificate)}
             client-key-data: {Base64(certificate.PrivateKey)}
@@ -20,11 +21,20 @@ public static class Kubeconfig
               interactiveMode: IfAvailable
         """);
 
-    private static string Provider(OidcSpec oidc) =>
-        YamlText.SingleQuoted($"--oidc-issuer-url={oidc.Issuer}") + ", " + YamlText.SingleQuoted($"--oidc-client-id={oidc.ClientId}");
+    private static string Provider(OidcSpec oidc)
+    {
+        var issuer = YamlText.SingleQuoted($"--oidc-issuer-url={oidc.Issuer}");
+        var client = YamlText.SingleQuoted($"--oidc-client-id={oidc.ClientId}");
+        return $"{issuer}, {client}";
+    }
 
-    private static string Trust(OidcSpec oidc) =>
-        oidc.CertificateAuthority.Length == 0 ? "" : $", --certificate-authority-data={Base64(oidc.CertificateAuthority)}";
+    private static string Trust(OidcSpec oidc)
+    {
+        if (oidc.CertificateAuthority.Length == 0)
+            return "";
+
+        return $", --certificate-authority-data={Base64(oidc.CertificateAuthority)}";
+    }
 
     private static string Render(string cluster, string server, string authority, string user, string credentials) =>
         $"""

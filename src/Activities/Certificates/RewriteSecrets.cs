@@ -1,6 +1,7 @@
 namespace Masterplan.Activities.Kubernetes;
 
-[Activity("Masterplan", "Kubernetes", "Writes every Secret again unchanged, so that the API server encrypts it with the current key.",
+[Activity("Masterplan", "Kubernetes",
+    "Writes every Secret again unchanged, so that the API server encrypts it with the current key.",
     DisplayName = "Rewrite Secrets")]
 public sealed class RewriteSecrets : ClusterActivity, IPreviewed
 {
@@ -12,22 +13,31 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
         var next = "";
         do
         {
-            var page = await api.GetAsync($"/api/v1/secrets?limit={PageSize}&continue={Uri.EscapeDataString(next)}",
-                scope.CancellationToken);
-            var paths = (page?["items"] as JsonArray ?? []).Select(secret => secret!["metadata"]!)
-                .Select(metadata => $"/api/v1/namespaces/{metadata["namespace"]}/secrets/{metadata["name"]}").ToList();
-            await scope.ChangeAsync(
-                [.. paths.Select(path => new Change(ChangeKind.Api, $"Encrypting {path}"))],
-                () => Parallel.ForEachAsync(paths,
-                    new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = scope.CancellationToken },
-                    (path, token) => RewriteAsync(api, path, token)));
+            var pagePath = $"/api/v1/secrets?limit={PageSize}&continue={Uri.EscapeDataString(next)}";
+            var page = await api.GetAsync(pagePath, scope.CancellationToken);
+            var secrets = page?["items"] as JsonArray ?? [];
+            var paths = secrets
+                .Select(secret => secret!["metadata"]!)
+                .Select(metadata => $"/api/v1/namespaces/{metadata["namespace"]}/secrets/{metadata["name"]}")
+                .ToList();
+
+            var changes = paths.Select(path => new Change(ChangeKind.Api, $"Encrypting {path}"));
+            await scope.ChangeAsync([.. changes], () => RewriteAllAsync(api, paths, scope.CancellationToken));
+
             next = page?["metadata"]?["continue"]?.GetValue<string>() ?? "";
         }
         while (next.Length > 0);
+
         return Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    private static Task RewriteAllAsync(KubernetesApi api, List<string> paths, CancellationToken cancellationToken)
+    {
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken };
+        return Parallel.ForEachAsync(paths, options, (path, token) => RewriteAsync(api, path, token));
+    }
 
     /// <summary>The API server stores an unchanged object again only if an older key encrypted it.</summary>
     private static async ValueTask RewriteAsync(KubernetesApi api, string path, CancellationToken cancellationToken)
