@@ -3,7 +3,8 @@ using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Nodes", "Brings a node's files, units and static pods in line with the plan, and restarts only what changed.",
+[Activity("Masterplan", "Nodes",
+    "Brings a node's files, units and static pods in line with the plan, and restarts only what changed.",
     DisplayName = "Configure node")]
 public sealed class ConfigureNode : NodeActivity, IPreviewed
 {
@@ -13,13 +14,18 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
         var (desired, changes) = await CompareAsync(scope, node);
         var memory = await scope.NodeAsync(name);
         var change = new MasterChange(scope, name);
-        if (memory.ConfiguredAt is not null && (Disrupts(scope.Plan.Node(name), changes) || await change.HasTurnAsync()))
+        var isInService = memory.ConfiguredAt is not null;
+        if (isInService && (Disrupts(scope.Plan.Node(name), changes) || await change.HasTurnAsync()))
             return await ChangeInTurnAsync(scope, node, desired, changes);
+
         await ApplyAsync(scope, node, desired, changes);
-        var early = changes.StaticPods.Where(pod => memory.EtcdJoins is null || pod.Name == StaticPods.Etcd).ToList();
+        var early = changes.StaticPods
+            .Where(pod => memory.EtcdJoins is null || pod.Name == StaticPods.Etcd)
+            .ToList();
         await WriteAsync(scope, node, memory, early);
         if (memory.EtcdJoins is not null && await JoinEtcd.PromoteAsync(scope, node) is { } joining)
             return joining;
+
         await WriteAsync(scope, node, memory, [.. changes.StaticPods.Except(early)]);
         await RememberAsync(scope, name);
         return Progress.Done;
@@ -32,6 +38,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
         await using var node = await scope.OpenAsync(name);
         var (desired, changes) = await CompareAsync(scope, node);
         var memory = await scope.NodeAsync(name);
+
         await ApplyAsync(scope, node, desired, changes);
         if (memory.ConfiguredAt is not null && Disrupts(scope.Plan.Node(name), changes))
             await new MasterChange(scope, name).ReplaceAsync(node, desired.StaticPods);
@@ -43,12 +50,15 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
             await RememberAsync(scope, name);
     }
 
-    private static async Task<(NodeConfiguration Desired, NodeChanges Changes)> CompareAsync(ClusterScope scope, INode node)
+    private static async Task<(NodeConfiguration Desired, NodeChanges Changes)> CompareAsync(
+        ClusterScope scope, INode node)
     {
         var desired = await scope.ConfigurationAsync(node.Name);
-        var found = (await node.InspectAsync([.. desired.Paths, SettingsInventory.Path], scope.CancellationToken)).ToDictionary();
+        var facts = await node.InspectAsync([.. desired.Paths, SettingsInventory.Path], scope.CancellationToken);
+        var found = facts.ToDictionary();
         CheckSharedKeys(node.Name, desired, found);
-        if (desired.AllFiles.Any(file => found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256))
+
+        if (desired.AllFiles.Any(file => HasOtherContent(file, found)))
         {
             await OutdatedRecords.AdoptKeysAsync(scope, node);
             await OutdatedRecords.AdoptVersionAsync(scope, node);
@@ -57,35 +67,49 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
 
         foreach (var mark in await NodeBinaries.UpdateAsync(scope, node, desired))
             found[mark.Path] = mark.Fact;
+
         return (desired, NodeChanges.Compare(desired, found));
     }
 
     /// <summary>On a node in service, a new manifest restarts its pod.</summary>
-    private static Task WriteAsync(ClusterScope scope, INode node, NodeRow memory, IReadOnlyList<StaticPod> pods) =>
-        memory.ConfiguredAt is null
-            ? scope.UploadAsync(node, [.. pods.Select(pod => pod.Manifest)])
-            : StaticPodChange.StartAsync(scope, node, pods);
+    private static Task WriteAsync(ClusterScope scope, INode node, NodeRow memory, IReadOnlyList<StaticPod> pods)
+    {
+        if (memory.ConfiguredAt is null)
+            return scope.UploadAsync(node, [.. pods.Select(pod => pod.Manifest)]);
+
+        return StaticPodChange.StartAsync(scope, node, pods);
+    }
 
     /// <summary>Shared keys never change. If a node has others, the secret store has the wrong ones.</summary>
     private static void CheckSharedKeys(string node, NodeConfiguration desired, Dictionary<string, FileFact> found)
     {
-        var other = desired.Files.FirstOrDefault(
-            file => (file.Path.EndsWith("ca.crt", StringComparison.Ordinal) || file.Path.EndsWith("/sa.key", StringComparison.Ordinal))
-            && found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256);
-        if (other is not null)
-            throw new SecretException($"Node '{node}' has another '{other.Path}' than the secret store, and "
-                + "nothing was replaced. Restore Masterplan's database from the backup that belongs to this cluster, then retry the step.");
+        var other = desired.Files.FirstOrDefault(file => IsSharedKey(file) && HasOtherContent(file, found));
+        if (other is null)
+            return;
+
+        throw new SecretException(
+            $"Node '{node}' has another '{other.Path}' than the secret store, and nothing was replaced. "
+            + "Restore Masterplan's database from the backup that belongs to this cluster, then retry the step.");
     }
+
+    private static bool IsSharedKey(NodeFile file) =>
+        file.Path.EndsWith("ca.crt", StringComparison.Ordinal)
+        || file.Path.EndsWith("/sa.key", StringComparison.Ordinal);
+
+    private static bool HasOtherContent(NodeFile file, Dictionary<string, FileFact> found) =>
+        found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256;
 
     private static bool Disrupts(PlannedNode node, NodeChanges changes) =>
         node.Role == NodeRole.Master && (changes.StaticPods.Count > 0 || RestartsEtcd(changes));
 
     /// <summary>etcd changes first, then the API server, then the other static pods together, and only while every etcd member is
     /// healthy.</summary>
-    private static async Task<Progress> ChangeInTurnAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
+    private static async Task<Progress> ChangeInTurnAsync(
+        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
         // Certificates do not wait for the lock: once they have expired, no etcd member is healthy until all masters have new ones.
-        var certificates = changes.Certificates.ExceptBy(SettingsInventory.FilesOf(desired), file => file.Path).ToList();
+        var usersFiles = SettingsInventory.FilesOf(desired);
+        var certificates = changes.Certificates.ExceptBy(usersFiles, file => file.Path).ToList();
         await scope.UploadAsync(node, certificates);
         changes = changes with { Files = [.. changes.Files.Except(certificates)] };
 
@@ -108,10 +132,17 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
             return needed;
         }
 
+        return await AdvanceAsync(scope, change, node, desired, changes);
+    }
+
+    private static async Task<Progress> AdvanceAsync(
+        ClusterScope scope, MasterChange change, INode node, NodeConfiguration desired, NodeChanges changes)
+    {
         // Files must exist before pods restart, and infra-etcd must run again before a pod stops.
         await ApplyAsync(scope, node, desired, changes);
         if (RestartsEtcd(changes))
             return Progress.NotYet($"infra-etcd on '{node.Name}' is restarting");
+
         foreach (var pods in desired.StaticPods.GroupBy(pod => pod.ChangesAlone ? pod.Name : ""))
         {
             if (await change.AdvanceAsync(node, [.. pods]) is { } waiting)
@@ -124,18 +155,33 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
     }
 
     /// <summary>New masters join through this node. Asking members that do not run yet would keep it busy.</summary>
-    private static async Task<Progress?> WaitForOthersAsync(ClusterScope scope, MasterChange change, INode node) =>
-        (await JoinEtcd.InServiceAsync(scope, node.Name)).Count < scope.Plan.Masters.Count - 1
-            ? Progress.NotYet($"Node '{node.Name}' waits to be changed until all other masters are configured")
-            : await change.WaitForEtcdAsync(node);
+    private static async Task<Progress?> WaitForOthersAsync(ClusterScope scope, MasterChange change, INode node)
+    {
+        var others = await JoinEtcd.InServiceAsync(scope, node.Name);
+        if (others.Count < scope.Plan.Masters.Count - 1)
+            return Progress.NotYet($"Node '{node.Name}' waits to be changed until all other masters are configured");
+
+        return await change.WaitForEtcdAsync(node);
+    }
 
     /// <summary>Starting a stopped member again takes nothing away, and may be what makes etcd healthy.</summary>
-    private static async Task<bool> TakesAwayAsync(ClusterScope scope, INode node, NodeChanges changes) =>
-        RestartsEtcd(changes)
-            ? (await node.RunAsync(new(["systemctl", "is-active", NodeUnits.InfraEtcd]), scope.CancellationToken)).Output.Trim() == "active"
-            : changes.StaticPods is [var pod, ..] && (await node.InspectAsync([pod.Manifest.Path], scope.CancellationToken)).Count > 0;
+    private static async Task<bool> TakesAwayAsync(ClusterScope scope, INode node, NodeChanges changes)
+    {
+        if (RestartsEtcd(changes))
+        {
+            var state = await node.RunAsync(new(["systemctl", "is-active", NodeUnits.InfraEtcd]), scope.CancellationToken);
+            return state.Output.Trim() == "active";
+        }
 
-    private static bool RestartsEtcd(NodeChanges changes) => changes.Units.Any(unit => unit.Name == NodeUnits.InfraEtcd);
+        if (changes.StaticPods is not [var pod, ..])
+            return false;
+
+        var found = await node.InspectAsync([pod.Manifest.Path], scope.CancellationToken);
+        return found.Count > 0;
+    }
+
+    private static bool RestartsEtcd(NodeChanges changes) =>
+        changes.Units.Any(unit => unit.Name == NodeUnits.InfraEtcd);
 
     private static async Task ApplyAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
@@ -145,25 +191,32 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
     }
 
     /// <summary>Changes files and units, but no static pod.</summary>
-    internal static async Task WriteAndRestartAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
+    internal static async Task WriteAndRestartAsync(
+        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
         if (changes.HasInventory)
             await SettingsInventory.BeginAsync(scope, node, desired);
+
         var units = changes.Units.Select(unit => unit.File).ToList();
         if (units.Count > 0)
             await node.UploadAsync([.. changes.Units.Select(unit => unit.RestartDue)], scope.CancellationToken);
         await scope.UploadAsync(node, [.. changes.Files, .. units]);
         if (units.Count > 0)
             await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
+
         var names = desired.Units.Select(unit => unit.Name).ToList();
         var disabled = await node.DisabledAsync(names, scope.CancellationToken);
         if (disabled.Count > 0)
             await node.MustRunAsync(scope.CancellationToken, ["systemctl", "enable", "--no-reload", .. disabled]);
+
         var stopped = units.Count < names.Count ? await node.StoppedAsync(names, scope.CancellationToken) : [];
-        await scope.RestartAsync(node, [.. changes.Units.Select(unit => unit.Name).Union(stopped).OrderBy(names.IndexOf)]);
+        var toRestart = changes.Units.Select(unit => unit.Name).Union(stopped).OrderBy(names.IndexOf);
+        await scope.RestartAsync(node, [.. toRestart]);
         if (units.Count > 0)
             await node.DeleteAsync([.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
-        await scope.RemoveAsync(node, await node.StrayPathsAsync(desired, scope.CancellationToken));
+
+        var stray = await node.StrayPathsAsync(desired, scope.CancellationToken);
+        await scope.RemoveAsync(node, stray);
     }
 
     private static async Task RememberAsync(ClusterScope scope, string name)
@@ -171,9 +224,18 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
         var memory = await scope.NodeAsync(name);
         if (memory is { ConfiguredAt: not null, Version: not null })
             return;
-        var (version, now) = ((await scope.VersionAsync(memory)).ToString(), scope.Clock.GetUtcNow());
-        var masters = memory.ConfiguredAt is null ? JsonSerializer.Serialize(await scope.MasterAddressesAsync()) : memory.FirstMasters;
-        await scope.RememberAsync(
-            name, row => (row.ConfiguredAt, row.Version, row.FirstMasters) = (row.ConfiguredAt ?? now, version, masters));
+
+        var version = (await scope.VersionAsync(memory)).ToString();
+        var now = scope.Clock.GetUtcNow();
+        var masters = memory.FirstMasters;
+        if (memory.ConfiguredAt is null)
+            masters = JsonSerializer.Serialize(await scope.MasterAddressesAsync());
+
+        await scope.RememberAsync(name, row =>
+        {
+            row.ConfiguredAt ??= now;
+            row.Version = version;
+            row.FirstMasters = masters;
+        });
     }
 }

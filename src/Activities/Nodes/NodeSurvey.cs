@@ -13,7 +13,11 @@ internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IRea
     public static async Task<IReadOnlyList<PlannedNode>> BuiltAsync(ClusterScope scope)
     {
         var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
-        var built = rows.Where(row => row.ConfiguredAt is not null).Select(row => row.Name).ToHashSet(StringComparer.Ordinal);
+        var built = rows
+            .Where(row => row.ConfiguredAt is not null)
+            .Select(row => row.Name)
+            .ToHashSet(StringComparer.Ordinal);
+
         return [.. scope.Plan.AllNodes.Where(node => built.Contains(node.Name))];
     }
 
@@ -21,13 +25,15 @@ internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IRea
     {
         var away = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         var needReboot = new ConcurrentBag<string>();
+
         var options = new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = scope.CancellationToken };
         await Parallel.ForEachAsync(nodes, options, async (planned, cancellationToken) =>
         {
             try
             {
                 await using var node = await scope.OpenAsync(planned.Name);
-                if ((await node.InspectAsync([RebootNode.Flag], cancellationToken)).Count > 0)
+                var flags = await node.InspectAsync([RebootNode.Flag], cancellationToken);
+                if (flags.Count > 0)
                     needReboot.Add(planned.Name);
             }
             catch (NodeException exception) when (exception.IsTransient)
@@ -35,15 +41,18 @@ internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IRea
                 away[planned.Name] = exception.Message;
             }
         });
+
         return new(away, needReboot);
     }
 
     /// <summary>Null if no node is away, or if the step has looked often enough.</summary>
     public Progress? LookAgain(ClusterScope scope)
     {
-        var looks = int.Parse(scope.Context.GetProperty<string>(LooksProperty) ?? "1", CultureInfo.InvariantCulture);
+        var stored = scope.Context.GetProperty<string>(LooksProperty) ?? "1";
+        var looks = int.Parse(stored, CultureInfo.InvariantCulture);
         if (Away.Count == 0 || looks >= Looks || scope.Preview is not null)
             return null;
+
         scope.Context.SetProperty(LooksProperty, $"{looks + 1}");
         var names = string.Join(", ", Away.Keys.Order(StringComparer.Ordinal));
         return Progress.NotYet($"Nodes that are away: {names}", Pause);

@@ -18,10 +18,9 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
 
     public async Task<string> ReadAsync(ActivityExecutionContext context, string waiting, CancellationToken cancellationToken)
     {
-        if (context.Activity is not (ConfigureNode or PushManifest or InstallAddOns or JoinEtcd or WaitForNode or WaitForEtcdQuorum
-            or WaitForApiServer or WaitForControlPlane or WaitForNodesReady or DrainAndUpgradeNode or RebootNode or RelaxWebhooks
-            or UpgradePreflight))
+        if (!IsDiagnosed(context))
             return "";
+
         using var late = new CancellationTokenSource(Patience, context.GetRequiredService<TimeProvider>());
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         var found = new List<string>();
@@ -43,27 +42,38 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
         return string.Join(' ', found.Take(MostLogs));
     }
 
+    private static bool IsDiagnosed(ActivityExecutionContext context) => context.Activity
+        is ConfigureNode or PushManifest or InstallAddOns or JoinEtcd
+        or WaitForNode or WaitForEtcdQuorum or WaitForApiServer or WaitForControlPlane or WaitForNodesReady
+        or DrainAndUpgradeNode or RebootNode or RelaxWebhooks or UpgradePreflight;
+
     /// <summary>The nodes that the wait names. Without a name, the control plane is missing.</summary>
     private static IEnumerable<string> Suspects(ClusterPlan plan, string waiting)
     {
-        var named = Word.Matches(waiting).Select(word => word.Value).Intersect(plan.AllNodes.Select(node => node.Name)).ToList();
+        var words = Word.Matches(waiting).Select(word => word.Value);
+        var named = words.Intersect(plan.AllNodes.Select(node => node.Name)).ToList();
         return named.Count > 0 ? named : plan.Masters.Select(master => master.Name);
     }
 
     private static async Task<IReadOnlyList<string>> ReadNodeAsync(ClusterScope scope, string name)
     {
-        if ((await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken)).HostKey is null)
+        var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
+        if (memory.HostKey is null)
             return [];
+
         try
         {
             await using var node = await scope.OpenAsync(name);
             if (scope.Context.Activity is WaitForNode)
                 return await UnitsAsync(scope, node, [NodeArtifacts.UnpackUnit]);
+
             var desired = await scope.ConfigurationAsync(name);
             var units = await UnitsAsync(scope, node, [.. desired.Units.Select(unit => unit.Name)]);
-            List<string> found = [.. units, .. await PodsAsync(scope, node, desired.StaticPods)];
+            var pods = await PodsAsync(scope, node, desired.StaticPods);
+            List<string> found = [.. units, .. pods];
             if (found.Count == 0 && scope.Context.Activity is WaitForNodesReady)
                 found.Add(await JournalAsync(scope, node, NodeUnits.Kubelet, hasEnded: false));
+
             return [.. found.Where(text => text.Length > 0).Distinct()];
         }
         catch (NodeException)
@@ -72,9 +82,12 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
         }
     }
 
-    private static async Task<IReadOnlyList<string>> UnitsAsync(ClusterScope scope, INode node, IReadOnlyList<string> units)
+    private static async Task<IReadOnlyList<string>> UnitsAsync(
+        ClusterScope scope, INode node, IReadOnlyList<string> units)
     {
-        var states = (await node.RunAsync(new(["systemctl", "is-active", .. units]), scope.CancellationToken)).Output.Split('\n');
+        var result = await node.RunAsync(new(["systemctl", "is-active", .. units]), scope.CancellationToken);
+        var states = result.Output.Split('\n');
+
         var found = new List<string>();
         foreach (var (unit, state) in units.Zip(states))
         {
@@ -87,23 +100,28 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
 
     private static async Task<string> JournalAsync(ClusterScope scope, INode node, string unit, bool hasEnded)
     {
-        var journal = await node.RunAsync(new("journalctl", "-u", unit, "-n", Lines, "-o", "cat"), scope.CancellationToken);
+        var command = new NodeCommand("journalctl", "-u", unit, "-n", Lines, "-o", "cat");
+        var journal = await node.RunAsync(command, scope.CancellationToken);
         return ErrorLines.Describe(unit, node.Name, journal.Output, hasEnded);
     }
 
     /// <summary>If a pod has no container, the kubelet knows why. An API server can run for minutes without becoming ready.</summary>
-    private static async Task<IReadOnlyList<string>> PodsAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
+    private static async Task<IReadOnlyList<string>> PodsAsync(
+        ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
     {
-        var listing = await node.RunAsync(
-            new("crictl", "ps", "-a", "--label", "io.kubernetes.pod.namespace=kube-system", "-o", "json"), scope.CancellationToken);
+        var list = new NodeCommand(
+            "crictl", "ps", "-a", "--label", "io.kubernetes.pod.namespace=kube-system", "-o", "json");
+        var listing = await node.RunAsync(list, scope.CancellationToken);
         if (!listing.Succeeded)
             return [];
+
         var containers = JsonNode.Parse(listing.Output)?["containers"]?.AsArray() ?? [];
         var found = new List<string>();
         foreach (var pod in pods)
         {
             // crictl lists the newest container first.
-            if (containers.FirstOrDefault(one => $"{one?["metadata"]?["name"]}" == pod.Name) is not { } container)
+            var container = containers.FirstOrDefault(one => $"{one?["metadata"]?["name"]}" == pod.Name);
+            if (container is null)
             {
                 found.Add(await JournalAsync(scope, node, NodeUnits.Kubelet, hasEnded: false));
                 continue;
@@ -112,13 +130,21 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
             var hasEnded = $"{container["state"]}" != "CONTAINER_RUNNING";
             if (!hasEnded && !await IsUnreadyApiServerAsync(scope, node, pod))
                 continue;
-            var log = await node.RunAsync(new("crictl", "logs", "--tail", Lines, $"{container["id"]}"), scope.CancellationToken);
+
+            var readLog = new NodeCommand("crictl", "logs", "--tail", Lines, $"{container["id"]}");
+            var log = await node.RunAsync(readLog, scope.CancellationToken);
             found.Add(ErrorLines.Describe(pod.Name, node.Name, $"{log.Output}\n{log.Error}", hasEnded));
         }
 
         return found.FindAll(text => text.Length > 0);
     }
 
-    private static async Task<bool> IsUnreadyApiServerAsync(ClusterScope scope, INode node, StaticPod pod) =>
-        pod.Name == StaticPods.ApiServer && !await (await scope.ApiServerAsync(node.Name)).IsReadyAsync(scope.CancellationToken);
+    private static async Task<bool> IsUnreadyApiServerAsync(ClusterScope scope, INode node, StaticPod pod)
+    {
+        if (pod.Name != StaticPods.ApiServer)
+            return false;
+
+        var api = await scope.ApiServerAsync(node.Name);
+        return !await api.IsReadyAsync(scope.CancellationToken);
+    }
 }
