@@ -1,6 +1,7 @@
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Webhooks", "Sends the state of a run to a receiver by HTTP POST, and repeats it until the answer is 2xx.",
+[Activity("Masterplan", "Webhooks",
+    "Sends the state of a run to a receiver by HTTP POST, and repeats it until the answer is 2xx.",
     DisplayName = "Notify webhook")]
 public sealed class NotifyWebhook : DurableActivity
 {
@@ -9,20 +10,28 @@ public sealed class NotifyWebhook : DurableActivity
     public Input<string> Url { get; set; } = default!;
 
     [Required]
-    [Input(DisplayName = "Key",
-        Description = "The header Idempotency-Key. It is the same for each repetition, so that the receiver recognises it.", Order = -9)]
+    [Input(
+        DisplayName = "Key",
+        Description = "The header Idempotency-Key. "
+            + "It is the same for each repetition, so that the receiver recognises it.",
+        Order = -9)]
     public Input<string> Key { get; set; } = default!;
 
     [Required]
     [Input(DisplayName = "Body", Description = "The content, as JSON.", UIHint = InputUIHints.MultiLine, Order = -8)]
     public Input<string> Body { get; set; } = default!;
 
-    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    protected override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        if (!Uri.TryCreate(context.Get(Url), UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            throw new ConfigurationException("The webhook", "url", $"'{context.Get(Url)}' is not an http or https address.");
-        await context.GetRequiredService<IWebhookSender>()
-            .SendAsync(url, context.Get(Key) ?? "", context.Get(Body) ?? "", cancellationToken);
+        var address = context.Get(Url);
+        if (!Uri.TryCreate(address, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+            throw new ConfigurationException("The webhook", "url", $"'{address}' is not an http or https address.");
+
+        var sender = context.GetRequiredService<IWebhookSender>();
+        var key = context.Get(Key) ?? "";
+        var body = context.Get(Body) ?? "";
+        await sender.SendAsync(url, key, body, cancellationToken);
         return Progress.Done;
     }
 }
