@@ -12,7 +12,8 @@ internal sealed record AwaitedReboot(string? Node, DateTimeOffset Since)
     public static Task EndAsync(ClusterScope scope, string node) =>
         ChangeAsync(scope, known => known?.Node == node ? new(null, scope.Clock.GetUtcNow()) : null);
 
-    private static Task<AwaitedReboot?> ChangeAsync(ClusterScope scope, Func<AwaitedReboot?, AwaitedReboot?> change) =>
+    private static Task<AwaitedReboot?> ChangeAsync(
+        ClusterScope scope, Func<AwaitedReboot?, AwaitedReboot?> change) =>
         Databases(scope).ChangeDocumentAsync(DocumentOf(scope), change, scope.CancellationToken);
 
     private static IDbContextFactory<ClusterDatabase> Databases(ClusterScope scope) =>

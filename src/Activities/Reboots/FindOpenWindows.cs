@@ -1,18 +1,21 @@
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
-    "Finds the clusters with an open maintenance window and a node that waits for a reboot. Skips clusters with a conflicting run.",
+    "Finds the clusters with an open maintenance window and a node that waits for a reboot. "
+    + "Skips clusters with a conflicting run.",
     DisplayName = "Find open windows")]
 public sealed class FindOpenWindows : FindClusters
 {
     private protected override string Workflow => WorkflowIds.Maintenance;
 
     /// <summary>A run without need would keep people from starting theirs.</summary>
-    protected override async Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
-        CancellationToken cancellationToken)
+    protected override async Task<bool> IsDueAsync(
+        ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        if (Enum.GetValues<NodeRole>().All(role => MaintenanceWindow.Open(plan.Spec.Maintenance, role, now) is null))
+        var roles = Enum.GetValues<NodeRole>();
+        if (roles.All(role => MaintenanceWindow.Open(plan.Spec.Maintenance, role, now) is null))
             return false;
+
         var scope = new ClusterScope(context, plan, cancellationToken);
         foreach (var node in await NodeSurvey.BuiltAsync(scope))
         {
@@ -20,6 +23,7 @@ public sealed class FindOpenWindows : FindClusters
             var survey = await NodeSurvey.TakeAsync(scope, [node]);
             if (survey.NeedReboot.Count > 0)
                 await AwaitedReboot.NoteAsync(scope, node.Name);
+
             if (survey is { Away.Count: > 0 } or { NeedReboot.Count: > 0 })
                 return true;
         }

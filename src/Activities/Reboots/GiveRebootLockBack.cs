@@ -1,6 +1,7 @@
 namespace Masterplan.Activities.Etcd;
 
-[Activity("Masterplan", "etcd", "Releases locksmith's reboot semaphore for a node, and records how long the node took.",
+[Activity("Masterplan", "etcd",
+    "Releases locksmith's reboot semaphore for a node, and records how long the node took.",
     DisplayName = "Release reboot lock")]
 public sealed class GiveRebootLockBack : NodeActivity, IUnplanned
 {
@@ -9,13 +10,23 @@ public sealed class GiveRebootLockBack : NodeActivity, IUnplanned
         var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
         if (memory.MachineId is null || memory.RebootBegan is not { } began)
             return Progress.Done;
+
         var release = new Change(ChangeKind.Api, $"infra-etcd: reboot lock released for '{name}'");
-        await scope.ChangeAsync([release],
-            () => scope.Context.GetRequiredService<RebootLock>().ReleaseAsync(scope.Cluster, memory.MachineId, scope.CancellationToken));
+        await scope.ChangeAsync([release], () =>
+        {
+            var rebootLock = scope.Context.GetRequiredService<RebootLock>();
+            return rebootLock.ReleaseAsync(scope.Cluster, memory.MachineId, scope.CancellationToken);
+        });
+
         var took = scope.Clock.GetUtcNow() - began;
         var minutes = scope.Tempo.ToCloud(took).TotalMinutes;
-        await scope.Registry.RememberAsync(scope.Cluster, name,
-            row => (row.RebootRun, row.RebootBegan, row.RebootMinutes) = (null, null, minutes), scope.CancellationToken);
+        await scope.Registry.RememberAsync(scope.Cluster, name, row =>
+        {
+            row.RebootRun = null;
+            row.RebootBegan = null;
+            row.RebootMinutes = minutes;
+        }, scope.CancellationToken);
+
         await AwaitedReboot.EndAsync(scope, name);
         scope.Context.JournalData["Minutes"] = Math.Round(took.TotalMinutes, 1);
         return Progress.Done;

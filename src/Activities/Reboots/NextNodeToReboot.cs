@@ -3,7 +3,8 @@ using Masterplan.Activities.Kubernetes;
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
-    "Finds the next node that needs a reboot and whose window is open long enough. Skips and reports nodes that are away.",
+    "Finds the next node that needs a reboot and whose window is open long enough. "
+    + "Skips and reports nodes that are away.",
     DisplayName = "Next node to reboot")]
 public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
 {
@@ -21,29 +22,42 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var busy = (await scope.OtherRunsAsync()).SelectMany(run => run.BusyNodes).Select(node => node.Name).ToList();
-        var nodes = (await NodeSurvey.BuiltAsync(scope)).Where(node => !busy.Contains(node.Name)).ToList();
+        var runs = await scope.OtherRunsAsync();
+        var busy = runs.SelectMany(run => run.BusyNodes).Select(node => node.Name).ToList();
+        var built = await NodeSurvey.BuiltAsync(scope);
+        var nodes = built.Where(node => !busy.Contains(node.Name)).ToList();
         var survey = await SurveyAsync(scope, nodes);
         if (survey.LookAgain(scope) is { } waiting)
             return waiting;
 
-        var expected = scope.Tempo.ToReal(Expected(await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken)));
+        var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
+        var expected = scope.Tempo.ToReal(Expected(rows));
         var due = nodes.FindAll(node => survey.NeedReboot.Contains(node.Name));
-        var sparedMasters = survey.IsMasterAway(scope.Plan) ? due.RemoveAll(node => node.Role == NodeRole.Master) : 0;
+        var sparedMasters = 0;
+        if (survey.IsMasterAway(scope.Plan))
+            sparedMasters = due.RemoveAll(node => node.Role == NodeRole.Master);
+
         if (due.Find(node => HasRoom(scope, node.Role, expected)) is { } next)
             return Found(scope, next.Name, next.Role);
 
         survey.ReportAway(scope);
         if (sparedMasters > 0)
             scope.Context.AddExecutionLogEntry("Warning", "No master is rebooted while another one is away.");
-        var left = due.ConvertAll(node => node.Name);
-        if (left.Count > 0)
-            scope.Context.AddExecutionLogEntry("Warning", $"Left for the next window: {string.Join(", ", left)}: a "
-                + $"node takes about {Math.Ceiling(expected.TotalMinutes)} min, and no window is open that long. {Opening(scope)}");
+        if (due.Count > 0)
+            ReportLeft(scope, due, expected);
+
         return Found(scope, "", NodeRole.Worker);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    private static void ReportLeft(ClusterScope scope, IEnumerable<PlannedNode> left, TimeSpan expected)
+    {
+        var names = string.Join(", ", left.Select(node => node.Name));
+        var minutes = Math.Ceiling(expected.TotalMinutes);
+        var reason = $"a node takes about {minutes} min, and no window is open that long";
+        scope.Context.AddExecutionLogEntry("Warning", $"Left for the next window: {names}: {reason}. {Opening(scope)}");
+    }
 
     private Progress Found(ClusterScope scope, string node, NodeRole role)
     {
@@ -58,10 +72,14 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
         var now = scope.Clock.GetUtcNow();
         if (scope.Context.Get(IgnoreWindows))
             return true;
+
         if (MaintenanceWindow.Open(scope.Plan.Spec.Maintenance, role, now) is not { } window)
             return false;
-        var longest = Math.Max((window.Closes - window.Opens).Ticks / 2, Unmeasured.Ticks);
-        return window.HasRoom(now, TimeSpan.FromTicks(Math.Min(expected.Ticks, longest)));
+
+        var halfWindow = (window.Closes - window.Opens).Ticks / 2;
+        var longest = Math.Max(halfWindow, Unmeasured.Ticks);
+        var needed = TimeSpan.FromTicks(Math.Min(expected.Ticks, longest));
+        return window.HasRoom(now, needed);
     }
 
     /// <summary>In the cloud's time.</summary>
@@ -72,10 +90,15 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
     private static async Task<NodeSurvey> SurveyAsync(ClusterScope scope, IReadOnlyList<PlannedNode> nodes)
     {
         if (await scope.FindApiServerAsync() is not { } api)
-            return new(scope.Plan.Masters.ToDictionary(master => master.Name, _ => "No API server is ready, so no node is rebooted."), []);
+        {
+            const string Reason = "No API server is ready, so no node is rebooted.";
+            return new(scope.Plan.Masters.ToDictionary(master => master.Name, _ => Reason), []);
+        }
+
         var registered = await api.NodesAsync(scope.CancellationToken);
         var unready = registered.Unready(nodes.Select(node => node.Name))
             .ToDictionary(node => node.Name, node => $"It is not Ready ({node.Why}).", StringComparer.Ordinal);
+
         var survey = await NodeSurvey.TakeAsync(scope, nodes.Where(node => !unready.ContainsKey(node.Name)));
         return survey with { Away = unready.Concat(survey.Away).ToDictionary(StringComparer.Ordinal) };
     }
@@ -84,7 +107,8 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
     {
         var windows = scope.Plan.Spec.Maintenance;
         var now = scope.Clock.GetUtcNow();
-        return $"Masters' next opens at {MaintenanceWindow.Next(windows, NodeRole.Master, now).Opens:u}, workers' "
-            + $"at {MaintenanceWindow.Next(windows, NodeRole.Worker, now).Opens:u}.";
+        var masters = MaintenanceWindow.Next(windows, NodeRole.Master, now);
+        var workers = MaintenanceWindow.Next(windows, NodeRole.Worker, now);
+        return $"Masters' next opens at {masters.Opens:u}, workers' at {workers.Opens:u}.";
     }
 }

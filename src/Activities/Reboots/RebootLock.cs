@@ -2,40 +2,68 @@ using System.Text.Json.Serialization;
 
 namespace Masterplan.Activities.Etcd;
 
-public sealed class RebootLock(ClusterRegistry registry, ResourceLedger ledger, INodeConnector nodes, ClusterSecrets secrets)
+public sealed class RebootLock(
+    ClusterRegistry registry, ResourceLedger ledger, INodeConnector nodes, ClusterSecrets secrets)
 {
     /// <summary>Null if the machine holds the semaphore now; otherwise the machine ids of its holders.</summary>
-    public Task<IReadOnlyList<string>?> TakeAsync(string cluster, string machineId, CancellationToken cancellationToken) => ChangeAsync(
-        cluster,
-        semaphore => semaphore.IsHeldBy(machineId) ? (semaphore, null)
-            : semaphore.TakenBy(machineId) is { } taken ? (taken, null) : (semaphore, semaphore.Holders ?? []),
-        cancellationToken);
+    public Task<IReadOnlyList<string>?> TakeAsync(string cluster, string machineId, CancellationToken cancellationToken) =>
+        ChangeAsync(cluster, semaphore =>
+        {
+            if (semaphore.IsHeldBy(machineId))
+                return (semaphore, null);
 
-    public Task ReleaseAsync(string cluster, string machineId, CancellationToken cancellationToken) => ChangeAsync(
-        cluster, semaphore => (semaphore.IsHeldBy(machineId) ? semaphore.ReleasedBy(machineId) : semaphore, null), cancellationToken);
+            if (semaphore.TakenBy(machineId) is { } taken)
+                return (taken, null);
+
+            return (semaphore, semaphore.Holders ?? []);
+        }, cancellationToken);
+
+    public Task ReleaseAsync(string cluster, string machineId, CancellationToken cancellationToken) =>
+        ChangeAsync(cluster, semaphore =>
+        {
+            if (semaphore.IsHeldBy(machineId))
+                return (semaphore.ReleasedBy(machineId), null);
+
+            return (semaphore, null);
+        }, cancellationToken);
 
     /// <summary>Releases it for all other machines.</summary>
-    internal Task KeepOnlyAsync(string cluster, IReadOnlyList<string> machineIds, CancellationToken cancellationToken) => ChangeAsync(
-        cluster,
-        semaphore => ((semaphore.Holders ?? []).Except(machineIds).Aggregate(semaphore, (held, id) => held.ReleasedBy(id)), null),
-        cancellationToken);
+    internal Task KeepOnlyAsync(string cluster, IReadOnlyList<string> machineIds, CancellationToken cancellationToken) =>
+        ChangeAsync(cluster, semaphore =>
+        {
+            var others = (semaphore.Holders ?? []).Except(machineIds);
+            var released = others.Aggregate(semaphore, (held, id) => held.ReleasedBy(id));
+            return (released, null);
+        }, cancellationToken);
 
-    private async Task<IReadOnlyList<string>?> ChangeAsync(string cluster,
-        Func<RebootSemaphore, (RebootSemaphore Next, IReadOnlyList<string>? Refusal)> change, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<string>?> ChangeAsync(
+        string cluster,
+        Func<RebootSemaphore, (RebootSemaphore Next, IReadOnlyList<string>? Refusal)> change,
+        CancellationToken cancellationToken)
     {
-        var (plan, held) = (await registry.PlanAsync(cluster, cancellationToken), await ledger.ListAsync(cluster, cancellationToken));
+        var plan = await registry.PlanAsync(cluster, cancellationToken);
+        var held = await ledger.ListAsync(cluster, cancellationToken);
         var masters = NodeTarget.MastersOf(plan, held, secrets);
         if (masters.Count == 0)
-            throw new NodeException($"Cluster '{cluster}' has no masters yet, so nothing holds its reboot semaphore.", isTransient: false);
+        {
+            throw new NodeException(
+                $"Cluster '{cluster}' has no masters yet, so nothing holds its reboot semaphore.",
+                isTransient: false);
+        }
+
         await using var node = await nodes.OpenAnyAsync(masters, cancellationToken);
         var etcdctl = new EtcdCtl(node, EtcdCluster.Infra, held.MasterAddresses(plan));
         while (true)
         {
             var (json, version) = await etcdctl.ReadAsync(RebootSemaphore.Key, cancellationToken);
             var (next, refusal) = change(Parse(json));
-            if (refusal is not null || next.ToJson() == json
-                || await etcdctl.PutIfAsync(RebootSemaphore.Key, version, next.ToJson(), cancellationToken))
+            if (refusal is not null)
                 return refusal;
+
+            var nextJson = next.ToJson();
+            if (nextJson == json || await etcdctl.PutIfAsync(RebootSemaphore.Key, version, nextJson, cancellationToken))
+                return null;
+
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
@@ -48,8 +76,10 @@ public sealed class RebootLock(ClusterRegistry registry, ResourceLedger ledger, 
         }
         catch (JsonException exception)
         {
-            throw new EtcdException($"infra-etcd holds '{json}' under '{RebootSemaphore.Key}', which is no "
-                + $"reboot semaphore: {exception.Message} Delete the key with etcdctl, then retry the step.", isTransient: false);
+            throw new EtcdException(
+                $"infra-etcd holds '{json}' under '{RebootSemaphore.Key}', which is no reboot semaphore: {exception.Message} "
+                + "Delete the key with etcdctl, then retry the step.",
+                isTransient: false);
         }
     }
 }
@@ -73,11 +103,20 @@ public sealed record RebootSemaphore
 
     public bool IsHeldBy(string machineId) => Holders?.Contains(machineId, StringComparer.Ordinal) == true;
 
-    public RebootSemaphore? TakenBy(string machineId) =>
-        Free <= 0 ? null : this with { Free = Free - 1, Holders = [.. (Holders ?? []).Append(machineId).Order(StringComparer.Ordinal)] };
+    public RebootSemaphore? TakenBy(string machineId)
+    {
+        if (Free <= 0)
+            return null;
 
-    public RebootSemaphore ReleasedBy(string machineId) =>
-        this with { Free = Free + 1, Holders = [.. (Holders ?? []).Where(holder => holder != machineId)] };
+        var holders = (Holders ?? []).Append(machineId).Order(StringComparer.Ordinal);
+        return this with { Free = Free - 1, Holders = [.. holders] };
+    }
+
+    public RebootSemaphore ReleasedBy(string machineId)
+    {
+        var holders = (Holders ?? []).Where(holder => holder != machineId);
+        return this with { Free = Free + 1, Holders = [.. holders] };
+    }
 
     public string ToJson() => JsonSerializer.Serialize(this);
 }

@@ -2,7 +2,9 @@ using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Nodes", "Reboots a node that needs it, and waits until all its units run again.", DisplayName = "Reboot node")]
+[Activity("Masterplan", "Nodes",
+    "Reboots a node that needs it, and waits until all its units run again.",
+    DisplayName = "Reboot node")]
 public sealed class RebootNode : NodeActivity, IPreviewed
 {
     /// <summary>update-engine creates it when a new version waits for a reboot. It is in memory, so a boot clears it.</summary>
@@ -13,29 +15,43 @@ public sealed class RebootNode : NodeActivity, IPreviewed
 
     /// <summary>The kubelet delays a shutdown while it ends its pods. Meanwhile, logind refuses another reboot.</summary>
     private static readonly NodeCommand IsShuttingDown = new(
-        "busctl", "get-property", "org.freedesktop.login1", "/org/freedesktop/login1", "org.freedesktop.login1.Manager",
+        "busctl",
+        "get-property",
+        "org.freedesktop.login1",
+        "/org/freedesktop/login1",
+        "org.freedesktop.login1.Manager",
         "PreparingForShutdown");
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         await using var node = await scope.OpenAsync(name);
         var boot = (await node.MustRunAsync(scope.CancellationToken, "cat", BootIdPath)).Trim();
-        if ((await node.InspectAsync([Flag], scope.CancellationToken)).Count > 0)
+        if (await NeedsRebootAsync(scope, node))
             return await RebootAsync(scope, node, boot);
+
         if (await StoppedAsync(scope, node) is { } stopped)
             return Progress.NotYet($"Node '{name}' has booted; {stopped} is not active yet");
-        return await HasReportedAsync(scope, name, boot) ? Progress.Done
-            : Progress.NotYet($"Node '{name}' has booted; its kubelet has not reported since");
+
+        if (!await HasReportedAsync(scope, name, boot))
+            return Progress.NotYet($"Node '{name}' has booted; its kubelet has not reported since");
+
+        return Progress.Done;
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         await using var node = await scope.OpenAsync(NodeOf(scope));
-        if ((await node.InspectAsync([Flag], scope.CancellationToken)).Count == 0)
+        if (!await NeedsRebootAsync(scope, node))
             return;
 
         await scope.ListAsync(Reboot(node.Name));
         scope.Preview!.Part<AssumedFiles>().Remove(node.Name, [Flag]);
+    }
+
+    private static async Task<bool> NeedsRebootAsync(ClusterScope scope, INode node)
+    {
+        var flags = await node.InspectAsync([Flag], scope.CancellationToken);
+        return flags.Count > 0;
     }
 
     private static Change Reboot(string node) => new(ChangeKind.Restart, $"{node}: reboot");
@@ -50,12 +66,19 @@ public sealed class RebootNode : NodeActivity, IPreviewed
         }
 
         if (before != boot)
-            throw new NodeException($"Node '{node.Name}' has rebooted (boot {boot} after {before}) and asks for "
-                + $"another reboot: {Flag} exists. Look at `journalctl -u update-engine` there, then retry the step.", isTransient: false);
-        if ((await node.RunAsync(IsShuttingDown, scope.CancellationToken)).Output.Trim() != "b true")
+        {
+            throw new NodeException(
+                $"Node '{node.Name}' has rebooted (boot {boot} after {before}) and asks for another reboot: {Flag} exists. "
+                + "Look at `journalctl -u update-engine` there, then retry the step.",
+                isTransient: false);
+        }
+
+        var shuttingDown = await node.RunAsync(IsShuttingDown, scope.CancellationToken);
+        if (shuttingDown.Output.Trim() != "b true")
         {
             if (await LastApiServer.ObstacleAsync(scope, node.Name) is { } needed)
                 return needed;
+
             await scope.ChangeAsync([Reboot(node.Name)],
                 () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
         }
@@ -65,11 +88,17 @@ public sealed class RebootNode : NodeActivity, IPreviewed
 
     private static async Task<string?> StoppedAsync(ClusterScope scope, INode node)
     {
-        var units = (await scope.ConfigurationAsync(node.Name)).Units.Select(unit => unit.Name).ToList();
-        return (await node.InactiveAsync(units, scope.CancellationToken)) is [var first, ..] ? first : null;
+        var configuration = await scope.ConfigurationAsync(node.Name);
+        var units = configuration.Units.Select(unit => unit.Name).ToList();
+        var inactive = await node.InactiveAsync(units, scope.CancellationToken);
+        return inactive is [var first, ..] ? first : null;
     }
 
     /// <summary>Until the node's lease expires, the API may report its state from before the reboot.</summary>
-    private static async Task<bool> HasReportedAsync(ClusterScope scope, string name, string boot) =>
-        (await (await scope.AnyApiServerAsync()).NodeAsync(name, scope.CancellationToken))?.Status?.NodeInfo?.BootID == boot;
+    private static async Task<bool> HasReportedAsync(ClusterScope scope, string name, string boot)
+    {
+        var api = await scope.AnyApiServerAsync();
+        var node = await api.NodeAsync(name, scope.CancellationToken);
+        return node?.Status?.NodeInfo?.BootID == boot;
+    }
 }

@@ -1,38 +1,61 @@
 namespace Masterplan.Activities.Etcd;
 
-[Activity("Masterplan", "etcd", "Takes locksmith's reboot semaphore in infra-etcd for a node; waits while another machine holds it.",
+[Activity("Masterplan", "etcd",
+    "Takes locksmith's reboot semaphore in infra-etcd for a node; waits while another machine holds it.",
     DisplayName = "Take reboot lock")]
 public sealed class TakeRebootLock : NodeActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         var machineId = await MachineIdAsync(scope, name);
-        if (await scope.NodeAsync(name) is { RebootBegan: not null, MachineId: { } replaced } && replaced != machineId)
+        var memory = await scope.NodeAsync(name);
+        if (memory is { RebootBegan: not null, MachineId: { } replaced } && replaced != machineId)
             await scope.Service<RebootLock>().ReleaseAsync(scope.Cluster, replaced, scope.CancellationToken);
 
         await scope.Registry.RememberAsync(scope.Cluster, name, row =>
-            (row.MachineId, row.RebootRun, row.RebootBegan) = (machineId, scope.Run, scope.Clock.GetUtcNow()), scope.CancellationToken);
+        {
+            row.MachineId = machineId;
+            row.RebootRun = scope.Run;
+            row.RebootBegan = scope.Clock.GetUtcNow();
+        }, scope.CancellationToken);
+
         var taking = new Change(ChangeKind.Api, $"infra-etcd: reboot lock taken for '{name}'");
-        var holders = await scope.ChangeAsync([taking], () => scope.Context.GetRequiredService<RebootLock>()
-            .TakeAsync(scope.Cluster, machineId, scope.CancellationToken), holders => holders is null);
-        return holders is null ? Progress.Done : Progress.NotYet(await RefusalAsync(scope, holders));
+        var holders = await scope.ChangeAsync(
+            [taking],
+            () => scope.Context.GetRequiredService<RebootLock>().TakeAsync(scope.Cluster, machineId, scope.CancellationToken),
+            holders => holders is null);
+        if (holders is null)
+            return Progress.Done;
+
+        return Progress.NotYet(await RefusalAsync(scope, holders));
     }
 
     /// <summary>Closes the connection again: the lock is taken on a master, which may be this node.</summary>
     private static async Task<string> MachineIdAsync(ClusterScope scope, string name)
     {
         await using var node = await scope.OpenAsync(name);
-        return (await node.MustRunAsync(scope.CancellationToken, "cat", "/etc/machine-id")).Trim();
+        var content = await node.MustRunAsync(scope.CancellationToken, "cat", "/etc/machine-id");
+        return content.Trim();
     }
 
     /// <summary>Only people may remove a holder that is gone: someone else may be rebooting that node.</summary>
     private static async Task<string> RefusalAsync(ClusterScope scope, IReadOnlyList<string> holders)
     {
-        var names = (await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken)).Where(row => row.MachineId is not null)
+        var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
+        var names = rows
+            .Where(row => row.MachineId is not null)
             .ToDictionary(row => row.MachineId!, row => row.Name, StringComparer.Ordinal);
-        var held = string.Join(", ", holders.Select(id => names.TryGetValue(id, out var node) ? $"'{node}' (machine {id})"
-            : $"machine {id}, which is no node that was rebooted from here"));
-        return $"The reboot lock of cluster '{scope.Cluster}' is held "
-            + $"by {held}. If nothing reboots there any more, free it with `masterplan maintenance {scope.Cluster} --unlock {holders[0]}`";
+
+        var held = string.Join(", ", holders.Select(id => Describe(id, names)));
+        return $"The reboot lock of cluster '{scope.Cluster}' is held by {held}. "
+            + $"If nothing reboots there any more, free it with `masterplan maintenance {scope.Cluster} --unlock {holders[0]}`";
+    }
+
+    private static string Describe(string machineId, Dictionary<string, string> names)
+    {
+        if (names.TryGetValue(machineId, out var node))
+            return $"'{node}' (machine {machineId})";
+
+        return $"machine {machineId}, which is no node that was rebooted from here";
     }
 }
