@@ -15,17 +15,22 @@ internal sealed class AcceptedSettings
     /// <summary>The digest for each node that is ahead of its pool.</summary>
     public Dictionary<string, string> Nodes { get; init; } = [];
 
-    public NodeSettings Of(PlannedNode node) => Nodes.TryGetValue(node.Name, out var digest) ? Versions[digest] : OfPool(node.PoolName);
+    public NodeSettings Of(PlannedNode node) =>
+        Nodes.TryGetValue(node.Name, out var digest) ? Versions[digest] : OfPool(node.PoolName);
 
-    public NodeSettings OfPool(string pool) => Pools.TryGetValue(pool, out var digest) ? Versions[digest] : NodeSettings.None;
+    public NodeSettings OfPool(string pool) =>
+        Pools.TryGetValue(pool, out var digest) ? Versions[digest] : NodeSettings.None;
 
     /// <summary>The nodes that lack the settings of the spec, in the order of the plan.</summary>
     public List<PlannedNode> Behind(ClusterPlan plan)
     {
-        var wanted = plan.Spec.Pools().ToDictionary(pool => pool.Name, pool => NodeSettings.Of(plan.Spec, pool.Pool).Digest());
+        var wanted = plan.Spec.Pools()
+            .ToDictionary(pool => pool.Name, pool => NodeSettings.Of(plan.Spec, pool.Pool).Digest());
         var none = NodeSettings.None.Digest();
-        return [.. plan.AllNodes.Where(node =>
-            wanted[node.PoolName] != (Nodes.GetValueOrDefault(node.Name) ?? Pools.GetValueOrDefault(node.PoolName, none)))];
+        return [.. plan.AllNodes.Where(node => wanted[node.PoolName] != DigestOf(node))];
+
+        string DigestOf(PlannedNode node) =>
+            Nodes.GetValueOrDefault(node.Name) ?? Pools.GetValueOrDefault(node.PoolName, none);
     }
 
     public void Accept(PlannedNode node, NodeSettings settings) => Nodes[node.Name] = Add(settings);
@@ -37,9 +42,11 @@ internal sealed class AcceptedSettings
         Versions.Clear();
         Pools.Clear();
         Nodes.Clear();
+
         foreach (var (_, name, pool) in spec.Pools())
         {
-            if (NodeSettings.Of(spec, pool) is var settings && !settings.IsSameAs(NodeSettings.None))
+            var settings = NodeSettings.Of(spec, pool);
+            if (!settings.IsSameAs(NodeSettings.None))
                 Pools[name] = Add(settings);
         }
 

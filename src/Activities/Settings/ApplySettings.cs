@@ -3,8 +3,10 @@ using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle.Settings;
 
-[Activity("Masterplan", "Nodes", "Gives the nodes the flags, kubelet fields, sysctls, modules and files of the spec, one node of each "
-    + "pool first. A node that does not become healthy gets its old settings back, and the step fails.", DisplayName = "Apply settings")]
+[Activity("Masterplan", "Nodes",
+    "Gives the nodes the flags, kubelet fields, sysctls, modules and files of the spec, one node of each pool first. "
+    + "A node that does not become healthy gets its old settings back, and the step fails.",
+    DisplayName = "Apply settings")]
 public sealed class ApplySettings : ClusterActivity, IPreviewed
 {
     private const string TrialsProperty = "Trials";
@@ -14,20 +16,24 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed
     {
         var accepted = scope.Secrets.AcceptedSettings(scope.Cluster);
         var behind = await BehindAsync(scope, accepted);
+
         // After a kill, the stored trials may include some whose result is stored already.
-        var trials = JsonSerializer.Deserialize<List<Trial>>(scope.Context.GetProperty<string>(TrialsProperty) ?? "[]")!
-            .FindAll(trial => behind.Exists(node => node.Name == trial.Node));
+        var trials = Stored(scope).FindAll(trial => behind.Exists(node => node.Name == trial.Node));
         if (trials.Count > 0)
             return await ContinueAsync(scope, accepted, trials);
+
         SafePoint.Reach(scope.Context);
         if (behind.Count > 0 && (await scope.FootprintAsync()).IsRecovery)
         {
-            scope.Warn($"Nodes keep the settings that last worked. `masterplan bootstrap {scope.Cluster}` tries those of the spec.");
+            scope.Warn(
+                "Nodes keep the settings that last worked. "
+                + $"`masterplan bootstrap {scope.Cluster}` tries those of the spec.");
             return Progress.Done;
         }
 
         if (behind.Count > 0)
             return await BeginAsync(scope, accepted, Next(scope.Plan, behind));
+
         Complete(scope, accepted);
         return Progress.Done;
     }
@@ -37,8 +43,10 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed
         var accepted = scope.Secrets.AcceptedSettings(scope.Cluster);
         if (scope.Preview!.Footprint.IsRecovery)
             return;
+
         foreach (var node in accepted.Behind(scope.Plan))
             await new SettingsTrial(scope, node, accepted.Of(node)).PreviewAsync();
+
         Complete(scope, accepted);
     }
 
@@ -47,15 +55,22 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed
     {
         var pool = behind.Where(node => node.PoolName == behind[0].PoolName).ToList();
         var isFirst = pool.Count == plan.AllNodes.Count(node => node.PoolName == pool[0].PoolName);
-        return [.. pool.Take(isFirst || pool[0].Role == NodeRole.Master ? 1 : WorkersAtOnce)];
+        if (isFirst || pool[0].Role == NodeRole.Master)
+            return [pool[0]];
+
+        return [.. pool.Take(WorkersAtOnce)];
     }
 
     /// <summary>A worker that another run is adding gets the settings of its pool.</summary>
     private static async Task<List<PlannedNode>> BehindAsync(ClusterScope scope, AcceptedSettings accepted)
     {
         var behind = accepted.Behind(scope.Plan);
-        var rows = behind.Count == 0 ? [] : await scope.NodesAsync();
-        return [.. behind.IntersectBy(rows.Where(row => row.ConfiguredAt is not null).Select(row => row.Name), node => node.Name)];
+        if (behind.Count == 0)
+            return [];
+
+        var rows = await scope.NodesAsync();
+        var configured = rows.Where(row => row.ConfiguredAt is not null).Select(row => row.Name);
+        return [.. behind.IntersectBy(configured, node => node.Name)];
     }
 
     private static void Complete(ClusterScope scope, AcceptedSettings accepted)
@@ -65,33 +80,48 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed
     }
 
     /// <summary>Changes no node. The trials are stored first, with the hold that makes a cancel wait for them.</summary>
-    private static async Task<Progress> BeginAsync(ClusterScope scope, AcceptedSettings accepted, IReadOnlyList<PlannedNode> nodes)
+    private static async Task<Progress> BeginAsync(
+        ClusterScope scope, AcceptedSettings accepted, IReadOnlyList<PlannedNode> nodes)
     {
         if (SafePoint.IsAwaited(scope.Context))
             return Progress.NotYet("The run is being cancelled");
+
         var first = nodes[0];
         if (first.Role == NodeRole.Master && await ObstacleAsync(scope, first.Name) is { } waiting)
             return waiting;
+
         List<ConfigurationFault> faults = [.. await new SettingsTrial(scope, first, accepted.Of(first)).CheckAsync()];
         foreach (var node in nodes)
             faults.AddRange(await new SettingsTrial(scope, node, accepted.Of(node)).TakenPathsAsync());
+
         if (faults.Count > 0)
             throw new ConfigurationException($"Node '{first.Name}' keeps its old settings. The spec", faults);
-        var found = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
-        Store(scope, nodes.Select(node =>
-            new Trial(node.Name, NodeHealth.Pressures(found.FirstOrDefault(known => known.Metadata.Name == node.Name)))));
-        var text = $"New settings are tried on {string.Join(", ", nodes.Select(node => $"'{node.Name}'"))}";
-        return SafePoint.Leave(scope.Context, $"{text}. Each must be healthy, or have its old ones back.", text) ?? Progress.NotYet(text);
+
+        var api = await scope.AnyApiServerAsync();
+        var registered = await api.NodesAsync(scope.CancellationToken);
+        var trials =
+            from node in nodes
+            let found = registered.FirstOrDefault(known => known.Metadata.Name == node.Name)
+            select new Trial(node.Name, NodeHealth.Pressures(found));
+        Store(scope, trials);
+
+        var names = string.Join(", ", nodes.Select(node => $"'{node.Name}'"));
+        var text = $"New settings are tried on {names}";
+        var reason = $"{text}. Each must be healthy, or have its old ones back.";
+        return SafePoint.Leave(scope.Context, reason, text) ?? Progress.NotYet(text);
     }
 
     private static async Task<Progress?> ObstacleAsync(ClusterScope scope, string master) =>
-        await new MasterChange(scope, master).WaitForEtcdAsync() ?? await LastApiServer.ObstacleAsync(scope, master);
+        await new MasterChange(scope, master).WaitForEtcdAsync()
+        ?? await LastApiServer.ObstacleAsync(scope, master);
 
-    private static async Task<Progress> ContinueAsync(ClusterScope scope, AcceptedSettings accepted, List<Trial> trials)
+    private static async Task<Progress> ContinueAsync(
+        ClusterScope scope, AcceptedSettings accepted, List<Trial> trials)
     {
         var first = scope.Plan.Node(trials[0].Node);
         var change = new MasterChange(scope, first.Name);
-        if (first.Role == NodeRole.Master && await change.TakeTurnAsync($"changing the settings of '{first.Name}'") is { } locked)
+        var isMaster = first.Role == NodeRole.Master;
+        if (isMaster && await change.TakeTurnAsync($"changing the settings of '{first.Name}'") is { } locked)
             return locked;
 
         trials = [.. await Task.WhenAll(trials.Select(trial => LookAsync(scope, accepted, trial)))];
@@ -103,26 +133,44 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed
         }
 
         await change.EndTurnAsync();
-        foreach (var node in trials.Where(trial => trial.Failure is null).Select(trial => scope.Plan.Node(trial.Node)))
+        var passed = trials.Where(trial => trial.Failure is null).Select(trial => scope.Plan.Node(trial.Node));
+        foreach (var node in passed)
             accepted.Accept(node, NodeSettings.Of(scope.Plan.Spec, node.Pool));
+
         scope.Secrets.SaveAcceptedSettings(scope.Cluster, accepted);
         Store(scope, []);
         SafePoint.Reach(scope.Context);
-        if (trials.FindAll(trial => trial.Failure is not null) is { Count: > 0 } failed)
+
+        var failed = trials.FindAll(trial => trial.Failure is not null);
+        if (failed.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", [.. failed.Select(FaultOf)]);
+
         return Progress.NotYet($"Node '{trials[^1].Node}' is healthy with its new settings", TimeSpan.Zero);
     }
 
     private static async Task<Trial> LookAsync(ClusterScope scope, AcceptedSettings accepted, Trial trial)
     {
         var node = scope.Plan.Node(trial.Node);
-        return trial.IsOver ? trial : await new SettingsTrial(scope, node, accepted.Of(node)).LookAsync(trial);
+        if (trial.IsOver)
+            return trial;
+
+        return await new SettingsTrial(scope, node, accepted.Of(node)).LookAsync(trial);
     }
 
     private static ConfigurationFault FaultOf(Trial trial)
     {
-        var outcome = trial.IsHealthy ? "has its old settings back" : $"has not recovered with its old ones either ({trial.Waiting})";
-        return new("", $"Node '{trial.Node}' did not become healthy with its new settings, and {outcome}. The cause: {trial.Failure}");
+        var outcome = trial.IsHealthy
+            ? "has its old settings back"
+            : $"has not recovered with its old ones either ({trial.Waiting})";
+        var message = $"Node '{trial.Node}' did not become healthy with its new settings, and {outcome}. "
+            + $"The cause: {trial.Failure}";
+        return new("", message);
+    }
+
+    private static List<Trial> Stored(ClusterScope scope)
+    {
+        var json = scope.Context.GetProperty<string>(TrialsProperty) ?? "[]";
+        return JsonSerializer.Deserialize<List<Trial>>(json)!;
     }
 
     private static void Store(ClusterScope scope, IEnumerable<Trial> trials) =>

@@ -3,8 +3,10 @@ using Masterplan.Activities.Records.Claims;
 namespace Masterplan.Activities.Lifecycle.Settings;
 
 /// <summary>A setting can pass its trial and fail later. Without this step, a bootstrap would wait for that node forever.</summary>
-[Activity("Masterplan", "Nodes", "Lets a component that keeps crashing with its own settings have those of the spec at once, without a "
-    + "trial. The next configuration of its node writes them.", DisplayName = "Replace failing settings")]
+[Activity("Masterplan", "Nodes",
+    "Lets a component that keeps crashing with its own settings have those of the spec at once, without a trial. "
+    + "The next configuration of its node writes them.",
+    DisplayName = "Replace failing settings")]
 public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -13,15 +15,18 @@ public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned
         var behind = accepted.Behind(scope.Plan).FindAll(node => !accepted.Of(node).IsSameAs(NodeSettings.None));
         if (behind.Count == 0 || (await scope.FootprintAsync()).IsRecovery)
             return Progress.Done;
+
         foreach (var node in behind)
         {
             var current = accepted.Of(node);
             var next = await WithoutFailingAsync(scope, node, current);
             if (next.IsSameAs(current))
                 continue;
+
             accepted.Accept(node, next);
             scope.Secrets.SaveAcceptedSettings(scope.Cluster, accepted);
-            scope.Warn($"Node '{node.Name}' fails with its old settings, so the failing part gets the new ones without a trial.");
+            scope.Warn(
+                $"Node '{node.Name}' fails with its old settings, so the failing part gets the new ones without a trial.");
         }
 
         return Progress.Done;
@@ -41,20 +46,28 @@ public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned
     };
 
     /// <summary>Only the first failing part counts, because the later ones depend on it.</summary>
-    private static async Task<NodeSettings> WithoutFailingAsync(ClusterScope scope, PlannedNode planned, NodeSettings current)
+    private static async Task<NodeSettings> WithoutFailingAsync(
+        ClusterScope scope, PlannedNode planned, NodeSettings current)
     {
-        if ((await scope.NodeAsync(planned.Name)).ConfiguredAt is null)
+        var memory = await scope.NodeAsync(planned.Name);
+        if (memory.ConfiguredAt is null)
             return current;
+
         try
         {
             await using var node = await scope.OpenAsync(planned.Name);
-            var (health, running) = (new NodeHealth(scope, node), await scope.ConfigurationAsync(planned.Name));
+            var health = new NodeHealth(scope, node);
+            var running = await scope.ConfigurationAsync(planned.Name);
+
             var symptom = await health.OfUnitsAsync(running);
             foreach (var pod in running.StaticPods)
                 symptom ??= await health.OfContainerAsync(pod) ?? await health.OfRestartedApiServerAsync(pod);
-            return symptom is { HasCrashed: true }
-                ? Replace(current, NodeSettings.Of(scope.Plan.Spec, planned.Pool), symptom.Source)
-                : current;
+
+            if (symptom is not { HasCrashed: true })
+                return current;
+
+            var wanted = NodeSettings.Of(scope.Plan.Spec, planned.Pool);
+            return Replace(current, wanted, symptom.Source);
         }
         catch (NodeException exception) when (exception.IsTransient)
         {

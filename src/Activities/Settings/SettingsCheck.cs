@@ -33,11 +33,14 @@ internal sealed partial class SettingsCheck(INode node, KubernetesVersion versio
         var arguments = SettingsFiles.Arguments(own).ToList();
         if (arguments.Count == 0)
             return;
+
         var image = Images.Component(program, version);
         await node.PullAsync(image, cancellationToken);
+
         // kube-proxy would print its version before it reads its feature gates.
         var end = program == StaticPods.KubeProxy ? "--write-config-to=/dev/null" : "--version";
-        string[] container = ["ctr", "--namespace", "k8s.io", "run", "--rm", image, $"masterplan-check-{Guid.NewGuid():N}"];
+        var name = $"masterplan-check-{Guid.NewGuid():N}";
+        string[] container = ["ctr", "--namespace", "k8s.io", "run", "--rm", image, name];
         var result = await node.RunAsync(new([.. container, program, .. arguments, end]), cancellationToken);
         Judge(program, path, result, result.Succeeded);
     }
@@ -46,11 +49,17 @@ internal sealed partial class SettingsCheck(INode node, KubernetesVersion versio
     {
         var file = TextFile.Secret($"{Scratch}/kubelet.yaml", configuration);
         await node.UploadAsync([file], cancellationToken);
-        var result = await node.RunAsync(
-            new(binary, $"--config={file.Path}", $"--root-dir={Scratch}", $"--container-runtime-endpoint=unix://{Scratch}/none.sock",
-                "--fail-cgroupv1=false", Stop),
-            cancellationToken);
+
+        var command = new NodeCommand(
+            binary,
+            $"--config={file.Path}",
+            $"--root-dir={Scratch}",
+            $"--container-runtime-endpoint=unix://{Scratch}/none.sock",
+            "--fail-cgroupv1=false",
+            Stop);
+        var result = await node.RunAsync(command, cancellationToken);
         await node.DeleteAsync([$"{Scratch}/"], cancellationToken);
+
         Judge("kubelet", path, result, result.Error.Contains(Stopped, StringComparison.Ordinal));
     }
 
@@ -69,8 +78,8 @@ internal sealed partial class SettingsCheck(INode node, KubernetesVersion versio
         }
         else if (!hasPassed)
         {
-            var last = output.Trim().Split('\n')[^1];
-            Warnings.Add($"{path} could not be checked with {program} {version} on '{node.Name}': {ErrorLines.Clean(last)}");
+            var last = ErrorLines.Clean(output.Trim().Split('\n')[^1]);
+            Warnings.Add($"{path} could not be checked with {program} {version} on '{node.Name}': {last}");
         }
     }
 

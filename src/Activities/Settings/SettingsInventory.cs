@@ -12,11 +12,14 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
 
     public static async Task<SettingsInventory> ReadAsync(INode node, CancellationToken cancellationToken)
     {
-        if ((await node.InspectAsync([Path], cancellationToken)).Count == 0)
+        var present = await node.InspectAsync([Path], cancellationToken);
+        if (present.Count == 0)
             return new([], []);
+
         try
         {
-            var found = JsonSerializer.Deserialize<SettingsInventory>(await node.ReadAsync(Path, 0, LargestFile, cancellationToken));
+            var content = await node.ReadAsync(Path, 0, LargestFile, cancellationToken);
+            var found = JsonSerializer.Deserialize<SettingsInventory>(content);
             return new(found?.Files ?? [], found?.Sysctls ?? []);
         }
         catch (JsonException)
@@ -31,6 +34,7 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
     {
         var inventory = await ReadAsync(node, scope.CancellationToken);
         var before = JsonSerializer.Serialize(inventory);
+
         inventory.Files.AddRange(FilesOf(desired).Except(inventory.Files).ToList());
         foreach (var name in desired.Settings.Sysctls.Keys.Except(inventory.Sysctls.Keys).ToList())
         {
@@ -55,48 +59,68 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
         var stray = inventory.Files.Except(FilesOf(desired)).ToList();
         if (stray.Count == 0)
             return;
+
         var present = await node.InspectAsync(stray, scope.CancellationToken);
         if (present.ContainsKey(SettingsFiles.UnitPath))
             await node.MustRunAsync(scope.CancellationToken, "systemctl", "disable", "--now", SettingsFiles.Unit);
+
         await scope.RemoveAsync(node, [.. stray.Where(present.ContainsKey)]);
         inventory.Files.RemoveAll(stray.Contains);
         await inventory.WriteAsync(node, scope.CancellationToken);
     }
 
     /// <summary>The user's files whose paths are taken. Replacing them could not be undone.</summary>
-    public static async Task<IReadOnlyList<string>> TakenPathsAsync(INode node, NodeSettings settings, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<string>> TakenPathsAsync(
+        INode node, NodeSettings settings, CancellationToken cancellationToken)
     {
         var taken = new List<string>();
         var inventory = await ReadAsync(node, cancellationToken);
         foreach (var path in settings.AllFiles().Select(file => file.Path).Except(inventory.Files))
         {
-            if ((await node.RunAsync(new("test", "-e", path), cancellationToken)).Succeeded)
+            var test = await node.RunAsync(new("test", "-e", path), cancellationToken);
+            if (test.Succeeded)
                 taken.Add(path);
         }
 
         return taken;
     }
 
-    public static IEnumerable<string> FilesOf(NodeConfiguration configuration) =>
-        SettingsFiles.Render(configuration.Settings).Select(file => file.Path)
-            .Concat(configuration.Units.Where(unit => unit.Name == SettingsFiles.Unit).Select(unit => unit.File.Path));
+    public static IEnumerable<string> FilesOf(NodeConfiguration configuration)
+    {
+        var files = SettingsFiles.Render(configuration.Settings).Select(file => file.Path);
+        var units = configuration.Units
+            .Where(unit => unit.Name == SettingsFiles.Unit)
+            .Select(unit => unit.File.Path);
 
-    public static Change Restoration(string node, string sysctl) => new(ChangeKind.File, $"{node}: sysctl {sysctl} restored");
+        return files.Concat(units);
+    }
+
+    public static Change Restoration(string node, string sysctl) =>
+        new(ChangeKind.File, $"{node}: sysctl {sysctl} restored");
 
     /// <summary>A sysctl has no earlier value if it came with a module of the same change.</summary>
     private static async Task RestoreAsync(ClusterScope scope, INode node, string name, string? value)
     {
         if (value is null)
             return;
+
         await scope.ChangeAsync([Restoration(node.Name, name)], async () =>
         {
             var result = await node.RunAsync(new("sysctl", "-q", "-w", $"{name}={value}"), scope.CancellationToken);
-            if (!result.Succeeded)
-                scope.Warn($"The sysctl {name} of node '{node.Name}' keeps its value until a reboot: {result.Error.Trim()}");
+            if (result.Succeeded)
+                return;
+
+            var error = result.Error.Trim();
+            scope.Warn($"The sysctl {name} of node '{node.Name}' keeps its value until a reboot: {error}");
         });
     }
 
-    private Task WriteAsync(INode node, CancellationToken cancellationToken) => Files.Count + Sysctls.Count == 0
-        ? node.DeleteAsync([Path], cancellationToken)
-        : node.UploadAsync([TextFile.Readable(Path, JsonSerializer.Serialize(this))], cancellationToken);
+    private Task WriteAsync(INode node, CancellationToken cancellationToken)
+    {
+        if (Files.Count + Sysctls.Count == 0)
+            return node.DeleteAsync([Path], cancellationToken);
+
+        var file = TextFile.Readable(Path, JsonSerializer.Serialize(this));
+        return node.UploadAsync([file], cancellationToken);
+    }
 }

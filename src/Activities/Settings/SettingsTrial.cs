@@ -52,7 +52,10 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
     private const int LooksOfFault = 5;
 
     private static readonly (string Field, string State)[] Checkpoints =
-        [("cpuManagerPolicy", "/var/lib/kubelet/cpu_manager_state"), ("memoryManagerPolicy", "/var/lib/kubelet/memory_manager_state")];
+    [
+        ("cpuManagerPolicy", "/var/lib/kubelet/cpu_manager_state"),
+        ("memoryManagerPolicy", "/var/lib/kubelet/memory_manager_state"),
+    ];
 
     private readonly NodeSettings _wanted = NodeSettings.Of(scope.Plan.Spec, planned.Pool);
 
@@ -60,8 +63,11 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
     public async Task<IReadOnlyList<ConfigurationFault>> CheckAsync()
     {
         await using var node = await scope.OpenAsync(planned.Name);
-        var check = new SettingsCheck(node, await scope.VersionAsync(planned.Name), scope.CancellationToken);
-        foreach (var ((program, path, own), before) in SettingsCheck.Components(_wanted).Zip(SettingsCheck.Components(accepted)))
+        var version = await scope.VersionAsync(planned.Name);
+        var check = new SettingsCheck(node, version, scope.CancellationToken);
+
+        var components = SettingsCheck.Components(_wanted).Zip(SettingsCheck.Components(accepted));
+        foreach (var ((program, path, own), before) in components)
         {
             if (!SettingsFiles.Arguments(own).SequenceEqual(SettingsFiles.Arguments(before.Own)))
                 await check.ComponentAsync(program, path, own);
@@ -81,8 +87,15 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
     public async Task<IReadOnlyList<ConfigurationFault>> TakenPathsAsync()
     {
         await using var node = await scope.OpenAsync(planned.Name);
-        return [.. (await SettingsInventory.TakenPathsAsync(node, _wanted, scope.CancellationToken)).Select(path => new ConfigurationFault(
-            "", $"'{path}' exists on '{planned.Name}', and Masterplan did not write it. Choose another path, or delete it there."))];
+        var taken = await SettingsInventory.TakenPathsAsync(node, _wanted, scope.CancellationToken);
+        return [.. taken.Select(TakenPathFault)];
+    }
+
+    private ConfigurationFault TakenPathFault(string path)
+    {
+        var message = $"'{path}' exists on '{planned.Name}', and Masterplan did not write it. "
+            + "Choose another path, or delete it there.";
+        return new("", message);
     }
 
     public async Task<Trial> LookAsync(Trial trial)
@@ -93,20 +106,27 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
         try
         {
             await using var node = await scope.OpenAsync(planned.Name);
-            var symptom = await AdvanceAsync(node, desired, await scope.ConfigurationAsync(planned.Name, settings: other), trial);
+            var otherConfiguration = await scope.ConfigurationAsync(planned.Name, settings: other);
+            var symptom = await AdvanceAsync(node, desired, otherConfiguration, trial);
             trial = trial.After(symptom);
             if (trial is { Failure: null, IsHopeless: true })
                 errors = await new NodeHealth(scope, node).ErrorsAsync(symptom!, desired);
         }
         catch (Exception exception) when (Transience.IsTransient(exception))
         {
-            trial = trial.After(new(exception.Message.TrimEnd('.')), LooksOf(exception, trial));
+            var symptom = new Symptom(exception.Message.TrimEnd('.'));
+            trial = trial.After(symptom, LooksOf(exception, trial));
         }
 
         if (trial is not { Failure: null, IsHopeless: true })
             return trial;
+
         // The way back begins with the next look, when this verdict is stored.
-        return new(trial.Node, trial.EarlierPressures) { Failure = $"{trial.Waiting}. {errors}".TrimEnd(), Waiting = trial.Waiting };
+        return new(trial.Node, trial.EarlierPressures)
+        {
+            Failure = $"{trial.Waiting}. {errors}".TrimEnd(),
+            Waiting = trial.Waiting,
+        };
     }
 
     /// <summary>
@@ -119,7 +139,10 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
             return 1;
 
         var isOnlyMaster = planned.Role == NodeRole.Master && scope.Plan.Masters.Count == 1;
-        return isOnlyMaster && trial.Failure is not null && !SafePoint.IsAwaited(scope.Context) ? 0 : LooksOfFault;
+        if (isOnlyMaster && trial.Failure is not null && !SafePoint.IsAwaited(scope.Context))
+            return 0;
+
+        return LooksOfFault;
     }
 
     /// <summary>The changes of a trial that passes, on a node that has its accepted settings.</summary>
@@ -127,24 +150,33 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
     {
         var before = await scope.ConfigurationAsync(planned.Name, settings: accepted);
         var after = await scope.ConfigurationAsync(planned.Name, settings: _wanted);
-        var changes = NodeChanges.Compare(after, before.AllFiles.ToDictionary(file => file.Path, file => file.Fact));
+        var found = before.AllFiles.ToDictionary(file => file.Path, file => file.Fact);
+        var changes = NodeChanges.Compare(after, found);
         var node = new PreviewNode(planned.Name, machine: null, scope.Preview!);
-        var restored = accepted.Sysctls.Keys.Except(_wanted.Sysctls.Keys);
-        await scope.ChangeAsync([.. restored.Select(name => SettingsInventory.Restoration(node.Name, name))], () => Task.CompletedTask);
+
+        var restorations = accepted.Sysctls.Keys
+            .Except(_wanted.Sysctls.Keys)
+            .Select(name => SettingsInventory.Restoration(node.Name, name));
+        await scope.ChangeAsync([.. restorations], () => Task.CompletedTask);
+
         await scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);
         await scope.RestartAsync(node, [.. changes.Units.Select(unit => unit.Name)]);
         await scope.RemoveAsync(node, [.. changes.StaticPods.Select(pod => pod.Manifest.Path)]);
         await StaticPodChange.StartAsync(scope, node, changes.StaticPods);
-        await scope.RemoveAsync(node, [.. SettingsInventory.FilesOf(before).Except(SettingsInventory.FilesOf(after))]);
+
+        var stray = SettingsInventory.FilesOf(before).Except(SettingsInventory.FilesOf(after));
+        await scope.RemoveAsync(node, [.. stray]);
     }
 
     /// <summary>The kubelet changes first, then the API server, then the other pods. Each waits until the one before it works.</summary>
-    private async Task<Symptom?> AdvanceAsync(INode node, NodeConfiguration desired, NodeConfiguration other, Trial trial)
+    private async Task<Symptom?> AdvanceAsync(
+        INode node, NodeConfiguration desired, NodeConfiguration other, Trial trial)
     {
         var health = new NodeHealth(scope, node);
         await WriteAsync(node, desired, other);
         if (await health.OfUnitsAsync(desired) is { } ofUnit)
             return ofUnit;
+
         var changing = desired.StaticPods.ExceptBy(other.StaticPods.Select(pod => pod.Uid), pod => pod.Uid);
         foreach (var pods in changing.GroupBy(pod => pod.ChangesAlone))
         {
@@ -157,12 +189,20 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
 
             if (starting is not null)
                 return new(starting.Waiting, NodeUnits.Kubelet);
-            if (pods.Key && !await (await scope.ApiServerAsync(node.Name)).IsReadyAsync(scope.CancellationToken))
+
+            var changesAlone = pods.Key;
+            if (changesAlone && !await IsApiServerReadyAsync(node))
                 return new($"{StaticPods.ApiServer} is not ready", StaticPods.ApiServer);
         }
 
         await SettingsInventory.FinishAsync(scope, node, desired);
         return await health.InApiAsync(desired, trial.EarlierPressures);
+    }
+
+    private async Task<bool> IsApiServerReadyAsync(INode node)
+    {
+        var api = await scope.ApiServerAsync(node.Name);
+        return await api.IsReadyAsync(scope.CancellationToken);
     }
 
     private async Task WriteAsync(INode node, NodeConfiguration desired, NodeConfiguration other)
@@ -176,10 +216,15 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
         }
 
         // The kubelet does not start with the checkpoint of another policy.
-        var (mine, others) = (desired.Settings.Kubelet.ToJson(), other.Settings.Kubelet.ToJson());
-        var stale = Checkpoints.Where(checkpoint => !JsonNode.DeepEquals(mine[checkpoint.Field], others[checkpoint.Field])).ToList();
+        var mine = desired.Settings.Kubelet.ToJson();
+        var others = other.Settings.Kubelet.ToJson();
+        var stale = Checkpoints
+            .Where(checkpoint => !JsonNode.DeepEquals(mine[checkpoint.Field], others[checkpoint.Field]))
+            .Select(checkpoint => checkpoint.State)
+            .ToList();
         if (stale.Count > 0)
-            await node.DeleteAsync([.. stale.Select(checkpoint => checkpoint.State)], scope.CancellationToken);
+            await node.DeleteAsync(stale, scope.CancellationToken);
+
         await ConfigureNode.WriteAndRestartAsync(scope, node, desired, changes);
     }
 }
