@@ -17,8 +17,14 @@ public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned
             return cancelling;
 
         var holding = await scope.TakeLockAsync(scope.Run, scope.Context.Get(Purpose) ?? "");
-        if (holding.Owner == scope.Run || (await scope.AskAsync(new Request.WorkWithoutLock(scope.Run, holding.Owner))).IsYes)
+        if (holding.Owner == scope.Run)
             return Progress.Done;
-        return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, for {holding.Purpose}");
+
+        var verdict = await scope.AskAsync(new Request.WorkWithoutLock(scope.Run, holding.Owner));
+        if (verdict.IsYes)
+            return Progress.Done;
+
+        return Progress.NotYet(
+            $"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, for {holding.Purpose}");
     }
 }

@@ -23,12 +23,16 @@ internal static class Arbiter
     {
         var rivals = situation.Runs.Where(run => Excludes(start, run)).ToList();
         var cancels = rivals.FindAll(run => Supersedes(start, run, situation));
-        if (rivals.Except(cancels).FirstOrDefault(run => !Tolerates(start, run, situation)) is { } rival)
-            return Verdict.WaitFor(rival, rival.Pace == RunPace.Halted ? "is suspended or paused" : "is under way");
+        var rival = rivals.Except(cancels).FirstOrDefault(run => !Tolerates(start, run, situation));
+        if (rival is { Pace: RunPace.Halted })
+            return Verdict.WaitFor(rival, "is suspended or paused");
+        if (rival is not null)
+            return Verdict.WaitFor(rival, "is under way");
 
         var holder = situation.Runs.Except(cancels).FirstOrDefault(run => start.Nodes.Any(run.IsAt));
         if (holder is not null)
             return Verdict.WaitFor(holder, "is at one of the same nodes");
+
         return Verdict.Yes with { Cancels = cancels };
     }
 
@@ -41,12 +45,14 @@ internal static class Arbiter
         // It gives way by itself. Nobody attends it, so a suspended one must not be the last.
         if (run.Footprint is { Reach: Reach.Harmless, Priority: Priority.Background })
             return isSame && run.Pace != RunPace.Halted;
+
         if (isSame || own == Reach.Final || other == Reach.Final)
             return true;
         if (own == Reach.Watching || other == Reach.Watching)
             return false;
         if (own == Reach.Alone || other == Reach.Alone)
             return true;
+
         return own == Reach.Disruptive && other == Reach.Disruptive;
     }
 
@@ -58,6 +64,7 @@ internal static class Arbiter
             return false;
         if (run.Footprint.IsRecovery && start.Footprint.Reach != Reach.Alone)
             return false;
+
         return GivesWay(run) && (situation.KeptBy(run) & start.Footprint.Takes) != Parts.None;
     }
 
@@ -66,10 +73,13 @@ internal static class Arbiter
     {
         if (run.Workflow == start.Workflow || run.Footprint.Reach == Reach.Final)
             return false;
+
         if (NeedsNothing(start.Footprint))
             return run.Footprint.Reach == Reach.Alone ? run.Pace == RunPace.Halted : GivesWay(run);
+
         if (run.Pace == RunPace.Working || !situation.HasMasters)
             return false;
+
         return (situation.KeptBy(run) & start.Footprint.Needs) == Parts.None;
     }
 
@@ -81,6 +91,7 @@ internal static class Arbiter
     {
         if (situation.Find(resume.Run) is not { } own)
             return Verdict.Yes;
+
         foreach (var run in situation.Except(own.Id).Where(run => run.Pace != RunPace.Halted))
         {
             if (run.Footprint.Needs == Parts.MasterList && situation.IsAtMaster(own))
@@ -97,6 +108,7 @@ internal static class Arbiter
     {
         if (situation.Find(borrow.Owner) is { Pace: not RunPace.Working })
             return Verdict.Yes;
+
         var isHalted = situation.Find(DisruptionLock.RunOf(borrow.Owner)) is { Pace: RunPace.Halted };
         var recovers = situation.Find(borrow.Run) is { Footprint.RecoversMasters: true };
         return isHalted && recovers ? Verdict.Yes : Locked(borrow.Owner);
@@ -136,6 +148,7 @@ internal static class Arbiter
                 return Verdict.WaitFor(run, $"is changing '{repair.Node}'");
             if (!repair.Replaces || run.Footprint.Reach is Reach.Harmless or Reach.Watching)
                 continue;
+
             if (situation.KeptBy(run).HasFlag(Parts.WorkerCount))
                 return Verdict.WaitFor(run, "is adding or removing nodes");
         }
@@ -149,6 +162,7 @@ internal static class Arbiter
         var isOverridden = disrupt.ApprovedAt is { } time && MaintenanceCalendar.IsFrozen(situation.Calendar, time);
         if (MaintenanceCalendar.IsFrozen(situation.Calendar, situation.Now) && !isOverridden)
             return new("Today is among maintenance.freezes");
+
         var others = situation with { Runs = [.. situation.Except(disrupt.Run)] };
         return Start(new("", Footprint.Routine), others);
     }
@@ -157,9 +171,14 @@ internal static class Arbiter
     private static Verdict CleanUp(Request.CleanUp cleanup, Situation situation)
     {
         var own = situation.Find(cleanup.Run);
-        var later = situation.Runs.SkipWhile(run => run != own).Where(run => run.Workflow == own?.Workflow);
-        var other = situation.Runs.Except(later)
-            .FirstOrDefault(run => !run.IsBackup && (run.Pace != RunPace.Halted || run.BusyNodes.Count > 0));
+        var later = situation.Runs
+            .SkipWhile(run => run != own)
+            .Where(run => run.Workflow == own?.Workflow);
+        var other = situation.Runs
+            .Except(later)
+            .Where(run => !run.IsBackup)
+            .FirstOrDefault(run => run.Pace != RunPace.Halted || run.BusyNodes.Count > 0);
+
         return other is null ? Verdict.Yes : Verdict.WaitFor(other, "is active");
     }
 }

@@ -11,10 +11,14 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var rows = await RecordQueries.Of(database).Claims(database, cluster, kind).ToListAsync(cancellationToken);
-        return [.. rows.OrderBy(row => row.Subject, StringComparer.Ordinal).Select(row => JsonSerializer.Deserialize<T>(row.Json)!)];
+        var claims = rows
+            .OrderBy(row => row.Subject, StringComparer.Ordinal)
+            .Select(row => JsonSerializer.Deserialize<T>(row.Json)!);
+
+        return [.. claims];
     }
 
-    public T? Find<T>(ClaimKey key) where T : class => ReadJson(key) is { } json ? JsonSerializer.Deserialize<T>(json) : null;
+    public T? Find<T>(ClaimKey key) where T : class => Parse<T>(ReadJson(key));
 
     /// <summary>False if another run was faster.</summary>
     public bool TryAdd<T>(ClaimKey key, T claim) => Execute($"""
@@ -35,14 +39,20 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
         while (true)
         {
             var before = ReadJson(key);
-            var changed = change(before is null ? null : JsonSerializer.Deserialize<T>(before));
-            if (before is null ? TryAdd(key, changed) : TryReplace(key, before, JsonSerializer.Serialize(changed)))
+            var changed = change(Parse<T>(before));
+            var isStored = before is null
+                ? TryAdd(key, changed)
+                : TryReplace(key, before, JsonSerializer.Serialize(changed));
+            if (isStored)
                 return;
         }
     }
 
     public void Delete(ClaimKey key) =>
         Execute($"DELETE FROM Claims WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject}");
+
+    private static T? Parse<T>(string? json) where T : class =>
+        json is null ? null : JsonSerializer.Deserialize<T>(json);
 
     private bool TryReplace(ClaimKey key, string before, string after) => before == after || Execute($"""
         UPDATE Claims SET Json = {after}

@@ -1,6 +1,8 @@
 namespace Masterplan.Activities.Records;
 
-/// <summary>Upgrades, reboots, removals and renewals exclude each other. The holder extends the lock by taking it again.</summary>
+/// <summary>
+/// Upgrades, reboots, removals and renewals exclude each other. The holder extends the lock by taking it again.
+/// </summary>
 public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     public static readonly TimeSpan Lease = TimeSpan.FromHours(1);
@@ -10,18 +12,28 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
     internal static string RunOf(string owner) => owner.Split('/')[0];
 
     /// <summary>Returns the current holder, which may be another run.</summary>
-    public async Task<LockHolding> TakeAsync(string cluster, string owner, string purpose, CancellationToken cancellationToken = default)
+    public async Task<LockHolding> TakeAsync(
+        string cluster, string owner, string purpose, CancellationToken cancellationToken = default)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var now = clock.GetUtcNow();
         var row = await database.DisruptionLocks.FindAsync([cluster], cancellationToken);
         if (row is null)
-            database.DisruptionLocks.Add(row = new() { Cluster = cluster });
-        if (row.Owner is not null && row.Owner != owner && row.ExpiresAt > now)
+        {
+            row = new() { Cluster = cluster };
+            database.DisruptionLocks.Add(row);
+        }
+
+        var isOfAnother = row.Owner is not null && row.Owner != owner;
+        if (isOfAnother && row.ExpiresAt > now)
             return Holding(row);
+
         if (row.Owner != owner)
             row.Fence++;
-        (row.Owner, row.Purpose, row.ExpiresAt) = (owner, purpose, now + Lease);
+        row.Owner = owner;
+        row.Purpose = purpose;
+        row.ExpiresAt = now + Lease;
+
         try
         {
             await database.SaveChangesAsync(cancellationToken);
@@ -35,23 +47,42 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
         }
     }
 
-    public Task ReleaseAsync(string cluster, string owner, CancellationToken cancellationToken = default) => databases.UseAsync(
-        database => database.DisruptionLocks.Where(row => row.Cluster == cluster && row.Owner == owner)
-            .ExecuteUpdateAsync(row => row.SetProperty(r => r.Owner, (string?)null).SetProperty(r => r.Purpose, (string?)null)
-                .SetProperty(r => r.ExpiresAt, (DateTimeOffset?)null), cancellationToken), cancellationToken);
+    public Task ReleaseAsync(string cluster, string owner, CancellationToken cancellationToken = default)
+    {
+        return databases.UseAsync(ClearAsync, cancellationToken);
+
+        Task<int> ClearAsync(ClusterDatabase database) => database.DisruptionLocks
+            .Where(row => row.Cluster == cluster && row.Owner == owner)
+            .ExecuteUpdateAsync(
+                setters => setters
+                    .SetProperty(row => row.Owner, (string?)null)
+                    .SetProperty(row => row.Purpose, (string?)null)
+                    .SetProperty(row => row.ExpiresAt, (DateTimeOffset?)null),
+                cancellationToken);
+    }
 
     public async Task<LockHolding?> FindAsync(string cluster, CancellationToken cancellationToken = default)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var row = await database.DisruptionLocks.AsNoTracking().FirstOrDefaultAsync(row => row.Cluster == cluster, cancellationToken);
-        return row?.Owner is null || row.ExpiresAt <= clock.GetUtcNow() ? null : Holding(row);
+        var row = await database.DisruptionLocks
+            .AsNoTracking()
+            .FirstOrDefaultAsync(row => row.Cluster == cluster, cancellationToken);
+        if (row?.Owner is null || row.ExpiresAt <= clock.GetUtcNow())
+            return null;
+
+        return Holding(row);
     }
 
-    public Task<bool> IsHeldByAsync(string run, CancellationToken cancellationToken = default) => databases.UseAsync(
-        database => database.DisruptionLocks.AnyAsync(row => row.Owner == run || row.Owner!.StartsWith(run + "/"), cancellationToken),
-        cancellationToken);
+    public Task<bool> IsHeldByAsync(string run, CancellationToken cancellationToken = default)
+    {
+        return databases.UseAsync(IsHeldAsync, cancellationToken);
 
-    private static LockHolding Holding(DisruptionLockRow row) => new(row.Owner!, row.Purpose ?? "", row.Fence, row.ExpiresAt!.Value);
+        Task<bool> IsHeldAsync(ClusterDatabase database) => database.DisruptionLocks
+            .AnyAsync(row => row.Owner == run || row.Owner!.StartsWith(run + "/"), cancellationToken);
+    }
+
+    private static LockHolding Holding(DisruptionLockRow row) =>
+        new(row.Owner!, row.Purpose ?? "", row.Fence, row.ExpiresAt!.Value);
 }
 
 public sealed record LockHolding(string Owner, string Purpose, long Fence, DateTimeOffset ExpiresAt);

@@ -4,8 +4,12 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Lifecycle;
 
-public sealed class RunCleanup(ClusterRegistry registry, DisruptionLock disruptionLock, ResourceLedger ledger,
-    IKubernetesClients kubernetes, RebootLock rebootLock)
+public sealed class RunCleanup(
+    ClusterRegistry registry,
+    DisruptionLock disruptionLock,
+    ResourceLedger ledger,
+    IKubernetesClients kubernetes,
+    RebootLock rebootLock)
 {
     private const int Tries = 3;
 
@@ -16,9 +20,11 @@ public sealed class RunCleanup(ClusterRegistry registry, DisruptionLock disrupti
         {
             var uncordoning = new List<Exception>();
             await TryAsync(() => UncordonAsync(cluster.Name, run, cancellationToken), uncordoning);
+
             // A broken cluster that the run never changed has none of its cordons.
             if (uncordoning.Count > 0 && await registry.WasChangedByAsync(cluster.Name, run, cancellationToken))
                 failures.AddRange(uncordoning);
+
             await TryAsync(() => ReleaseRebootLockAsync(cluster.Name, run, cancellationToken), failures);
             await TryAsync(() => ReleaseDisruptionLockAsync(cluster.Name, run, cancellationToken), failures);
         }
@@ -51,21 +57,25 @@ public sealed class RunCleanup(ClusterRegistry registry, DisruptionLock disrupti
 
     private async Task ReleaseDisruptionLockAsync(string cluster, string run, CancellationToken cancellationToken)
     {
-        if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding && IsOf(run, holding.Owner))
+        var holding = await disruptionLock.FindAsync(cluster, cancellationToken);
+        if (holding is not null && IsOf(run, holding.Owner))
             await disruptionLock.ReleaseAsync(cluster, holding.Owner, cancellationToken);
     }
 
     public Task EndTurnAsync(string cluster, string run, string node) =>
         disruptionLock.ReleaseAsync(cluster, DisruptionLock.Turn(run, node));
 
-    private static bool IsOf(string run, string owner) => owner == run || owner.StartsWith(run + '/', StringComparison.Ordinal);
+    private static bool IsOf(string run, string owner) =>
+        owner == run || owner.StartsWith(run + '/', StringComparison.Ordinal);
 
     private async Task ReleaseRebootLockAsync(string cluster, string run, CancellationToken cancellationToken)
     {
-        foreach (var node in (await registry.NodesAsync(cluster, cancellationToken)).Where(node => node.RebootRun == run))
+        var nodes = await registry.NodesAsync(cluster, cancellationToken);
+        foreach (var node in nodes.Where(node => node.RebootRun == run))
         {
             await rebootLock.ReleaseAsync(cluster, node.MachineId!, cancellationToken);
-            await registry.RememberAsync(cluster, node.Name, row => (row.RebootRun, row.RebootBegan) = (null, null), cancellationToken);
+            await registry.RememberAsync(
+                cluster, node.Name, row => (row.RebootRun, row.RebootBegan) = (null, null), cancellationToken);
         }
     }
 
@@ -73,17 +83,21 @@ public sealed class RunCleanup(ClusterRegistry registry, DisruptionLock disrupti
     {
         if (await FindApiServerAsync(cluster, cancellationToken) is not { } api)
             return;
-        foreach (var node in (await api.NodesAsync(cancellationToken))
-            .Where(node => node.Metadata.Annotations?.TryGetValue(Cordon.Annotation, out var owner) == true && owner == run))
-            await Cordon.RemoveAsync(api, node, cancellationToken);
+
+        foreach (var node in await api.NodesAsync(cancellationToken))
+        {
+            if (node.Metadata.Annotations?.TryGetValue(Cordon.Annotation, out var owner) == true && owner == run)
+                await Cordon.RemoveAsync(api, node, cancellationToken);
+        }
     }
 
     private async Task<KubernetesApi?> FindApiServerAsync(string cluster, CancellationToken cancellationToken)
     {
         try
         {
-            return await kubernetes.FindReadyAsync(await registry.PlanAsync(cluster, cancellationToken),
-                await ledger.ListAsync(cluster, cancellationToken), cancellationToken);
+            var plan = await registry.PlanAsync(cluster, cancellationToken);
+            var held = await ledger.ListAsync(cluster, cancellationToken);
+            return await kubernetes.FindReadyAsync(plan, held, cancellationToken);
         }
         catch (KubernetesException)
         {

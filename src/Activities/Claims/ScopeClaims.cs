@@ -10,10 +10,15 @@ internal static class ScopeClaims
         Arbiter.Decide(request, await scope.SituationAsync());
 
     /// <summary>That of the step's own run. A user's workflow counts as routine.</summary>
-    public static async Task<Footprint> FootprintAsync(this ClusterScope scope) =>
-        scope.Preview?.Footprint
-        ?? (await scope.ActiveRunsAsync()).FirstOrDefault(run => run.Id == scope.Run)?.Footprint
-        ?? Footprint.Routine;
+    public static async Task<Footprint> FootprintAsync(this ClusterScope scope)
+    {
+        if (scope.Preview?.Footprint is { } previewed)
+            return previewed;
+
+        var runs = await scope.ActiveRunsAsync();
+        var own = runs.FirstOrDefault(run => run.Id == scope.Run);
+        return own?.Footprint ?? Footprint.Routine;
+    }
 
     /// <summary>Takes the disruption lock, also from a run that lends it. Returns its holder.</summary>
     public static async Task<LockHolding> TakeLockAsync(this ClusterScope scope, string owner, string purpose)
@@ -22,8 +27,11 @@ internal static class ScopeClaims
         var holding = await locks.TakeAsync(scope.Cluster, owner, purpose, token);
         if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
             return holding;
-        if (!(await scope.AskAsync(new Request.BorrowLock(scope.Run, holding.Owner))).IsYes)
+
+        var verdict = await scope.AskAsync(new Request.BorrowLock(scope.Run, holding.Owner));
+        if (!verdict.IsYes)
             return holding;
+
         await locks.ReleaseAsync(scope.Cluster, holding.Owner, token);
         return await locks.TakeAsync(scope.Cluster, owner, purpose, token);
     }
@@ -34,9 +42,12 @@ internal static class ScopeClaims
         var situation = await scope.SituationAsync();
         if (situation.Find(scope.Run) is not { } own)
             return null;
+
         var others = situation with { Runs = [.. situation.Except(own.Id)] };
-        if (Arbiter.Decide(new Request.Start(own.Workflow, own.Footprint), others).Cancels is not [var run, ..])
+        var verdict = Arbiter.Decide(new Request.Start(own.Workflow, own.Footprint), others);
+        if (verdict.Cancels is not [var run, ..])
             return null;
+
         await scope.Service<IClusterRuns>().CancelAsync(run.Id, scope.CancellationToken);
         return Progress.NotYet($"Run '{run.Id}' of '{run.Workflow}' is being cancelled");
     }

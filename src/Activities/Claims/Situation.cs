@@ -21,7 +21,11 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
     public static Situation Of(
         IReadOnlyList<ActiveRun> runs, ClusterPlan plan, IEnumerable<NodeRow> nodes, DateTimeOffset now)
     {
-        var built = nodes.Where(node => node.ConfiguredAt is not null).Select(node => node.Name).ToHashSet();
+        var built = nodes
+            .Where(node => node.ConfiguredAt is not null)
+            .Select(node => node.Name)
+            .ToHashSet();
+
         return new(runs)
         {
             Masters = [.. plan.Masters.Select(master => master.Name)],

@@ -3,25 +3,40 @@ using Masterplan.Activities.Records.Claims;
 namespace Masterplan.Host.Clusters.Claims;
 
 /// <summary>The unfinished runs of clusters, and what may start beside them.</summary>
-internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances instances, ClusterRegistry registry, TimeProvider clock)
+internal sealed class ActiveRuns(
+    IServiceProvider services,
+    IWorkflowInstances instances,
+    ClusterRegistry registry,
+    TimeProvider clock)
     : IClusterRuns
 {
     /// <summary>A run waits if none of its steps has begun for this long, in the cloud's time.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
-    /// <summary>Oldest first, with the runs that schedules dispatched, and without soaks. Without a cluster, those of all.</summary>
-    public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken) =>
-        [.. (await UnfinishedAsync(cluster, ClusterWorkflows.Ids, cancellationToken)).Where(run => !IsSoaking(run))];
+    /// <summary>
+    /// Oldest first, with the runs that schedules dispatched, and without soaks. Without a cluster, those of all.
+    /// </summary>
+    public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken)
+    {
+        var runs = await UnfinishedAsync(cluster, ClusterWorkflows.Ids, cancellationToken);
+        return [.. runs.Where(run => !IsSoaking(run))];
+    }
 
-    public async Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken) =>
-        (await UnfinishedAsync(cluster, [WorkflowIds.Upgrade], cancellationToken)).FirstOrDefault(IsSoaking)?.Id;
+    public async Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var upgrades = await UnfinishedAsync(cluster, [WorkflowIds.Upgrade], cancellationToken);
+        return upgrades.FirstOrDefault(IsSoaking)?.Id;
+    }
 
     public bool IsSoaking(WorkflowInstance run)
     {
+        if (run.DefinitionId != WorkflowIds.Upgrade)
+            return false;
+
         try
         {
-            return run.DefinitionId == WorkflowIds.Upgrade
-                && services.GetRequiredService<UpgradeClaims>().Find(run.CorrelationId!)?.WaitingRun == run.Id;
+            var upgrade = services.GetRequiredService<UpgradeClaims>().Find(run.CorrelationId!);
+            return upgrade?.WaitingRun == run.Id;
         }
         catch (SecretException)
         {
@@ -30,42 +45,63 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         }
     }
 
-    public async Task<bool> IsHaltedAsync(string run, CancellationToken cancellationToken) =>
-        (await DescribeAsync(await instances.GetAsync(run, cancellationToken), [], cancellationToken)).Pace == RunPace.Halted;
+    public async Task<bool> IsHaltedAsync(string run, CancellationToken cancellationToken)
+    {
+        var instance = await instances.GetAsync(run, cancellationToken);
+        var described = await DescribeAsync(instance, [], cancellationToken);
+        return described.Pace == RunPace.Halted;
+    }
 
     public bool Excludes(string starting, string active) => ClusterWorkflows.Excludes(starting, active);
 
     public bool IsAttended(string run) =>
-        services.GetRequiredService<HostSetup>().IsServing || services.GetRequiredService<FollowedRuns>().Contains(run);
+        services.GetRequiredService<HostSetup>().IsServing
+        || services.GetRequiredService<FollowedRuns>().Contains(run);
 
     /// <summary>Oldest first, and backups last.</summary>
     public async Task<IReadOnlyList<RunLine>> LinesAsync(string? cluster, CancellationToken cancellationToken)
     {
         var lines = new List<RunLine>();
         foreach (var run in await ListAsync(cluster, cancellationToken))
-            lines.Add(RunLine.Of(run, (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count));
+        {
+            var incidents = await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken);
+            lines.Add(RunLine.Of(run, incidents.Count));
+        }
+
         var complete = await services.GetRequiredService<RunClouds>().CompleteAsync(lines, cancellationToken);
         return [.. complete.OrderBy(line => line.Definition is WorkflowIds.Backup or WorkflowIds.ScheduledBackup)];
     }
 
-    public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken) =>
-        (await ListAsync(cluster, cancellationToken))
-            .Any(run => run.DefinitionId != WorkflowIds.ScheduledBackup && !ClusterWorkflows.OnlyWatches(run.DefinitionId));
+    public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var runs = await ListAsync(cluster, cancellationToken);
+        return runs
+            .Select(run => run.DefinitionId)
+            .Any(workflow => workflow != WorkflowIds.ScheduledBackup && !ClusterWorkflows.OnlyWatches(workflow));
+    }
 
-    public async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken) =>
-        (await ReadAsync(cluster, cancellationToken)).Obstacle(workflow) is null;
+    public async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken)
+    {
+        var work = await ReadAsync(cluster, cancellationToken);
+        return work.Obstacle(workflow) is null;
+    }
 
-    public async Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
-        [.. (await ReadAsync(cluster, cancellationToken)).Runs.Where(run => !ClusterWorkflows.OnlyWatches(run.Workflow))];
+    public async Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var work = await ReadAsync(cluster, cancellationToken);
+        return [.. work.Runs.Where(run => !ClusterWorkflows.OnlyWatches(run.Workflow))];
+    }
 
     public async Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken)
     {
+        var runs = await ListAsync(null, cancellationToken);
         var suspended = new List<SuspendedRun>();
-        foreach (var run in (await ListAsync(null, cancellationToken)).Where(run => run.DefinitionId == workflow && !run.IsPaused))
+        foreach (var run in runs.Where(run => run.DefinitionId == workflow && !run.IsPaused))
         {
             List<WorkflowInstance> tree = [run, .. await instances.DescendantsAsync(run.Id, cancellationToken)];
             var incidents = await instances.OpenIncidentsAsync(cancellationToken);
-            if (incidents.FirstOrDefault(incident => tree.Exists(member => member.Id == incident.InstanceId)) is { } first)
+            var first = incidents.FirstOrDefault(incident => tree.Exists(member => member.Id == incident.InstanceId));
+            if (first is not null)
                 suspended.Add(new(run.Id, run.CorrelationId!, $"Step '{first.DisplayName}' failed: {first.Message}"));
         }
 
@@ -80,16 +116,20 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         var active = await ListAsync(cluster, cancellationToken);
         var plan = active.Count == 0 ? null : await FindPlanAsync(cluster, cancellationToken);
         var masters = plan?.Masters.Select(master => master.Name).ToList() ?? [];
+
         var runs = new List<ActiveRun>();
         foreach (var run in active)
             runs.Add(await DescribeAsync(run, masters, cancellationToken));
+
         if (plan is null)
             return new(new(runs) { HasMasters = false, HasWorkers = false });
 
         var nodes = await registry.NodesAsync(cluster, cancellationToken);
-        return new(Situation.Of(runs, plan, nodes, clock.GetUtcNow()))
+        var situation = Situation.Of(runs, plan, nodes, clock.GetUtcNow());
+        var hasBusyNodes = runs.Exists(run => run.BusyNodes.Count > 0);
+        return new(situation)
         {
-            RenewsEveryNode = runs.Exists(run => run.BusyNodes.Count > 0) && await RenewsEveryNodeAsync(cancellationToken),
+            RenewsEveryNode = hasBusyNodes && await RenewsEveryNodeAsync(cancellationToken),
         };
     }
 
@@ -98,16 +138,26 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
     {
         var filter = new InstanceFilter
         {
-            CorrelationId = cluster, DefinitionIds = workflows, Status = WorkflowStatus.Running, Ascending = true, Take = int.MaxValue,
+            CorrelationId = cluster,
+            DefinitionIds = workflows,
+            Status = WorkflowStatus.Running,
+            Ascending = true,
+            Take = int.MaxValue,
         };
-        return (await instances.ListAsync(filter, cancellationToken)).Items.Where(run => run.CorrelationId is not null);
+
+        var page = await instances.ListAsync(filter, cancellationToken);
+        return page.Items.Where(run => run.CorrelationId is not null);
     }
 
     private async Task<bool> RenewsEveryNodeAsync(CancellationToken cancellationToken)
     {
         var definitions = services.GetRequiredService<IWorkflowDefinitions>();
         var published = await definitions.FindAsync(WorkflowIds.Renewal, VersionOptions.Published, cancellationToken);
-        return published?.Document.ToJsonString().Contains($"Masterplan.{nameof(ChooseNodesToRenew)}", StringComparison.Ordinal) != true;
+        if (published is null)
+            return true;
+
+        var json = published.Document.ToJsonString();
+        return !json.Contains($"Masterplan.{nameof(ChooseNodesToRenew)}", StringComparison.Ordinal);
     }
 
     private async Task<ClusterPlan?> FindPlanAsync(string cluster, CancellationToken cancellationToken)
@@ -123,13 +173,19 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         }
     }
 
-    private async Task<ActiveRun> DescribeAsync(WorkflowInstance run, List<string> masters, CancellationToken cancellationToken)
+    private async Task<ActiveRun> DescribeAsync(
+        WorkflowInstance run, List<string> masters, CancellationToken cancellationToken)
     {
         List<WorkflowInstance> tree = [run, .. await instances.DescendantsAsync(run.Id, cancellationToken)];
         var unfinished = tree.FindAll(member => member.FinishedAt is null);
+
         // The runtime names a child run after its input "Node". The outermost one says what happens to the node.
-        var busy = unfinished.Skip(1).Where(child => child.Name is not null).DistinctBy(child => child.Name)
+        var busy = unfinished
+            .Skip(1)
+            .Where(child => child.Name is not null)
+            .DistinctBy(child => child.Name)
             .Select(child => new BusyNode(child.Name!, child.DefinitionId));
+
         var described = ClusterWorkflows.RunOf(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
         if (unfinished.Exists(member => member.IsPaused || member.IncidentCount > 0))
             return described with { Pace = RunPace.Halted };
@@ -137,7 +193,10 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
             return described;
 
         // A defragmentation, and a step on a master, continue without taking the disruption lock again.
-        return masters.Exists(described.IsAt) ? described with { IsQuiet = true } : described with { Pace = RunPace.Waiting };
+        if (masters.Exists(described.IsAt))
+            return described with { IsQuiet = true };
+
+        return described with { Pace = RunPace.Waiting };
     }
 
     private async Task<bool> IsQuietAsync(List<WorkflowInstance> tree, CancellationToken cancellationToken)
@@ -145,9 +204,11 @@ internal sealed class ActiveRuns(IServiceProvider services, IWorkflowInstances i
         var since = clock.GetUtcNow() - (services.GetService<Tempo>() ?? new()).ToReal(Quiet);
         if (tree.Exists(member => (member.FinishedAt ?? member.CreatedAt) > since))
             return false;
+
         foreach (var member in tree.Where(member => member.FinishedAt is null))
         {
-            var steps = await instances.ExecutionsAsync(member.Id, isCompleted: false, cancellationToken: cancellationToken);
+            var steps = await instances.ExecutionsAsync(
+                member.Id, isCompleted: false, cancellationToken: cancellationToken);
             if (steps.Count == 0 || steps.Any(step => step.StartedAt > since))
                 return false;
         }

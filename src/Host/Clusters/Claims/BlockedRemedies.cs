@@ -8,8 +8,11 @@ internal static class BlockedRemedies
 {
     public static Finding Clear(Finding finding, ClusterWork work)
     {
-        if (!finding.IsOfFailedNode || finding.Remedies.Select(remedy => Blocker(remedy, work)).Max() is not { } run)
+        if (!finding.IsOfFailedNode)
             return finding;
+        if (finding.Remedies.Select(remedy => Blocker(remedy, work)).Max() is not { } run)
+            return finding;
+
         return finding with
         {
             Text = $"{finding.Text} Before that command, run `masterplan runs cancel {run}`.",
@@ -17,14 +20,21 @@ internal static class BlockedRemedies
         };
     }
 
-    public static Remedy Clear(Remedy remedy, ClusterWork work) =>
-        Blocker(remedy, work) is { } run ? remedy with { Commands = [["runs", "cancel", run], .. remedy.Commands] } : remedy;
+    public static Remedy Clear(Remedy remedy, ClusterWork work)
+    {
+        if (Blocker(remedy, work) is not { } run)
+            return remedy;
+
+        return remedy with { Commands = [["runs", "cancel", run], .. remedy.Commands] };
+    }
 
     private static string? Blocker(Remedy remedy, ClusterWork work)
     {
         if (remedy.Commands is not [[var command, ..], ..])
             return null;
-        var operation = Operation.All.FirstOrDefault(one => one.Command == command);
-        return operation is not null && work.Obstacle(operation.Id) is { Pace: RunPace.Halted } run ? run.Id : null;
+        if (Operation.All.FirstOrDefault(one => one.Command == command) is not { } operation)
+            return null;
+
+        return work.Obstacle(operation.Id) is { Pace: RunPace.Halted } run ? run.Id : null;
     }
 }

@@ -2,13 +2,16 @@ using Masterplan.Activities.Etcd;
 
 namespace Masterplan.Host.Clusters.Claims;
 
-internal sealed class ClusterLocks(IServiceProvider services, DisruptionLock disruptionLock, IWorkflowInstances instances)
+internal sealed class ClusterLocks(
+    IServiceProvider services,
+    DisruptionLock disruptionLock,
+    IWorkflowInstances instances)
 {
     /// <summary>The holder is a run (disruption lock) or a machine (reboot lock).</summary>
     public async Task ReleaseAsync(string cluster, string holder, CancellationToken cancellationToken)
     {
-        if ((await disruptionLock.FindAsync(cluster, cancellationToken))?.Owner is not { } owner
-            || owner != holder && !owner.StartsWith($"{holder}/", StringComparison.Ordinal))
+        var holding = await disruptionLock.FindAsync(cluster, cancellationToken);
+        if (holding?.Owner is not { } owner || !IsOf(holder, owner))
         {
             await ReleaseRebootLockAsync(cluster, holder, cancellationToken);
             return;
@@ -16,12 +19,21 @@ internal sealed class ClusterLocks(IServiceProvider services, DisruptionLock dis
 
         var run = owner.Split('/')[0];
         if (await instances.FindAsync(run, cancellationToken) is { FinishedAt: null })
-            throw new ConfigurationException($"The disruption lock of cluster '{cluster}'", "",
-                $"Run '{run}' holds it and is still under way. To stop the run and release the lock, use `masterplan runs cancel {run}`.");
+        {
+            var problem = $"Run '{run}' holds it and is still under way. "
+                + $"To stop the run and release the lock, use `masterplan runs cancel {run}`.";
+            throw new ConfigurationException($"The disruption lock of cluster '{cluster}'", "", problem);
+        }
+
         await disruptionLock.ReleaseAsync(cluster, owner, cancellationToken);
     }
 
-    /// <summary>The lock is resolved on use, because it needs node connections, which a host without a cloud does not have.</summary>
+    /// <summary>
+    /// The lock is resolved on use, because it needs node connections, which a host without a cloud does not have.
+    /// </summary>
     public Task ReleaseRebootLockAsync(string cluster, string machine, CancellationToken cancellationToken) =>
         services.GetRequiredService<RebootLock>().ReleaseAsync(cluster, machine, cancellationToken);
+
+    private static bool IsOf(string holder, string owner) =>
+        owner == holder || owner.StartsWith($"{holder}/", StringComparison.Ordinal);
 }
