@@ -19,15 +19,21 @@ public sealed class BootstrapPlanner(IServiceProvider services)
     {
         var walk = services.GetService<IWorkflowWalk>()
             ?? throw new ConfigurationException("The plan", "", "Only Masterplan's own server previews workflows.");
+
         var preview = await Preview.OfAsync(services, plan, Footprint.Routine, cancellationToken);
         var input = new Dictionary<string, object?> { ["Cluster"] = plan.Name, ["StartEmpty"] = startsEmpty };
         await walk.WalkAsync(WorkflowIds.Bootstrap, input, preview, cancellationToken);
-        return await new PreviewResult(preview) { FindsReverts = true }.ReadAsync(cancellationToken);
+
+        var result = new PreviewResult(preview) { FindsReverts = true };
+        return await result.ReadAsync(cancellationToken);
     }
 }
 
 /// <summary>Losses are what the steps destroy for good. Drift is what differs from the spec and stays.</summary>
-public sealed record BootstrapPlan(IReadOnlyList<PlannedStep> Steps, IReadOnlyList<string> Losses, IReadOnlyList<string> Drift)
+public sealed record BootstrapPlan(
+    IReadOnlyList<PlannedStep> Steps,
+    IReadOnlyList<string> Losses,
+    IReadOnlyList<string> Drift)
 {
     /// <summary>The cloud resources that are missing, each as its kind and name.</summary>
     public IReadOnlyList<string> Created { get; init; } = [];

@@ -2,7 +2,8 @@ using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Notifications", "Finds the clusters that have no active run, if a channel would receive their drift.",
+[Activity("Masterplan", "Notifications",
+    "Finds the clusters that have no active run, if a channel would receive their drift.",
     DisplayName = "Find clusters to compare")]
 public sealed class FindClustersToCompare : FindClusters
 {

@@ -20,7 +20,8 @@ internal interface IUnplanned;
 internal interface IWorkflowWalk
 {
     /// <summary>Previews each step of a workflow and of its children.</summary>
-    Task WalkAsync(string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken);
+    Task WalkAsync(
+        string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken);
 
     /// <summary>The inputs are those of a request that starts the operation.</summary>
     Task WalkOperationAsync(string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken);

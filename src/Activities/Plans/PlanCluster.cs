@@ -2,12 +2,13 @@ using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Clusters", "Reads, checks and stores a cluster's spec, and lists the nodes and groups that it describes.",
+[Activity("Masterplan", "Clusters",
+    "Reads, checks and stores a cluster's spec, and lists the nodes and groups that it describes.",
     DisplayName = "Plan cluster")]
 public sealed class PlanCluster : NamedClusterActivity, IPreviewed
 {
-    [Input(DisplayName = "Spec", Description = "The spec as YAML. Empty keeps the current spec, or takes all defaults for a new cluster.",
-        UIHint = InputUIHints.MultiLine)]
+    [Input(DisplayName = "Spec", UIHint = InputUIHints.MultiLine,
+        Description = "The spec as YAML. Empty keeps the current spec, or takes all defaults for a new cluster.")]
     public Input<string> Spec { get; set; } = new("");
 
     [Input(DisplayName = "Workers", Description = "The workers' total; 0 leaves it to the spec.", DefaultValue = 0)]
@@ -23,7 +24,8 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     [Output(DisplayName = "Masters", Description = "The masters' names.")]
     public Output<ICollection<string>> MasterNames { get; set; } = default!;
 
-    [Output(DisplayName = "Workers", Description = "The workers' names. If a total is given, only those that are not configured yet.")]
+    [Output(DisplayName = "Workers",
+        Description = "The workers' names. If a total is given, only those that are not configured yet.")]
     public Output<ICollection<string>> WorkerNames { get; set; } = default!;
 
     [Output(DisplayName = "Anti-affinity groups", Description = "The anti-affinity groups' names.")]
@@ -35,15 +37,19 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     [Output(DisplayName = "Most unavailable", Description = "How many workers may be drained at the same time.")]
     public Output<int> MaxUnavailable { get; set; } = default!;
 
-    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    protected override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
     {
         var name = ClusterOf(context);
         var registry = context.GetRequiredService<ClusterRegistry>();
         var known = await registry.FindAsync(name, cancellationToken);
         await registry.AcceptAsync(Revise(context, known), cancellationToken);
+
         if (known is not null && StoredSpec.SupportWarning(name, known.Version) is { } warning)
             context.AddExecutionLogEntry("Warning", warning);
-        await AnswerAsync(new(context, await registry.PlanAsync(name, cancellationToken), cancellationToken), known);
+
+        var plan = await registry.PlanAsync(name, cancellationToken);
+        await AnswerAsync(new(context, plan, cancellationToken), known);
         return Progress.Done;
     }
 
@@ -52,7 +58,10 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     {
         var (context, preview) = (scope.Context, scope.Preview!);
         var known = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
-        if (context.Get(Spec) is { Length: > 0 } || context.Get(Workers) != 0 || context.Get(AdoptDefaults))
+        var asksForChange = context.Get(Spec) is { Length: > 0 }
+            || context.Get(Workers) != 0
+            || context.Get(AdoptDefaults);
+        if (asksForChange)
             preview.Accept(Revise(context, known).Spec);
 
         await AnswerAsync(new(context, preview, scope.CancellationToken), known);
@@ -62,8 +71,11 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     {
         var request = new SpecRequest(context.Get(Spec) ?? "")
         {
-            Workers = context.Get(Workers), Pool = context.Get(Pool), AdoptsDefaults = context.Get(AdoptDefaults),
+            Workers = context.Get(Workers),
+            Pool = context.Get(Pool),
+            AdoptsDefaults = context.Get(AdoptDefaults),
         };
+
         var next = SpecRevision.Revise(known, ClusterOf(context), request);
         EmulationFlags.Check(next.Spec, known, context.GetRequiredService<UpgradeClaims>());
         return next;
@@ -72,7 +84,10 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     private async Task AnswerAsync(ClusterScope scope, ClusterRow? known)
     {
         var (context, plan) = (scope.Context, scope.Plan);
-        var configured = context.Get(Workers) == 0 ? [] : await ConfiguredAsync(context, plan.Name, scope.CancellationToken);
+        IEnumerable<string> configured = [];
+        if (context.Get(Workers) != 0)
+            configured = await ConfiguredAsync(context, plan.Name, scope.CancellationToken);
+
         context.Set(MasterNames, plan.Masters.Select(node => node.Name).ToList());
         context.Set(WorkerNames, plan.Workers.Select(node => node.Name).Except(configured).ToList());
         context.Set(AntiAffinityGroups, plan.AntiAffinityGroups.ToList());
@@ -86,7 +101,13 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     {
         var rows = await context.GetRequiredService<ClusterRegistry>().NodesAsync(cluster, cancellationToken);
         var entries = await context.GetRequiredService<ResourceLedger>().ListAsync(cluster, cancellationToken);
-        var machines = entries.Where(entry => entry.Kind == ResourceKinds.Instance).Select(entry => entry.Name);
-        return rows.Where(row => row.ConfiguredAt is not null).Select(row => row.Name).Intersect(machines);
+        var machines = entries
+            .Where(entry => entry.Kind == ResourceKinds.Instance)
+            .Select(entry => entry.Name);
+
+        return rows
+            .Where(row => row.ConfiguredAt is not null)
+            .Select(row => row.Name)
+            .Intersect(machines);
     }
 }

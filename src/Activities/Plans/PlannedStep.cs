@@ -23,43 +23,64 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
 {
     private const string Removed = " removed";
 
-    private readonly Dictionary<string, int> _order = preview.AllNodes.Index().ToDictionary(node => node.Item, node => node.Index);
+    private readonly Dictionary<string, int> _order = preview.AllNodes
+        .Index()
+        .ToDictionary(node => node.Item, node => node.Index);
 
     public IReadOnlyList<PlannedStep> Read(IEnumerable<Change> changes)
     {
         var all = changes.DistinctBy(change => (change.Kind, change.What)).ToList();
         var texts = all.Select(change => change.What).ToHashSet(StringComparer.Ordinal);
-        var steps = from change in all
-                    let node = NodeOf(change)
-                    select new PlannedStep(node, ActionOf(change, node, texts), ChangeLog.Word(change.Kind), change.What)
-                    {
-                        Fields = change.Fields ?? [],
-                    };
-        return [.. steps.OrderBy(step => step.Node is null ? -1 : _order[step.Node])];
+        return [.. all.Select(change => StepOf(change, texts)).OrderBy(PositionOf)];
     }
 
-    private string? NodeOf(Change change)
+    private PlannedStep StepOf(Change change, HashSet<string> all)
     {
-        var names = change.Kind == ChangeKind.Api
-            ? Quoted().Matches(change.What).Select(match => match.Groups[1].Value).Where(_ => !change.What.Contains("group '"))
-            : [change.What.Split(':')[0]];
-        return names.FirstOrDefault(_order.ContainsKey);
+        var node = NodeOf(change);
+        var action = ActionOf(change, node, all);
+        return new(node, action, ChangeLog.Word(change.Kind), change.What) { Fields = change.Fields ?? [] };
+    }
+
+    private int PositionOf(PlannedStep step) => step.Node is null ? -1 : _order[step.Node];
+
+    private string? NodeOf(Change change) => NamesIn(change).FirstOrDefault(_order.ContainsKey);
+
+    private static IEnumerable<string> NamesIn(Change change)
+    {
+        if (change.Kind != ChangeKind.Api)
+            return [change.What.Split(':')[0]];
+        if (change.What.Contains("group '"))
+            return [];
+
+        return Quoted().Matches(change.What).Select(match => match.Groups[1].Value);
+    }
+
+    private bool IsNew(string? node)
+    {
+        if (node is not null)
+            return preview.GetsNewMachine(node);
+
+        return preview.Plan.Masters.All(master => preview.GetsNewMachine(master.Name));
     }
 
     private string ActionOf(Change change, string? node, HashSet<string> all)
     {
-        var isNew = node is null
-            ? preview.Plan.Masters.All(master => preview.GetsNewMachine(master.Name))
-            : preview.GetsNewMachine(node);
+        var isNew = IsNew(node);
         if (change.Kind == ChangeKind.Restart)
             return isNew ? PlannedStep.Create : PlannedStep.Restart;
         if (change.Kind == ChangeKind.Api)
             return ActionOfCall(change, isNew);
+
         // A static pod restarts by the removal and return of its manifest.
         if (change.What.EndsWith(Removed, StringComparison.Ordinal))
-            return all.Contains(change.What[..^Removed.Length]) ? PlannedStep.Restart : PlannedStep.Delete;
+        {
+            var returns = all.Contains(change.What[..^Removed.Length]);
+            return returns ? PlannedStep.Restart : PlannedStep.Delete;
+        }
+
         if (isNew)
             return PlannedStep.Create;
+
         // Logins at registries change without the spec.
         var hasLogins = change.What.EndsWith(NodePaths.RegistryLogins, StringComparison.Ordinal)
             || change.What.Contains(NodePaths.MirrorsPrefix, StringComparison.Ordinal);
@@ -70,7 +91,8 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
     {
         "Creating" or "Registering" or "Reserving" or "Opening" or "Adding" or "Installing" => PlannedStep.Create,
         "Deleting" or "Removing" or "Releasing" or "Evicting" => PlannedStep.Delete,
-        "Applying" => change.Fields is null ? PlannedStep.Create : OfExisting(),
+        "Applying" when change.Fields is null => PlannedStep.Create,
+        "Applying" => OfExisting(),
         "Cordoning" or "Scaling" => PlannedStep.Change,
         _ when isNew => PlannedStep.Create,
         "Starting" => PlannedStep.Restart,

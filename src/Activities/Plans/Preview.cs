@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Records;
 
 /// <summary>
-/// With a preview in its scope, a step decides as in a run, but its changes are only listed. The records and secrets that it would store
-/// are kept here, so that later steps decide as if the changes were made.
+/// With a preview in its scope, a step decides as in a run, but its changes are only listed.
+/// The records and secrets that it would store are kept here, so that later steps decide as if the changes were made.
 /// </summary>
 internal sealed class Preview(IServiceProvider services, ClusterPlan plan, ClusterSpec? stored)
 {
@@ -28,8 +28,10 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
     public ClusterPlan Plan => _plans[^1];
 
     /// <summary>With the nodes that the run removes, and its spare workers.</summary>
-    public IEnumerable<string> AllNodes =>
-        _plans.SelectMany(one => one.AllNodes).Select(node => node.Name).Union(_newMachines.Keys.Order(StringComparer.Ordinal));
+    public IEnumerable<string> AllNodes => _plans
+        .SelectMany(one => one.AllNodes)
+        .Select(node => node.Name)
+        .Union(_newMachines.Keys.Order(StringComparer.Ordinal));
 
     public Footprint Footprint { get; init; } = Footprint.Routine;
 
@@ -69,7 +71,9 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
     public ConcurrentQueue<string> Warnings { get; } = new();
 
     /// <summary>The resources that a run would create.</summary>
-    public IEnumerable<LedgerEntry> Assumed => _entries.Values.OfType<LedgerEntry>().Where(entry => IsAssumed(entry.ResourceId));
+    public IEnumerable<LedgerEntry> Assumed => _entries.Values
+        .OfType<LedgerEntry>()
+        .Where(entry => IsAssumed(entry.ResourceId));
 
     public static string SubjectOf(string node) => $"Node '{node}'";
 
@@ -103,9 +107,11 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public bool IsAssumed(string? id) => id is not null && _assumedIds.ContainsKey(id);
 
-    public bool IsNew(string kind, string name) => IsAssumed(_entries.GetValueOrDefault((kind, name))?.ResourceId);
+    public bool IsNew(string kind, string name) =>
+        IsAssumed(_entries.GetValueOrDefault((kind, name))?.ResourceId);
 
-    public bool IsGone(string kind, string name) => _entries.TryGetValue((kind, name), out var entry) && entry is null;
+    public bool IsGone(string kind, string name) =>
+        _entries.TryGetValue((kind, name), out var entry) && entry is null;
 
     public LedgerEntry Assume(string kind, string name)
     {
@@ -113,8 +119,10 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
         _assumedIds[id] = true;
         if (kind == ResourceKinds.Instance)
             _newMachines[name] = true;
+
         var hasAddress = kind is ResourceKinds.Instance or ResourceKinds.ElasticIp;
-        var entry = new LedgerEntry(kind, name, id, hasAddress ? NextAddress() : null, "");
+        var address = hasAddress ? NextAddress() : null;
+        var entry = new LedgerEntry(kind, name, id, address, "");
         Put(kind, name, entry);
         return entry;
     }
@@ -129,10 +137,14 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
     /// <summary>Null removes the entry.</summary>
     public void Put(string kind, string name, LedgerEntry? entry) => _entries[(kind, name)] = entry;
 
-    public LedgerEntry? Over(string kind, string name, LedgerEntry? stored) => _entries.GetValueOrDefault((kind, name), stored);
+    public LedgerEntry? Over(string kind, string name, LedgerEntry? stored) =>
+        _entries.GetValueOrDefault((kind, name), stored);
 
-    public IReadOnlyList<LedgerEntry> Over(IEnumerable<LedgerEntry> stored) =>
-        [.. stored.Where(entry => !_entries.ContainsKey((entry.Kind, entry.Name))), .. _entries.Values.OfType<LedgerEntry>()];
+    public IReadOnlyList<LedgerEntry> Over(IEnumerable<LedgerEntry> stored)
+    {
+        var untouched = stored.Where(entry => !_entries.ContainsKey((entry.Kind, entry.Name)));
+        return [.. untouched, .. _entries.Values.OfType<LedgerEntry>()];
+    }
 
     private static HashSet<(string, MachineChange)> DueOf(ClusterSpec? stored, ClusterPlan plan) =>
         stored is null ? [] : [.. MachineChanges.Between(new(stored), plan)];
@@ -145,13 +157,15 @@ internal sealed class UnsavedSecrets(ISecretStore stored) : ISecretStore
 
     public bool HasChanges => !_changed.IsEmpty;
 
-    public byte[]? Read(string name) => _changed.TryGetValue(name, out var content) ? content : stored.Read(name);
+    public byte[]? Read(string name) =>
+        _changed.TryGetValue(name, out var content) ? content : stored.Read(name);
 
-    public IReadOnlyList<string> List(string prefix) =>
-    [
-        .. stored.List(prefix).Union(_changed.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)))
-            .Where(name => !_changed.TryGetValue(name, out var content) || content is not null),
-    ];
+    public IReadOnlyList<string> List(string prefix)
+    {
+        var saved = stored.List(prefix);
+        var changed = _changed.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal));
+        return [.. saved.Union(changed).Where(name => !IsDeleted(name))];
+    }
 
     public void Write(string name, ReadOnlySpan<byte> content) => _changed[name] = content.ToArray();
 
@@ -161,7 +175,12 @@ internal sealed class UnsavedSecrets(ISecretStore stored) : ISecretStore
     public void DeleteAll(string prefix)
     {
         var name = prefix.TrimEnd('/');
-        foreach (var found in List(name).Where(found => found == name || found.StartsWith($"{name}/", StringComparison.Ordinal)))
-            _changed[found] = null;
+        foreach (var found in List(name))
+        {
+            if (found == name || found.StartsWith($"{name}/", StringComparison.Ordinal))
+                _changed[found] = null;
+        }
     }
+
+    private bool IsDeleted(string name) => _changed.TryGetValue(name, out var content) && content is null;
 }

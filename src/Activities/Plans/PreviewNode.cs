@@ -1,8 +1,8 @@
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>
-/// A node in a preview. Only commands that read reach the machine; everything else succeeds without an effect. A node that does not
-/// exist yet has no machine, and only the files that are assumed.
+/// A node in a preview. Only commands that read reach the machine; everything else succeeds without an effect.
+/// A node that does not exist yet has no machine, and only the files that are assumed.
 /// </summary>
 internal sealed class PreviewNode(string name, INode? machine, Preview preview) : INode
 {
@@ -15,9 +15,13 @@ internal sealed class PreviewNode(string name, INode? machine, Preview preview) 
 
     public async Task<CommandResult> RunAsync(NodeCommand command, CancellationToken cancellationToken = default)
     {
-        if (!OnlyReads([.. command.Argv.Where(word => !word.StartsWith("--", StringComparison.Ordinal))]))
+        var words = command.Argv.Where(word => !word.StartsWith("--", StringComparison.Ordinal));
+        if (!OnlyReads([.. words]))
             return Skipped;
-        return machine is null ? Missing : await AskAsync(() => machine.RunAsync(command, cancellationToken));
+        if (machine is null)
+            return Missing;
+
+        return await AskAsync(() => machine.RunAsync(command, cancellationToken));
     }
 
     public async Task<IReadOnlyDictionary<string, FileFact>> InspectAsync(
@@ -25,31 +29,45 @@ internal sealed class PreviewNode(string name, INode? machine, Preview preview) 
     {
         var assumed = _assumed.Of(name);
         var unknown = paths.Where(path => !assumed.ContainsKey(path)).ToList();
-        var facts = machine is null || unknown.Count == 0
-            ? []
-            : (await AskAsync(() => machine.InspectAsync(unknown, cancellationToken))).ToDictionary();
+        Dictionary<string, FileFact> facts = [];
+        if (machine is not null && unknown.Count > 0)
+        {
+            var found = await AskAsync(() => machine.InspectAsync(unknown, cancellationToken));
+            facts = found.ToDictionary();
+        }
+
         foreach (var file in paths.Select(assumed.GetValueOrDefault).OfType<NodeFile>())
             facts[file.Path] = file.Fact;
 
         return facts;
     }
 
-    public async Task<byte[]> ReadAsync(string path, long offset, int length, CancellationToken cancellationToken = default) =>
-        _assumed.Of(name).TryGetValue(path, out var file) || machine is null
-            ? [.. (file?.Content.ToArray() ?? []).Skip((int)offset).Take(length)]
-            : await AskAsync(() => machine.ReadAsync(path, offset, length, cancellationToken));
+    public async Task<byte[]> ReadAsync(
+        string path, long offset, int length, CancellationToken cancellationToken = default)
+    {
+        var isAssumed = _assumed.Of(name).TryGetValue(path, out var file);
+        if (!isAssumed && machine is not null)
+            return await AskAsync(() => machine.ReadAsync(path, offset, length, cancellationToken));
+
+        var content = file?.Content.ToArray() ?? [];
+        return [.. content.Skip((int)offset).Take(length)];
+    }
 
     public async Task<string?> ClientAddressAsync(CancellationToken cancellationToken = default) =>
         machine is null ? null : await machine.ClientAddressAsync(cancellationToken);
 
-    public Task UploadAsync(IReadOnlyCollection<NodeFile> files, CancellationToken cancellationToken = default) => Task.CompletedTask;
-
-    public Task WriteAsync(string path, long offset, ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default) =>
+    public Task UploadAsync(IReadOnlyCollection<NodeFile> files, CancellationToken cancellationToken = default) =>
         Task.CompletedTask;
 
-    public Task DeleteAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) => Task.CompletedTask;
+    public Task WriteAsync(
+        string path, long offset, ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default) =>
+        Task.CompletedTask;
 
-    public Task<bool> FetchAsync(NodeArtifact artifact, CancellationToken cancellationToken = default) => Task.FromResult(true);
+    public Task DeleteAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) =>
+        Task.CompletedTask;
+
+    public Task<bool> FetchAsync(NodeArtifact artifact, CancellationToken cancellationToken = default) =>
+        Task.FromResult(true);
 
     public ValueTask DisposeAsync() => machine?.DisposeAsync() ?? ValueTask.CompletedTask;
 
@@ -73,7 +91,9 @@ internal sealed class PreviewNode(string name, INode? machine, Preview preview) 
         ("kubelet", []) => true,
         ("ip", [.., "show", "to", _]) => true,
         ("systemctl", ["is-active" or "is-enabled", ..]) => true,
-        ("etcdctl", ["get", ..] or ["member" or "alarm", "list", ..] or ["endpoint" or "auth", "status", ..]) => true,
+        ("etcdctl", ["get", ..]) => true,
+        ("etcdctl", ["member" or "alarm", "list", ..]) => true,
+        ("etcdctl", ["endpoint" or "auth", "status", ..]) => true,
         _ => false,
     };
 }

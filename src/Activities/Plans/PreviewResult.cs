@@ -22,17 +22,21 @@ internal sealed class PreviewResult(Preview preview)
     public BootstrapPlan Read(IReadOnlyList<WorkloadForecast> workloads)
     {
         var created = preview.Assumed.Select(entry => (entry.Kind, entry.Name)).ToList();
-        var steps = new StepReader(preview, FindsReverts && created.Count == 0 && AsksForNothingNew()).Read(preview.Changes);
+        var onlyReverts = FindsReverts && created.Count == 0 && AsksForNothingNew();
+        var steps = new StepReader(preview, onlyReverts).Read(preview.Changes);
+
         var deleted = preview.Deleted.Select(machine => machine.Name).ToList();
         created.RemoveAll(resource => resource.Kind == ResourceKinds.Instance && deleted.Contains(resource.Name));
+        var inPlanOrder = preview.Plan.Resources.Intersect(created).Union(created);
         var losses = deleted.Except(KnownLosses).Select(LossOf).Concat(preview.Losses);
+        var unreached = preview.Unreached.Select(silent => $"{silent.Key}: {silent.Value}");
 
         return new(steps, [.. losses.Distinct()], [.. preview.Drift.Distinct()])
         {
-            Created = [.. preview.Plan.Resources.Intersect(created).Union(created).Select(resource => $"{resource.Kind} {resource.Name}")],
+            Created = [.. inPlanOrder.Select(resource => $"{resource.Kind} {resource.Name}")],
             Replaced = deleted.FindAll(preview.GetsNewMachine),
             Workloads = workloads,
-            Unreached = [.. preview.Unreached.Select(silent => $"{silent.Key}: {silent.Value}").Order(StringComparer.Ordinal)],
+            Unreached = [.. unreached.Order(StringComparer.Ordinal)],
             Obstacles = [.. preview.Obstacles.Distinct()],
             Warnings = [.. preview.Warnings.Distinct()],
             Effects = [.. preview.Effects.Distinct()],
@@ -42,7 +46,9 @@ internal sealed class PreviewResult(Preview preview)
 
     /// <summary>A change of something that exists then undoes what somebody else did.</summary>
     private bool AsksForNothingNew() =>
-        preview.Stored is { } stored && SpecChanges.Between(stored, preview.Plan.Spec).Count == 0 && !preview.Unsaved.HasChanges;
+        preview.Stored is { } stored
+        && SpecChanges.Between(stored, preview.Plan.Spec).Count == 0
+        && !preview.Unsaved.HasChanges;
 
     private string LossOf(string machine) => preview.GetsNewMachine(machine)
         ? $"Instance '{machine}' is drained and replaced, with everything on its disk."

@@ -3,7 +3,10 @@ using Masterplan.Activities.Cloud;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
 
-/// <summary>Refuses what a bootstrap could not apply, before its spec is stored. The steps refuse the same when they get there.</summary>
+/// <summary>
+/// Refuses what a bootstrap could not apply, before its spec is stored.
+/// The steps refuse the same when they get there.
+/// </summary>
 internal static class SpecGuards
 {
     public static async Task CheckAsync(ClusterScope scope, ClusterSpec? current, bool startsEmpty)
@@ -25,19 +28,24 @@ internal static class SpecGuards
             }
         }
 
+        if (refusals.Count == 0)
+            return;
         if (refusals.Count == 1)
             throw refusals[0];
-        if (refusals.Count > 1)
-            throw new ConfigurationException($"The plan of cluster '{scope.Cluster}'", [.. refusals.SelectMany(FaultsOf).Distinct()]);
+
+        var faults = refusals.SelectMany(FaultsOf).Distinct();
+        throw new ConfigurationException($"The plan of cluster '{scope.Cluster}'", [.. faults]);
     }
 
     private static IEnumerable<Func<Task>> ChecksOf(ClusterScope scope, ClusterSpec? current, bool startsEmpty)
     {
         var plan = scope.Plan;
         yield return () => PreflightCloud.CheckMastersAsync(scope, startsEmpty);
+
         // The steps of a stored spec report the rest themselves, and are retried when it is fixed.
         if (current is not null && SpecChanges.Between(current, plan.Spec).Count == 0)
             yield break;
+
         yield return () => ApplicationSync.CheckAsync(scope, current);
         yield return () => RegisterSshKey.AdvanceAsync(scope);
         foreach (var name in plan.AntiAffinityGroups)
@@ -47,8 +55,10 @@ internal static class SpecGuards
         yield return () => CloudResources.InstancesAsync(scope);
         yield return () => CloudResources.ElasticIpsAsync(scope);
         yield return () => CheckRangesAsync(scope, current);
+
         if (current is null)
             yield break;
+
         foreach (var group in plan.Groups)
             yield return () => ReconcileSecurityRules.AdvanceAsync(scope, group);
         yield return () => ChangedMachines.FindAsync(scope, plan.Masters);
@@ -62,13 +72,20 @@ internal static class SpecGuards
     /// <summary>An overlap that the cluster already has stays, because its own ranges are fixed.</summary>
     private static async Task CheckRangesAsync(ClusterScope scope, ClusterSpec? current)
     {
-        var spec = scope.Plan.Spec;
-        var hasNetworks = spec.Network.Private.Length > 0 || spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0);
-        var networks = hasNetworks ? await scope.Cloud.PrivateNetworks.ListAsync(scope.CancellationToken) : [];
-        var instances = await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken);
-        var addresses = instances.Select(instance => instance.PublicIp ?? "").Where(address => address.Length > 0).ToList();
+        var (spec, token) = (scope.Plan.Spec, scope.CancellationToken);
+        var hasNetworks = spec.Network.Private.Length > 0
+            || spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0);
+        var networks = hasNetworks ? await scope.Cloud.PrivateNetworks.ListAsync(token) : [];
+
+        var instances = await scope.Cloud.Instances.ListAsync(cancellationToken: token);
+        var addresses = instances
+            .Select(instance => instance.PublicIp ?? "")
+            .Where(address => address.Length > 0)
+            .ToList();
+
         var known = current is null ? [] : AddressRanges.Faults(current, networks, addresses);
-        if (AddressRanges.Faults(spec, networks, addresses).Except(known).ToList() is { Count: > 0 } faults)
+        var faults = AddressRanges.Faults(spec, networks, addresses).Except(known).ToList();
+        if (faults.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", faults);
     }
 
@@ -76,11 +93,17 @@ internal static class SpecGuards
     private static async Task CheckImageAsync(ClusterScope scope, ClusterSpec current)
     {
         var (before, after) = (current.OperatingSystem, scope.Plan.Spec.OperatingSystem);
-        var isOtherImage = before.ImageUrl != after.ImageUrl || before.ImageMd5 != after.ImageMd5;
-        if (!isOtherImage || await scope.FindAsync(ResourceKinds.Template, scope.Plan.TemplateName) is not { IsMade: true })
+        var isOtherUrl = before.ImageUrl != after.ImageUrl;
+        if (!isOtherUrl && before.ImageMd5 == after.ImageMd5)
             return;
-        var field = before.ImageUrl != after.ImageUrl ? "operatingSystem.imageUrl" : "operatingSystem.imageMd5";
-        throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", field,
-            $"The template '{scope.Plan.TemplateName}' is registered with the earlier image. Change operatingSystem.version as well.");
+
+        var template = scope.Plan.TemplateName;
+        if (await scope.FindAsync(ResourceKinds.Template, template) is not { IsMade: true })
+            return;
+
+        var field = isOtherUrl ? "operatingSystem.imageUrl" : "operatingSystem.imageMd5";
+        var problem = $"The template '{template}' is registered with the earlier image. "
+            + "Change operatingSystem.version as well.";
+        throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", field, problem);
     }
 }

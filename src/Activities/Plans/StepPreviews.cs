@@ -1,6 +1,8 @@
 namespace Masterplan.Activities.Lifecycle.Planning;
 
-/// <summary>Previews the single steps of a workflow, and sorts their faults into obstacles and parts that were not reached.</summary>
+/// <summary>
+/// Previews the single steps of a workflow, and sorts their faults into obstacles and parts that were not reached.
+/// </summary>
 internal sealed class StepPreviews(Preview preview, CancellationToken cancellationToken)
 {
     /// <summary>The step is named as in a sentence.</summary>
@@ -22,7 +24,8 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
             return;
         }
 
-        await TryAsync(SubjectOf(context, title), () => previewed.PreviewAsync(new(context, preview, cancellationToken)));
+        var subject = SubjectOf(context, title);
+        await TryAsync(subject, () => previewed.PreviewAsync(new(context, preview, cancellationToken)));
     }
 
     /// <summary>A fault of the flow may be the result of a step that gave no answer.</summary>
@@ -50,8 +53,11 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
         }
         catch (Exception exception) when (exception is not ExoscaleException && Transience.IsTransient(exception))
         {
-            if (!preview.Unreached.Values.Contains(exception.Message))
-                preview.Unreached.TryAdd(exception is Kubernetes.KubernetesException ? Preview.Api : subject, exception.Message);
+            if (preview.Unreached.Values.Contains(exception.Message))
+                return;
+
+            var silent = exception is Kubernetes.KubernetesException ? Preview.Api : subject;
+            preview.Unreached.TryAdd(silent, exception.Message);
         }
     }
 

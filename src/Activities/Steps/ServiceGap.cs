@@ -14,6 +14,7 @@ internal static class ServiceGap
     {
         if (OpenedAt(context) is not null || SafePoint.IsLeft(context))
             return null;
+
         context.SetProperty(Opened, $"{DurableActivity.Spent(context):c}");
         return SafePoint.Leave(context, $"{reason}.", reason);
     }
@@ -22,6 +23,7 @@ internal static class ServiceGap
     {
         if (OpenedAt(context) is null)
             return;
+
         context.SetProperty(Opened, "");
         SafePoint.Reach(context);
     }
@@ -32,6 +34,11 @@ internal static class ServiceGap
             SafePoint.Reach(context);
     }
 
-    private static TimeSpan? OpenedAt(ActivityExecutionContext context) =>
-        context.GetProperty<string>(Opened) is { Length: > 0 } text ? TimeSpan.Parse(text, CultureInfo.InvariantCulture) : null;
+    private static TimeSpan? OpenedAt(ActivityExecutionContext context)
+    {
+        if (context.GetProperty<string>(Opened) is not { Length: > 0 } text)
+            return null;
+
+        return TimeSpan.Parse(text, CultureInfo.InvariantCulture);
+    }
 }

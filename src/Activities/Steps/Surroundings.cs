@@ -1,7 +1,8 @@
 namespace Masterplan.Activities.Steps;
 
 /// <summary>
-/// The clock, the randomness and the network of this machine. A simulation enters its own, and they apply to all work that it starts.
+/// The clock, the randomness and the network of this machine.
+/// A simulation enters its own, and they apply to all work that it starts.
 /// Keys and passwords never use this randomness.
 /// </summary>
 public class Surroundings

@@ -15,11 +15,21 @@ internal sealed class PreviewDispatcher(
 
     private readonly ConcurrentDictionary<string, Lazy<WorkflowGraph>> _graphs = new(StringComparer.Ordinal);
 
-    public override async Task<DefinitionRow> PublishedAsync(string definitionId) => unpublished.ContainsKey(definitionId)
-        ? new() { Id = Unstored + definitionId, DefinitionId = definitionId, Json = "" }
-        : await base.PublishedAsync(definitionId);
+    public override async Task<DefinitionRow> PublishedAsync(string definitionId)
+    {
+        if (!unpublished.ContainsKey(definitionId))
+            return await base.PublishedAsync(definitionId);
 
-    public override async Task<WorkflowGraph> GraphAsync(string versionId) => versionId.StartsWith(Unstored, StringComparison.Ordinal)
-        ? _graphs.GetOrAdd(versionId[Unstored.Length..], id => new(() => reader.Read(unpublished[id]))).Value
-        : await base.GraphAsync(versionId);
+        return new() { Id = Unstored + definitionId, DefinitionId = definitionId, Json = "" };
+    }
+
+    public override async Task<WorkflowGraph> GraphAsync(string versionId)
+    {
+        if (!versionId.StartsWith(Unstored, StringComparison.Ordinal))
+            return await base.GraphAsync(versionId);
+
+        var definitionId = versionId[Unstored.Length..];
+        var graph = _graphs.GetOrAdd(definitionId, id => new(() => reader.Read(unpublished[id])));
+        return graph.Value;
+    }
 }

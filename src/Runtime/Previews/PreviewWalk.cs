@@ -46,15 +46,24 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
 
     /// <summary>Such activities change only their own run.</summary>
     private static bool IsFlow(Activity activity) => activity
-        is IRoutes or IScope or ITerminal or Workflow or WorkflowDefinitionActivity or FlowSwitch or FlowNode or Fault
-        or WorkflowDispatch or BulkDispatchWorkflows or SetVariable or SetOutput or SetName or Correlate or RunJavaScript;
+        is IRoutes or IScope or ITerminal
+        or Workflow or WorkflowDefinitionActivity or FlowSwitch or FlowNode or Fault
+        or WorkflowDispatch or BulkDispatchWorkflows
+        or SetVariable or SetOutput or SetName or Correlate or RunJavaScript;
 
     /// <summary>The way of a step that succeeds, as far as the flowchart shows it.</summary>
     private static string[] OutcomesOf(ActivityExecutionContext context)
     {
-        var connections = (context.ParentActivityExecutionContext?.Activity as Flowchart)?.Connections ?? [];
-        var ports = connections.Where(one => one.Source == context.Activity.Id).Select(one => one.SourcePort ?? "Done").ToList();
-        var success = ports.Find(port => port is ['2', _, _]) ?? (ports.Contains("Done") ? null : ports.FirstOrDefault());
+        var flowchart = context.ParentActivityExecutionContext?.Activity as Flowchart;
+        var ports = (flowchart?.Connections ?? [])
+            .Where(one => one.Source == context.Activity.Id)
+            .Select(one => one.SourcePort ?? "Done")
+            .ToList();
+
+        var success = ports.Find(port => port is ['2', _, _]);
+        if (success is null && !ports.Contains("Done"))
+            success = ports.FirstOrDefault();
+
         return success is null ? ["Done"] : [success, "Done"];
     }
 
@@ -71,7 +80,13 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
     {
         var row = instance.Row;
         var graph = await services.GetRequiredService<ChildDispatcher>().GraphAsync(row.DefinitionVersionId);
-        var parts = instance.Parts.Select(part => new InstancePart { InstanceId = row.Id, Key = part.Key, Json = part.Value });
+        var parts = instance.Parts.Select(part => new InstancePart
+        {
+            InstanceId = row.Id,
+            Key = part.Key,
+            Json = part.Value,
+        });
+
         return InstanceRestorer.Restore(new(row, [.. parts], [], []), graph, services, cancellationToken);
     }
 
@@ -109,8 +124,12 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
 
             foreach (var end in await RunAllAsync(checkpoint.Children, depth + 1))
             {
-                if (workflow.BookmarkList.Find(bookmark => bookmark.ActivityInstanceId == end?.TargetId) is { } waiting)
-                    await invoker.ResumeAsync(waiting, RuntimeJson.Deserialize<Dictionary<string, object?>>(end!.Payload!));
+                var waiting = workflow.BookmarkList.Find(bookmark => bookmark.ActivityInstanceId == end?.TargetId);
+                if (waiting is null)
+                    continue;
+
+                var payload = RuntimeJson.Deserialize<Dictionary<string, object?>>(end!.Payload!);
+                await invoker.ResumeAsync(waiting, payload);
             }
         }
     }
@@ -134,10 +153,14 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
 
     private void Report(Checkpoint checkpoint)
     {
-        foreach (var entry in checkpoint.Journal.Where(entry => entry is { EventName: "Warning", Message: not null }))
-            visitor.Warn(entry.Message!);
+        var warnings = checkpoint.Journal.Where(entry => entry is { EventName: "Warning", Message: not null });
+        foreach (var warning in warnings)
+            visitor.Warn(warning.Message!);
 
         foreach (var incident in checkpoint.NewIncidents)
-            visitor.GiveUp(new(checkpoint.Instance.DefinitionId, incident.DisplayName, incident.ActivityType), incident.Message);
+        {
+            var step = new VisitedStep(checkpoint.Instance.DefinitionId, incident.DisplayName, incident.ActivityType);
+            visitor.GiveUp(step, incident.Message);
+        }
     }
 }

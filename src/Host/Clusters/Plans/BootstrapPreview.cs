@@ -2,7 +2,12 @@ namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>What a bootstrap would do, and its longest chain of waits.</summary>
 internal sealed record BootstrapPreview(
-    string Cluster, string Zone, string Version, int Masters, int Workers, IReadOnlyList<BootstrapPreview.Link> Chain)
+    string Cluster,
+    string Zone,
+    string Version,
+    int Masters,
+    int Workers,
+    IReadOnlyList<BootstrapPreview.Link> Chain)
     : RunPreview(Cluster)
 {
     /// <summary>Fields for which the cluster keeps its value, although a new cluster would get another.</summary>

@@ -5,7 +5,11 @@ namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>Adds what only a bootstrap's plan has: the cost, the time, and warnings about a changed spec.</summary>
 internal sealed class BootstrapPreviews(
-    IServiceProvider services, ResourceLedger ledger, IKubernetesClients kubernetes, IWorkflowWalk walk, RunPreviews previews)
+    IServiceProvider services,
+    ResourceLedger ledger,
+    IKubernetesClients kubernetes,
+    IWorkflowWalk walk,
+    RunPreviews previews)
 {
     private const string Incomparable =
         "The stored spec cannot be read, so changes cannot be shown. Check that this is the cluster's spec.";
@@ -15,25 +19,26 @@ internal sealed class BootstrapPreviews(
     /// <summary>With <paramref name="onlyChanged"/>, a cluster whose spec stays the same is not looked at.</summary>
     public async Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken)
     {
-        var (cluster, checks) = (input.Cluster, new ClusterChecks(services, input, cancellationToken));
+        var checks = new ClusterChecks(services, input, cancellationToken);
         await checks.SameCloudAsync();
         await checks.SecretsAsync();
+
+        var cluster = input.Cluster;
         var plan = await BootstrapOperation.CheckedPlanAsync(new(services, input, cancellationToken));
         var known = await services.GetRequiredService<ClusterRegistry>().FindAsync(cluster, cancellationToken);
         var current = known?.ReadSpec().LastKnown;
         var next = SpecRevision.Revise(known, cluster, BootstrapOperation.RequestOf(input));
         var after = new StoredSpec(cluster, next.Yaml, next.Resolved, plan.Spec.Kubernetes.Version);
-        var problems = new[] { after.Problem, known is not null && current is null ? Incomparable : null }.OfType<string>();
+        var problems = Problems(after, isIncomparable: known is not null && current is null);
         var changes = current is null ? [] : SpecChanges.Between(current, plan.Spec);
+
         var startsEmpty = input.Flag(BootstrapOperation.StartEmpty);
-        var found = onlyChanged && changes.Count == 0 && !startsEmpty
-            ? new([], [], [])
-            : await WalkAsync(plan, input, cancellationToken);
-        var policies = current is { AddOns.NetworkPolicies: false } && plan.Spec.AddOns.NetworkPolicies
-            ? await PoliciesAsync(plan, cancellationToken) : [];
-        var launches = found.Created.Any(resource => resource.StartsWith($"{ResourceKinds.Instance} ", StringComparison.Ordinal));
+        var skipsWalk = onlyChanged && changes.Count == 0 && !startsEmpty;
+        var found = skipsWalk ? new([], [], []) : await WalkAsync(plan, input, cancellationToken);
+        var policies = await NewPoliciesAsync(current, plan, cancellationToken);
+
         var version = known?.Version ?? plan.Spec.Kubernetes.Version;
-        var chain = launches ? Chain(plan) : [];
+        var chain = Chain(plan, found);
         var request = new BootstrapPreview(cluster, plan.Spec.Zone, version, plan.Masters.Count, plan.Workers.Count, chain)
         {
             Workflow = Bootstrap.Id,
@@ -42,8 +47,13 @@ internal sealed class BootstrapPreviews(
             NewerDefaults = after.NewerDefaults(),
             Changes = changes,
             Obstacles = await previews.ConflictsAsync(Bootstrap, new(services, input, cancellationToken)),
-            Warnings = [.. problems, .. after.Warnings(), .. UpdateWarnings(current, plan.Spec),
-                .. Warnings(plan, found.Replaced, policies)],
+            Warnings =
+            [
+                .. problems,
+                .. after.Warnings(),
+                .. UpdateWarnings(current, plan.Spec),
+                .. Warnings(plan, found.Replaced, policies),
+            ],
         };
         return (BootstrapPreview)request.With(found);
     }
@@ -52,55 +62,112 @@ internal sealed class BootstrapPreviews(
     {
         var preview = await Preview.OfAsync(services, plan, Bootstrap.Footprint, cancellationToken);
         await walk.WalkAsync(Bootstrap.Id, input.Values, preview, cancellationToken);
-        return await new PreviewResult(preview) { FindsReverts = true }.ReadAsync(cancellationToken);
+
+        var result = new PreviewResult(preview) { FindsReverts = true };
+        return await result.ReadAsync(cancellationToken);
+    }
+
+    private static List<string> Problems(StoredSpec after, bool isIncomparable)
+    {
+        var problems = new List<string>();
+        if (after.Problem is { } problem)
+            problems.Add(problem);
+        if (isIncomparable)
+            problems.Add(Incomparable);
+
+        return problems;
     }
 
     private IEnumerable<string> UpdateWarnings(ClusterSpec? current, ClusterSpec wanted)
     {
         if (current is null)
             yield break;
+
         // Only the release that stored format 0 issued no certificate for metrics-server.
-        var certificates = services.GetRequiredService<ClusterSecrets>().Certificates(wanted.Name, CertificateHolders.People);
+        var secrets = services.GetRequiredService<ClusterSecrets>();
+        var certificates = secrets.Certificates(wanted.Name, CertificateHolders.People);
         if (certificates.Count > 0 && !certificates.ContainsKey(CertificateProfiles.MetricsServer))
-            yield return "The first release of Masterplan configured this cluster. A bootstrap keeps its versions, but rewrites files and "
-                + "add-ons with stricter settings. It restarts etcd and the control plane, one master at a time, and every kubelet.";
+        {
+            yield return "The first release of Masterplan configured this cluster. "
+                + "A bootstrap keeps its versions, but rewrites files and add-ons with stricter settings. "
+                + "It restarts etcd and the control plane, one master at a time, and every kubelet.";
+        }
+
         if (SpecChanges.OfSettings(current, wanted) is { Count: > 0 } effects)
-            yield return $"settingsVersion {wanted.SettingsVersion} restarts the control plane, one master at a time, and the kubelets. "
-                + $"Ingress connections may be closed once. Afterwards: {string.Join(' ', effects)}";
+        {
+            var version = wanted.SettingsVersion;
+            var afterwards = string.Join(' ', effects);
+            yield return $"settingsVersion {version} restarts the control plane, one master at a time, and the kubelets. "
+                + $"Ingress connections may be closed once. Afterwards: {afterwards}";
+        }
+
         if (current.OperatingSystem.Version != wanted.OperatingSystem.Version)
-            yield return "Only new nodes start from the new image of the operating system. Existing nodes update themselves.";
+        {
+            yield return "Only new nodes start from the new image of the operating system. "
+                + "Existing nodes update themselves.";
+        }
     }
 
-    private static IEnumerable<string> Warnings(ClusterPlan plan, IReadOnlyList<string> replaced, IReadOnlyList<string> policies)
+    private static IEnumerable<string> Warnings(
+        ClusterPlan plan, IReadOnlyList<string> replaced, IReadOnlyList<string> policies)
     {
         if (replaced.Count > 0)
-            yield return $"These {(plan.Masters.Any(master => replaced.Contains(master.Name)) ? "nodes" : "workers")} are drained and "
-                + $"replaced one at a time, with everything on their disks: {string.Join(", ", replaced)}.";
+        {
+            var replacesMaster = plan.Masters.Any(master => replaced.Contains(master.Name));
+            var nodes = replacesMaster ? "nodes" : "workers";
+            var names = string.Join(", ", replaced);
+            yield return $"These {nodes} are drained and replaced one at a time, with everything on their disks: {names}.";
+        }
+
         if (policies.Count > 0)
             yield return $"These network policies begin to apply: {string.Join(", ", policies)}.";
+
         if (!plan.Spec.Access.ApiCidrs.Contains("0.0.0.0/0"))
-            yield return "access.apiCidrs: On Exoscale a port behind a managed elastic IP must be open to all. With this list, the API "
-                + "server may not answer at the elastic IP.";
+        {
+            yield return "access.apiCidrs: On Exoscale a port behind a managed elastic IP must be open to all. "
+                + "With this list, the API server may not answer at the elastic IP.";
+        }
     }
 
     /// <summary>Estimates from the rehearsal's waits. Masterplan has not measured them on Exoscale.</summary>
-    private static IReadOnlyList<BootstrapPreview.Link> Chain(ClusterPlan plan) =>
-    [
-        new("cloud resources side by side, the OS template longest", 90),
-        new("all instances at once", 30),
-        new("boot until SSH answers", 40),
-        new("masters together: images, etcd, election", 17),
-        new("API servers", 8),
-        .. plan.Workers.Count == 0 ? Array.Empty<BootstrapPreview.Link>()
-            : [new("workers together: images, Ready", 20), new("add-ons", 17)],
-    ];
-
-    private async Task<IReadOnlyList<string>> PoliciesAsync(ClusterPlan plan, CancellationToken cancellationToken)
+    private static IReadOnlyList<BootstrapPreview.Link> Chain(ClusterPlan plan, BootstrapPlan found)
     {
-        if (await kubernetes.FindReadyAsync(plan, await ledger.ListAsync(plan.Name, cancellationToken), cancellationToken) is not { } api)
+        var launches = found.Created.Any(
+            resource => resource.StartsWith($"{ResourceKinds.Instance} ", StringComparison.Ordinal));
+        if (!launches)
+            return [];
+
+        IReadOnlyList<BootstrapPreview.Link> ofMasters =
+        [
+            new("cloud resources side by side, the OS template longest", 90),
+            new("all instances at once", 30),
+            new("boot until SSH answers", 40),
+            new("masters together: images, etcd, election", 17),
+            new("API servers", 8),
+        ];
+        if (plan.Workers.Count == 0)
+            return ofMasters;
+
+        return [.. ofMasters, new("workers together: images, Ready", 20), new("add-ons", 17)];
+    }
+
+    private async Task<IReadOnlyList<string>> NewPoliciesAsync(
+        ClusterSpec? current, ClusterPlan plan, CancellationToken cancellationToken)
+    {
+        var enablesPolicies = current is { AddOns.NetworkPolicies: false } && plan.Spec.AddOns.NetworkPolicies;
+        if (!enablesPolicies)
+            return [];
+
+        var held = await ledger.ListAsync(plan.Name, cancellationToken);
+        if (await kubernetes.FindReadyAsync(plan, held, cancellationToken) is not { } api)
             return ["unknown, as no API server answers"];
+
         var found = await api.GetAsync("/apis/networking.k8s.io/v1/networkpolicies", cancellationToken);
-        return [.. (found?["items"] as JsonArray ?? [])
-            .Select(policy => $"{policy!["metadata"]!["namespace"]}/{policy["metadata"]!["name"]}")];
+        var policies = found?["items"] as JsonArray ?? [];
+        var names =
+            from policy in policies
+            let metadata = policy!["metadata"]!
+            select $"{metadata["namespace"]}/{metadata["name"]}";
+        return [.. names];
     }
 }

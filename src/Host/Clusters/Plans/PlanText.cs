@@ -27,6 +27,7 @@ internal static partial class PlanText
             new("Other work:", preview.Effects),
             new("Differs from the spec, and stays:", preview.Drift),
         ];
+
         return
         [
             .. before.Where(section => section.Lines.Count > 0),
@@ -40,7 +41,12 @@ internal static partial class PlanText
     public static IEnumerable<PlanRow> Rows(RunPreview preview)
     {
         if (!ListsOnlyResources(preview))
-            return Shown(preview).GroupBy(step => step.Node).SelectMany(steps => RowsOf(steps.Key ?? "cluster", [.. steps]));
+        {
+            return Shown(preview)
+                .GroupBy(step => step.Node)
+                .SelectMany(steps => RowsOf(steps.Key ?? "cluster", [.. steps]));
+        }
+
         return from resource in preview.Create
                let parts = resource.Split(' ', 2)
                group parts[^1] by parts[0] into names
@@ -62,6 +68,7 @@ internal static partial class PlanText
     {
         if (ListsOnlyResources(preview))
             return [];
+
         return from step in Shown(preview)
                group step by step.Node ?? "The cluster" into steps
                let lines = RowsOf(steps.Key, [.. steps]).Select(row => $"{row.Action,-7}  {row.What}")
@@ -74,26 +81,42 @@ internal static partial class PlanText
 
     private static IEnumerable<PlanRow> RowsOf(string subject, IReadOnlyList<PlannedStep> steps)
     {
-        var setUp = steps.Where(step => step is { Node: not null, Action: PlannedStep.Create, Kind: not "api" }).ToList();
+        var setUp = steps
+            .Where(step => step is { Node: not null, Action: PlannedStep.Create, Kind: not "api" })
+            .ToList();
         foreach (var step in steps.Except(setUp))
-        {
-            var what = step.What.StartsWith($"{step.Node}: ", StringComparison.Ordinal) ? step.What[(step.Node!.Length + 2)..] : step.What;
-            var fields = step.Fields.Count == 0 ? "" : $" ({string.Join(", ", step.Fields)})";
-            yield return new(step.Action, subject, ObjectPath().Replace(what, "${kind} ${space}${name}") + fields);
-        }
+            yield return new(step.Action, subject, Describe(step));
 
         if (setUp.Count > 0)
             yield return new(PlannedStep.Create, subject, $"{setUp.Count} files and units of the new machine");
     }
 
+    private static string Describe(PlannedStep step)
+    {
+        var what = step.What;
+        if (what.StartsWith($"{step.Node}: ", StringComparison.Ordinal))
+            what = what[(step.Node!.Length + 2)..];
+
+        what = ObjectPath().Replace(what, "${kind} ${space}${name}");
+        if (step.Fields.Count == 0)
+            return what;
+
+        var fields = string.Join(", ", step.Fields);
+        return $"{what} ({fields})";
+    }
+
     private static string Summary(RunPreview preview)
     {
+        if (preview is BootstrapPreview { Steps: [], Unreached: [], Obstacles: [], Changes: [], NotPreviewed: [] })
+            return "Every resource exists, and a bootstrap would change nothing.";
         if (preview.Steps.Count == 0)
-            return preview is BootstrapPreview { Unreached: [], Obstacles: [], Changes: [], NotPreviewed: [] }
-                ? "Every resource exists, and a bootstrap would change nothing."
-                : "No change of a resource, node or object was found.";
-        var counts = Shown(preview).CountBy(step => step.Action).OrderBy(count => count.Key, StringComparer.Ordinal);
-        return $"In all: {string.Join(", ", counts.Select(count => $"{count.Value} to {count.Key}"))}.";
+            return "No change of a resource, node or object was found.";
+
+        var counts = Shown(preview)
+            .CountBy(step => step.Action)
+            .OrderBy(count => count.Key, StringComparer.Ordinal)
+            .Select(count => $"{count.Value} to {count.Key}");
+        return $"In all: {string.Join(", ", counts)}.";
     }
 
     [GeneratedRegex(@"\A(Applying|Deleting) /apis?/(?:[^/]+/)?v[^/]+/(?:namespaces/(?<space>[^/]+/))?(?<kind>[^/]+)/(?<name>[^/]+)\z")]

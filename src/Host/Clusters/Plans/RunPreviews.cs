@@ -3,7 +3,11 @@ using Masterplan.Activities.Lifecycle.Planning;
 namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>The one plan of an operation, for a dry run, a confirmation and the console.</summary>
-internal sealed class RunPreviews(IServiceProvider services, IWorkflowWalk walk, ActiveRuns active, TimeProvider clock)
+internal sealed class RunPreviews(
+    IServiceProvider services,
+    IWorkflowWalk walk,
+    ActiveRuns active,
+    TimeProvider clock)
 {
     private const string Rest = "The rest of the run";
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -12,11 +16,16 @@ internal sealed class RunPreviews(IServiceProvider services, IWorkflowWalk walk,
     public async Task<RunPreview> ReadAsync(Operation operation, RunInput input, CancellationToken cancellationToken)
     {
         if (operation is BootstrapOperation)
-            return await services.GetRequiredService<BootstrapPreviews>().ReadAsync(input, onlyChanged: false, cancellationToken);
+        {
+            var bootstraps = services.GetRequiredService<BootstrapPreviews>();
+            return await bootstraps.ReadAsync(input, onlyChanged: false, cancellationToken);
+        }
 
         var scope = new OperationScope(services, input, cancellationToken);
-        var preview = await Preview.OfAsync(services, await scope.PlanAsync(), operation.Footprint, cancellationToken);
+        var plan = await scope.PlanAsync();
+        var preview = await Preview.OfAsync(services, plan, operation.Footprint, cancellationToken);
         var found = await WalkAsync(operation, scope, preview);
+
         var request = new RunPreview(input.Cluster)
         {
             Workflow = operation.Id,
@@ -31,9 +40,11 @@ internal sealed class RunPreviews(IServiceProvider services, IWorkflowWalk walk,
     public async Task<IReadOnlyList<string>> ConflictsAsync(Operation operation, OperationScope scope)
     {
         var work = await active.ReadAsync(scope.Cluster, scope.CancellationToken);
-        return work.Ask(operation.Id, await operation.NodesAsync(scope)).Obstacle is { } run
-            ? [$"Run {run.Id} of '{run.Workflow}' is active. A new {operation.Command} starts only after its end."]
-            : [];
+        var nodes = await operation.NodesAsync(scope);
+        if (work.Ask(operation.Id, nodes).Obstacle is not { } run)
+            return [];
+
+        return [$"Run {run.Id} of '{run.Workflow}' is active. A new {operation.Command} starts only after its end."];
     }
 
     /// <summary>A broken cluster must not prevent its repair, so a walk that fails gives a part of the plan.</summary>
@@ -49,7 +60,9 @@ internal sealed class RunPreviews(IServiceProvider services, IWorkflowWalk walk,
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
         {
-            var why = limit.IsCancellationRequested ? $"No answer came within {Patience.TotalSeconds:0} s." : exception.Message;
+            var why = limit.IsCancellationRequested
+                ? $"No answer came within {Patience.TotalSeconds:0} s."
+                : exception.Message;
             preview.Unreached[Rest] = why;
             if (operation.Consent != Consent.None)
                 preview.Losses.Enqueue($"The plan is incomplete, so more may be lost: {why}");

@@ -12,19 +12,23 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
     /// <summary>Operations that start each other would be walked without end.</summary>
     private const int MostOperations = 20;
 
-    public async Task WalkAsync(string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken)
+    public async Task WalkAsync(
+        string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken)
     {
         var visitor = new Visitor(preview, new StepPreviews(preview, cancellationToken));
-        await services.GetRequiredService<IWorkflowPreviews>().WalkAsync(workflow, input, await unpublished(), visitor, cancellationToken);
+        var previews = services.GetRequiredService<IWorkflowPreviews>();
+        await previews.WalkAsync(workflow, input, await unpublished(), visitor, cancellationToken);
     }
 
-    public async Task WalkOperationAsync(string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken)
+    public async Task WalkOperationAsync(
+        string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken)
     {
         if (++preview.Part<Nesting>().Operations > MostOperations)
             throw new ConfigurationException("The workflow", "", $"It starts more than {MostOperations} operations.");
 
         var started = WorkflowOperations.Named(operation);
-        var input = RunInputReader.Read(started, await InputsOfAsync(started, cancellationToken), inputs, preview.Plan.Name);
+        var declared = await InputsOfAsync(started, cancellationToken);
+        var input = RunInputReader.Read(started, declared, inputs, preview.Plan.Name);
         await WalkAsync(operation, input.Values, preview, cancellationToken);
     }
 
@@ -38,9 +42,14 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
     public async Task<JsonArray> InputsOfAsync(Operation operation, CancellationToken cancellationToken)
     {
         var definitions = services.GetRequiredService<IWorkflowDefinitions>();
-        var document = (await unpublished()).GetValueOrDefault(operation.Id)
-            ?? (await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken))?.Document
-            ?? throw new ConfigurationException("The plan", "", $"No version of '{operation.Id}' is published.");
+        var document = (await unpublished()).GetValueOrDefault(operation.Id);
+        if (document is null)
+        {
+            var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken);
+            document = published?.Document
+                ?? throw new ConfigurationException("The plan", "", $"No version of '{operation.Id}' is published.");
+        }
+
         return document["inputs"] as JsonArray ?? [];
     }
 
