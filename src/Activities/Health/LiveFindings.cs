@@ -7,28 +7,38 @@ namespace Masterplan.Activities.Health;
 /// <summary>Causes that show in the Kubernetes API, or in the answers to the spec's own checks.</summary>
 internal static class LiveFindings
 {
-    public static async Task<IEnumerable<Finding>> OfChecksAsync(ClusterScope scope, KubernetesApi? api) =>
-        (await new RequestChecks(scope, api).RunAsync())
-            .Select(problem => new Finding(problem.Key, "A health check fails", problem.Text, []));
+    public static async Task<IEnumerable<Finding>> OfChecksAsync(ClusterScope scope, KubernetesApi? api)
+    {
+        var problems = await new RequestChecks(scope, api).RunAsync();
+        return problems.Select(problem => new Finding(problem.Key, "A health check fails", problem.Text, []));
+    }
 
     public static async Task<IEnumerable<Finding>> OfWebhooksAsync(KubernetesApi api, CancellationToken cancellationToken)
     {
         var remedy = Remedy.Work(Remedy.WebhookDown, "Repair or delete the webhook.");
-        return (await UpgradeFindings.WebhooksAsync(api, cancellationToken)).Select(webhook =>
+        var webhooks = await UpgradeFindings.WebhooksAsync(api, cancellationToken);
+        return webhooks.Select(webhook =>
             new Finding($"webhook/{webhook.Name}", "A webhook refuses requests", webhook.Text, [remedy]));
     }
 
-    /// <summary>A cancel between the removal and the return of a manifest leaves a Ready master without its API server.</summary>
-    public static async Task<IEnumerable<Finding>> OfApiServersAsync(ClusterScope scope, IReadOnlyList<string> answering)
+    /// <summary>
+    /// A cancel between the removal and the return of a manifest leaves a Ready master without its API server.
+    /// </summary>
+    public static async Task<IEnumerable<Finding>> OfApiServersAsync(
+        ClusterScope scope, IReadOnlyList<string> answering)
     {
         var command = $"bootstrap {scope.Cluster}";
         var findings = new List<Finding>();
         foreach (var master in answering)
         {
-            if (await (await scope.ApiServerAsync(master)).IsReadyAsync(scope.CancellationToken))
+            var api = await scope.ApiServerAsync(master);
+            if (await api.IsReadyAsync(scope.CancellationToken))
                 continue;
-            var text = $"'{master}' runs, but its API server is not ready. `masterplan {command}` restores its files.";
-            findings.Add(new($"api/{master}", "An API server is not ready", text, [Remedy.Run(Remedy.Always, command)]));
+
+            var text = $"'{master}' runs, but its API server is not ready. "
+                + $"`masterplan {command}` restores its files.";
+            var remedy = Remedy.Run(Remedy.Always, command);
+            findings.Add(new($"api/{master}", "An API server is not ready", text, [remedy]));
         }
 
         return findings;
@@ -40,6 +50,7 @@ internal static class LiveFindings
         {
             if (node.Status.Conditions.Any(condition => condition is { Type: "DiskPressure", Status: "True" }))
                 yield return UnderPressure(node.Name());
+
             if (upgrade is { Phase: UpgradePhase.RolledBack } && node.KubeletVersion() == upgrade.To)
                 yield return LeftBehind(plan.Name, node.Name(), upgrade);
         }

@@ -23,7 +23,9 @@ internal sealed record MasterGauges(string Name, long? FreeBytes, TimeSpan? Cloc
             var after = scope.Clock.GetUnshiftedNow().ToUnixTimeSeconds();
             if (seconds is not { } time)
                 return new(master, free, null);
-            return new(master, free, TimeSpan.FromSeconds(time - Math.Clamp(time, before, Math.Max(before, after))));
+
+            var nearest = Math.Clamp(time, before, Math.Max(before, after));
+            return new(master, free, TimeSpan.FromSeconds(time - nearest));
         }
         catch (Exception exception) when (exception is NodeException or OperationCanceledException)
         {
@@ -52,8 +54,8 @@ internal sealed record MasterGauges(string Name, long? FreeBytes, TimeSpan? Cloc
 
     private static async Task<long?> NumberAsync(ClusterScope scope, INode node, params string[] command)
     {
-        var output = (await node.RunAsync(new(command), scope.CancellationToken)).Output;
-        var last = output.TrimEnd().Split('\n')[^1];
+        var result = await node.RunAsync(new(command), scope.CancellationToken);
+        var last = result.Output.TrimEnd().Split('\n')[^1];
         return long.TryParse(last, CultureInfo.InvariantCulture, out var number) ? number : null;
     }
 }

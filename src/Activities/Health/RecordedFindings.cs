@@ -15,6 +15,7 @@ internal static class RecordedFindings
     {
         if (scope.Plan.Spec.Health.Jobs.Count == 0)
             return;
+
         var result = new JobResult(scope.Clock.GetUtcNow(), [.. problems]);
         await Databases(scope).ChangeDocumentAsync<JobResult>(JobsOf(scope), _ => result, scope.CancellationToken);
     }
@@ -29,6 +30,7 @@ internal static class RecordedFindings
         var keys = scope.Plan.Spec.Health.Jobs.Select(CheckVerdict.KeyOf).ToList();
         if (keys.Count == 0)
             return [];
+
         var last = await Databases(scope).FindDocumentAsync<JobResult>(JobsOf(scope), scope.CancellationToken);
         return
             from problem in last?.Problems ?? []
@@ -40,8 +42,11 @@ internal static class RecordedFindings
 
     private static async Task<IEnumerable<Finding>> OfRebootsAsync(ClusterScope scope)
     {
-        if (await AwaitedReboot.FindAsync(scope) is not { Node: { } name } awaited || scope.Plan.FindNode(name) is not { } node)
+        if (await AwaitedReboot.FindAsync(scope) is not { Node: { } name } awaited)
             return [];
+        if (scope.Plan.FindNode(name) is not { } node)
+            return [];
+
         var end = awaited.Since;
         for (var chance = 0; chance < Chances; chance++)
             end = MaintenanceWindow.Next(scope.Plan.Spec.Maintenance, node.Role, end).Closes;
@@ -49,7 +54,8 @@ internal static class RecordedFindings
             return [];
 
         var command = $"maintenance {scope.Cluster} --now";
-        var text = $"'{name}' has waited for its reboot since {awaited.Since.UtcDateTime:yyyy-MM-dd}, through {Chances} windows. "
+        var since = awaited.Since.UtcDateTime;
+        var text = $"'{name}' has waited for its reboot since {since:yyyy-MM-dd}, through {Chances} windows. "
             + $"`masterplan {command}` reboots it, or shows why it cannot.";
         return [new("reboot", "A node is not rebooted", text, [Remedy.Run(Remedy.Always, command)])];
     }

@@ -17,31 +17,42 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
     {
         if (!_last.TryGetValue(cluster, out var last))
             return null;
+
         var kept = last is { Findings: [], SilentMasters: [] } ? KeptIfWell : KeptOtherwise;
         return clock.GetUtcNow() - last.At < kept ? last : null;
     }
 
     /// <summary>The user's checks have their own timeout. The rest is left out when the scope's time ends.</summary>
-    public async Task<Diagnosis> ReadAsync(ClusterScope hurried, Task<KubernetesApi?> finding, CancellationToken cancellationToken)
+    public async Task<Diagnosis> ReadAsync(
+        ClusterScope hurried, Task<KubernetesApi?> finding, CancellationToken cancellationToken)
     {
         var built = await NodeSurvey.BuiltAsync(hurried);
         var canAsk = hurried.FindService<INodeConnector>() is not null;
-        var masters = built.Where(node => canAsk && node.Role == NodeRole.Master).Select(node => node.Name).ToList();
+        var masters = built
+            .Where(node => canAsk && node.Role == NodeRole.Master)
+            .Select(node => node.Name)
+            .ToList();
         var reading = Task.WhenAll(masters.Select(master => MasterGauges.ReadAsync(hurried, master)));
 
         var api = await finding;
         var patient = new ClusterScope(services, "", hurried.Plan, cancellationToken);
-        List<Finding> findings = [.. await TryAsync(api, ready => LiveFindings.OfWebhooksAsync(ready, hurried.CancellationToken))];
+        var ofWebhooks = await TryAsync(api, ready => LiveFindings.OfWebhooksAsync(ready, hurried.CancellationToken));
+        List<Finding> findings = [.. ofWebhooks];
+
         var gauges = (await reading).OfType<MasterGauges>().ToList();
         var answering = gauges.ConvertAll(master => master.Name);
         findings.AddRange(gauges.SelectMany(master => master.Findings()));
         findings.AddRange(await TryAsync(api, _ => LiveFindings.OfApiServersAsync(hurried, answering)));
         if (built.Count > 0)
             findings.AddRange(await LiveFindings.OfChecksAsync(patient, api));
-        return _last[hurried.Cluster] = new(clock.GetUtcNow(), findings, [.. masters.Except(answering)]);
+
+        var diagnosis = new Diagnosis(clock.GetUtcNow(), findings, [.. masters.Except(answering)]);
+        _last[hurried.Cluster] = diagnosis;
+        return diagnosis;
     }
 
-    private static async Task<IEnumerable<Finding>> TryAsync(KubernetesApi? api, Func<KubernetesApi, Task<IEnumerable<Finding>>> look)
+    private static async Task<IEnumerable<Finding>> TryAsync(
+        KubernetesApi? api, Func<KubernetesApi, Task<IEnumerable<Finding>>> look)
     {
         try
         {
@@ -55,7 +66,10 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
 }
 
 /// <summary>The silent masters are those that do not answer over SSH.</summary>
-internal sealed record Diagnosis(DateTimeOffset At, IReadOnlyList<Finding> Findings, IReadOnlyList<string> SilentMasters)
+internal sealed record Diagnosis(
+    DateTimeOffset At,
+    IReadOnlyList<Finding> Findings,
+    IReadOnlyList<string> SilentMasters)
 {
     public static Diagnosis None { get; } = new(default, [], []);
 }

@@ -17,17 +17,22 @@ internal sealed class HealthRequests : IHealthRequests, IDisposable
         _client = new HttpClient(Surroundings.Current.Transport(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
-    /// <summary>Refuses new checks with a literal address that this host does not allow. Names are checked when they are used.</summary>
+    /// <summary>
+    /// Refuses new checks with a literal address that this host does not allow. Names are checked when they are used.
+    /// </summary>
     public void Check(ClusterSpec desired, ClusterSpec? current)
     {
         var known = HealthRules.Checks(current?.Health ?? new()).Select(item => item.Check).ToList();
-        List<ConfigurationFault> faults =
-        [
-            .. from item in HealthRules.Checks(desired.Health)
-               let refusal = item.Check is RequestCheckSpec check && !known.Contains(check) ? Refusal(new(check.Url)) : null
-               where refusal is not null
-               select new ConfigurationFault($"{item.Path}.url", refusal),
-        ];
+        var faults = new List<ConfigurationFault>();
+        foreach (var item in HealthRules.Checks(desired.Health))
+        {
+            if (item.Check is not RequestCheckSpec check || known.Contains(check))
+                continue;
+
+            if (Refusal(new(check.Url)) is { } refusal)
+                faults.Add(new($"{item.Path}.url", refusal));
+        }
+
         if (faults.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{desired.Name}'", faults);
     }
@@ -36,6 +41,7 @@ internal sealed class HealthRequests : IHealthRequests, IDisposable
     {
         if (Refusal(request.RequestUri!) is { } refusal)
             throw new HttpRequestException(refusal);
+
         request.Headers.UserAgent.Add(new("Masterplan", Version));
         // A kept connection would hide that new ones fail.
         request.Headers.ConnectionClose = true;
@@ -68,11 +74,13 @@ internal sealed class HealthJobCleanup(IServiceProvider services, ClusterRegistr
             .ExecutionsAsync(instance.Id, isCompleted: false, cancellationToken: cancellationToken);
         if (!steps.Any(step => step.ActivityType == $"Masterplan.{nameof(CheckHealth)}"))
             return;
+
         foreach (var cluster in await registry.ListAsync(cancellationToken))
         {
             try
             {
-                await CleanAsync(await registry.PlanAsync(cluster.Name, cancellationToken), instance.Id, cancellationToken);
+                var plan = await registry.PlanAsync(cluster.Name, cancellationToken);
+                await CleanAsync(plan, instance.Id, cancellationToken);
             }
             catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
             {
@@ -85,8 +93,10 @@ internal sealed class HealthJobCleanup(IServiceProvider services, ClusterRegistr
     {
         if (plan.Spec.Health.Jobs.Count == 0)
             return;
+
         var held = await ledger.ListAsync(plan.Name, cancellationToken);
-        if (await services.GetRequiredService<IKubernetesClients>().FindReadyAsync(plan, held, cancellationToken) is { } api)
+        var kubernetes = services.GetRequiredService<IKubernetesClients>();
+        if (await kubernetes.FindReadyAsync(plan, held, cancellationToken) is { } api)
             await CheckHealth.DeleteJobsAsync(api, instance, cancellationToken);
     }
 }

@@ -16,7 +16,8 @@ internal sealed class HealthOperation : Operation
 
     public override Footprint Footprint => Footprint.Watching;
 
-    public override IReadOnlyList<string> Effects => ["The requests of the spec's health checks are sent, and their Jobs run once."];
+    public override IReadOnlyList<string> Effects =>
+        ["The requests of the spec's health checks are sent, and their Jobs run once."];
 
     /// <summary>The step reports its problems as a warning.</summary>
     public override async Task<string?> MissedAsync(OperationScope scope)
@@ -24,7 +25,9 @@ internal sealed class HealthOperation : Operation
         var runs = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, scope.CancellationToken);
         if (runs.FirstOrDefault(run => run.DefinitionId == Id) is not { } own)
             return null;
-        var detail = await RunDetail.ReadAsync(scope.Get<IRunHistory>(), scope.Get<ChangeLog>(), own.Id, scope.CancellationToken);
+
+        var history = scope.Get<IRunHistory>();
+        var detail = await RunDetail.ReadAsync(history, scope.Get<ChangeLog>(), own.Id, scope.CancellationToken);
         return detail.Warnings.Count == 0 ? null : $"cluster '{scope.Cluster}' is not healthy";
     }
 

@@ -21,12 +21,15 @@ internal static class HealthVerdict
             return Healthy;
 
         // A run takes nodes and etcd members away on purpose, unless it only reads.
-        var run = cluster.Runs.Where(run => !ClusterWorkflows.OnlyWatches(run.Definition))
+        var run = cluster.Runs
+            .Where(run => !ClusterWorkflows.OnlyWatches(run.Definition))
             .FirstOrDefault(run => run.Definition is not (WorkflowIds.Backup or WorkflowIds.ScheduledBackup));
         if (run is not null)
             return run.Status == RunLine.UnderWay ? Changing : Incomplete;
+
         if (cluster.Nodes.All(node => node.Address is null))
             return NotBuilt;
+
         return cluster.ApiServer is null ? Unreachable : Degraded;
     }
 }

@@ -13,18 +13,22 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
     {
         var instances = services.GetRequiredService<IWorkflowInstances>();
         var work = await services.GetRequiredService<ActiveRuns>().ReadAsync(status.Cluster, cancellationToken);
+        var runs = status.Runs.Select(run => run.Id).Append(status.Upgrade?.Run).OfType<string>();
+
         var advice = new List<StatusAdvice>();
-        foreach (var run in status.Runs.Select(run => run.Id).Append(status.Upgrade?.Run).OfType<string>())
+        foreach (var run in runs)
         {
             var incidents = await instances.IncidentsAsync(run, cancellationToken: cancellationToken);
-            if ((await instances.FindAsync(run, cancellationToken))?.IsPaused == true)
+            var instance = await instances.FindAsync(run, cancellationToken);
+            if (instance is { IsPaused: true })
                 advice.Add(Always($"Run {run} is paused.", $"runs resume {run}") with { Run = run });
             else if (incidents is [var first, ..])
                 advice.Add(new(first.Message, IncidentRemedy.DataOf(first, status.Cluster, run)) { Run = run });
         }
 
         // Causes come first, because a run may be suspended for one of them.
-        var causes = status.Findings.Where(finding => finding.Remedies.Count > 0)
+        var causes = status.Findings
+            .Where(finding => finding.Remedies.Count > 0)
             .Select(finding => new StatusAdvice(finding.Text, finding.Remedies));
         return [.. causes, .. advice, .. OfCluster(status, work)];
     }
@@ -50,6 +54,7 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
         var name = status.Cluster;
         if (status.Etcd.FirstOrDefault(etcd => etcd.IsNearlyFull) is { } full)
             yield return Always($"{full.Id}-etcd: {full.Summary}.", $"compact {name}");
+
         if (status is { DisruptionLock: { } holding, Runs: [] })
         {
             var holder = holding.Owner.Split('/')[0];
@@ -58,12 +63,16 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
 
         foreach (var leftover in status.Leftovers)
             yield return Always(leftover, $"drain-cleanup {name}");
+
         if (status.UnappliedSettings is { } unapplied)
             yield return Always(unapplied, $"bootstrap {name}");
+
         if (status.Upgrade is { } upgrade && OfUpgrade(upgrade, name, work) is [_, ..] remedies)
             yield return new(upgrade.Text, remedies);
+
         if (status.CertificateDays is { } days && CertificateLife.IsShort(days))
             yield return Always($"Certificates: {CertificateLife.Describe(days)}.", $"certificates {name} --renew");
+
         if (status.Backup.IsLate)
             yield return Always($"Backups: {status.Backup.Describe()}.", $"backup {name}");
     }

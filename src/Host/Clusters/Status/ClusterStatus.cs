@@ -1,0 +1,182 @@
+using Masterplan.Activities.Health;
+
+namespace Masterplan.Host.Clusters.Status;
+
+internal sealed record ClusterStatus
+{
+    public required string Cluster { get; init; }
+
+    public required string Version { get; init; }
+
+    /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
+    public string? Cloud { get => field ?? Run?.Cloud; init; }
+
+    public required string Zone { get; init; }
+
+    /// <summary>Why the cluster is broken. Null if its records can be read.</summary>
+    public string? Problem { get; init; }
+
+    public bool HasUnreadableSecret { get; init; }
+
+    /// <summary>One of the words of <see cref="HealthVerdict"/>.</summary>
+    public string Health => HealthVerdict.Of(this);
+
+    /// <summary>Only a fresh look has them.</summary>
+    public PendingReboots? PendingReboots { get; init; }
+
+    /// <summary>For example, a version that is past its support.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The causes of trouble that were found. With any of them, the cluster is not healthy.</summary>
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    /// <summary>Spare workers and extra replicas that no run is going to remove.</summary>
+    public IReadOnlyList<string> Leftovers { get; init; } = [];
+
+    /// <summary>Set if a run has ended before every node had the settings of the spec.</summary>
+    public string? UnappliedSettings { get; init; }
+
+    /// <summary>Fields for which the cluster keeps its value, although a new cluster would get another.</summary>
+    public IReadOnlyList<NewerDefault> NewerDefaults { get; init; } = [];
+
+    /// <summary>The edited workflows of which this release has a new version that waits for a choice.</summary>
+    public IReadOnlyList<string> WorkflowUpdates { get; init; } = [];
+
+    /// <summary>Null if none answers.</summary>
+    public string? ApiServer { get; init; }
+
+    public string? ElasticIp { get; init; }
+
+    public bool IsRehearsal => CloudChoice.IsRehearsalAddress(ElasticIp);
+
+    public required IReadOnlyList<ClusterNode> Nodes { get; init; }
+
+    /// <summary>Empty if no master answers.</summary>
+    public required IReadOnlyList<EtcdView> Etcd { get; init; }
+
+    public required IReadOnlyList<SecurityGroupView> SecurityGroups { get; init; }
+
+    /// <summary>Machines with the cluster's label that are not in its ledger, each with what to do.</summary>
+    public IReadOnlyList<string> UnknownMachines { get; init; } = [];
+
+    /// <summary>Until the first certificate ends; null before any was issued.</summary>
+    public int? CertificateDays { get; init; }
+
+    public required IReadOnlyList<MaintenanceView> Maintenance { get; init; }
+
+    public required BackupView Backup { get; init; }
+
+    /// <summary>Null if no upgrade is recorded.</summary>
+    public UpgradeView? Upgrade { get; init; }
+
+    /// <summary>Null if patches are not automatic, and none has failed.</summary>
+    public PatchView? Patches { get; init; }
+
+    /// <summary>The open ones.</summary>
+    public IReadOnlyList<ApprovalLine> Approvals { get; init; } = [];
+
+    public LockHolding? DisruptionLock { get; init; }
+
+    /// <summary>The remedies that the other members name, as data. Only a fresh look has them.</summary>
+    public IReadOnlyList<StatusAdvice> Advice { get; init; } = [];
+
+    /// <summary>All runs under way.</summary>
+    public IReadOnlyList<RunLine> Runs { get; init; } = [];
+
+    /// <summary>The first of them that is no scheduled backup.</summary>
+    public RunLine? Run
+    {
+        get => RunLine.Primary(Runs);
+        // A server of an earlier release sends only this.
+        init => Runs = Runs.Count == 0 && value is not null ? [value] : Runs;
+    }
+
+    public int OpenIncidents => Runs.Sum(run => run.Incidents);
+}
+
+/// <summary>The role is <c>master</c> or <c>worker</c>. The state is <c>Ready</c>, or the reason why not.</summary>
+internal sealed record ClusterNode(string Name, string Role, string? Address, string Kubernetes, string State)
+{
+    public bool IsReady => State.StartsWith("Ready", StringComparison.Ordinal);
+}
+
+/// <summary><c>isThere</c> is true if the ledger contains the group.</summary>
+internal sealed record SecurityGroupView(string Name, bool IsThere, IReadOnlyList<string> Rules);
+
+/// <summary>The open maintenance window of a role, else the next one.</summary>
+internal sealed record MaintenanceView(string Role, bool IsOpen, DateTimeOffset Opens, DateTimeOffset Closes);
+
+/// <summary>Without a schedule, <c>everyHours</c> is 0.</summary>
+internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int EveryHours, double OverdueHours)
+{
+    /// <summary>In hours. The schedule checks again within this time.</summary>
+    private const double Tolerance = 2;
+
+    /// <summary>Null unless the last copy to the bucket failed.</summary>
+    public CopyFailure? CopyFailure { get; init; }
+
+    public DrillView Drills { get; init; } = DrillView.None;
+
+    public bool IsLate => OverdueHours > Tolerance;
+
+    public string? DescribeCopyFailure()
+    {
+        if (CopyFailure is not { } failure)
+            return null;
+
+        var since = failure.Since.UtcDateTime;
+        return $"Copies to the bucket have failed since {since:yyyy-MM-dd HH:mm} UTC: {failure.Message}";
+    }
+
+    public string Describe()
+    {
+        var time = TakenAt?.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
+        var last = time is null ? "none yet" : $"last {time} UTC";
+        if (IsLate)
+        {
+            var hours = OverdueHours.ToString("0", CultureInfo.InvariantCulture);
+            return $"{last}, overdue by {hours} hours";
+        }
+
+        return EveryHours == 0 ? $"{last}, not scheduled" : last;
+    }
+}
+
+internal static class CertificateLife
+{
+    public static int Days(TimeSpan left) => (int)Math.Floor(left.TotalDays);
+
+    public static bool IsShort(int days) => days < IssueCertificate.UsualRenewBefore.TotalDays;
+
+    public static string Describe(int days)
+    {
+        if (days < 0)
+            return $"the first expired {Plural.Of(-days, "day")} ago";
+
+        return $"the first expires in {Plural.Of(days, "day")}";
+    }
+
+    public static string Advise(string cluster, int days)
+    {
+        var state = $"Certificates: {Describe(days)}.";
+        if (!IsShort(days))
+            return state;
+
+        return $"{state} Renew them with: ./masterplan certificates {cluster} --renew";
+    }
+}
+
+/// <summary>
+/// The holder is a node's name, or <c>people</c>. The days are negative after the certificate has ended.
+/// </summary>
+internal sealed record CertificateLine(
+    string Holder,
+    string Certificate,
+    string CommonName,
+    string Authority,
+    DateTimeOffset NotAfter,
+    int Days)
+{
+    public static CertificateLine Of(HeldCertificate held) =>
+        new(held.Holder, held.Id, held.CommonName, held.Authority, held.NotAfter, CertificateLife.Days(held.Left));
+}

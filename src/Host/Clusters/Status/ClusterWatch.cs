@@ -1,0 +1,132 @@
+namespace Masterplan.Host.Clusters.Status;
+
+/// <summary>Looks at a cluster once for all who ask, and never while nobody asks.</summary>
+internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader reader, TimeProvider clock)
+{
+    private readonly ConcurrentDictionary<string, LastLook> _looks = new(StringComparer.Ordinal);
+
+    public async Task<IReadOnlyList<ClusterStatus>> AllAsync(CancellationToken cancellationToken)
+    {
+        var clusters = await registry.ListAsync(cancellationToken);
+        var statuses = await Task.WhenAll(clusters.Select(cluster => FindAsync(cluster.Name, cancellationToken)));
+        return statuses.OfType<ClusterStatus>().ToList();
+    }
+
+    public async Task<ClusterStatus?> FindAsync(string cluster, CancellationToken cancellationToken, bool isFresh = false)
+    {
+        if (await registry.FindAsync(cluster, cancellationToken) is not ClusterRow)
+            return null;
+
+        try
+        {
+            if (!isFresh)
+                return await ReadFromLastLookAsync(cluster, cancellationToken);
+
+            var look = await reader.LookAsync(cluster, isFresh, cancellationToken);
+            return await reader.ReadAsync(cluster, look, cancellationToken);
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+        {
+            // Without a record, it was torn down meanwhile.
+            if (await registry.FindAsync(cluster, cancellationToken) is not { } row)
+                return null;
+
+            return await reader.ReadBrokenAsync(row, exception, cancellationToken);
+        }
+    }
+
+    private async Task<ClusterStatus> ReadFromLastLookAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var last = _looks.GetOrAdd(cluster, _ => new(() => reader.LookAsync(cluster, isFresh: false, default), clock));
+        var look = await last.GetAsync(cancellationToken);
+        var status = await reader.ReadAsync(cluster, look, cancellationToken);
+        if (!last.HasRunEnded(isRunning: status.Run is not null))
+            return status;
+
+        var afterRun = await last.GetAsync(cancellationToken);
+        return await reader.ReadAsync(cluster, afterRun, cancellationToken);
+    }
+
+    private sealed class LastLook(Func<Task<ClusterObservation>> look, TimeProvider clock)
+    {
+        private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(5);
+
+        /// <summary>An older result is only shown if the next look takes longer than the patience.</summary>
+        private static readonly TimeSpan Usable = TimeSpan.FromSeconds(90);
+
+        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+        private readonly Lock _lock = new();
+        private Task<ClusterObservation>? _looking;
+        private ClusterObservation? _seen;
+        private DateTimeOffset _at;
+        private long _looks;
+        private bool _wasRunning;
+
+        /// <summary>Callers get the last result while the next look runs.</summary>
+        public async Task<ClusterObservation> GetAsync(CancellationToken cancellationToken)
+        {
+            var (looking, seen, age) = Begin();
+            if (seen is null)
+                return await looking!.WaitAsync(cancellationToken);
+            if (age <= Usable)
+                return seen;
+
+            Task waiting = looking!.WaitAsync(Patience, clock, cancellationToken);
+            await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return looking.IsCompletedSuccessfully ? await looking : seen;
+        }
+
+        /// <summary>
+        /// A look from the time of a run shows nodes as missing that the run has added, so the run's end outdates it.
+        /// </summary>
+        public bool HasRunEnded(bool isRunning)
+        {
+            lock (_lock)
+            {
+                var hasEnded = _wasRunning && !isRunning;
+                _wasRunning = isRunning;
+                if (hasEnded)
+                {
+                    _at = DateTimeOffset.MinValue;
+                    _looking = null;
+                    _looks++;
+                }
+
+                return hasEnded;
+            }
+        }
+
+        private (Task<ClusterObservation>? Looking, ClusterObservation? Seen, TimeSpan Age) Begin()
+        {
+            lock (_lock)
+            {
+                var age = clock.GetUtcNow() - _at;
+                if (_looking is null && age > Fresh)
+                {
+                    var number = ++_looks;
+                    _looking = Task.Run(() => LookAsync(number), CancellationToken.None);
+                }
+
+                return (_looking, _seen, age);
+            }
+        }
+
+        private async Task<ClusterObservation> LookAsync(long number)
+        {
+            var seen = ClusterObservation.Nothing;
+            try
+            {
+                return seen = await look();
+            }
+            finally
+            {
+                lock (_lock)
+                {
+                    if (number == _looks)
+                        (_seen, _at, _looking) = (seen, clock.GetUtcNow(), null);
+                }
+            }
+        }
+    }
+}
