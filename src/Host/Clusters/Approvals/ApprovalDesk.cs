@@ -8,58 +8,99 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
     private const int LongestReason = 500;
 
     /// <summary>Newest first. Without a cluster, those of all clusters.</summary>
-    public async Task<IReadOnlyList<ApprovalLine>> ListAsync(string? cluster, bool isOpenOnly, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ApprovalLine>> ListAsync(
+        string? cluster, bool isOpenOnly, CancellationToken cancellationToken)
     {
+        var approvals = await book.ListAsync(cluster, cancellationToken);
         var lines = new List<ApprovalLine>();
-        foreach (var approval in (await book.ListAsync(cluster, cancellationToken)).Where(one => !isOpenOnly || one.Decision is null))
+        foreach (var approval in approvals.Where(one => !isOpenOnly || one.Decision is null))
             lines.Add(await DescribeAsync(approval, cancellationToken));
+
         return isOpenOnly ? lines.FindAll(line => line.IsOpen) : lines;
     }
 
-    public async Task<ApprovalLine> ReadAsync(string id, CancellationToken cancellationToken) =>
-        await DescribeAsync(await FindAsync(id, cancellationToken), cancellationToken);
+    public async Task<ApprovalLine> ReadAsync(string id, CancellationToken cancellationToken)
+    {
+        var approval = await FindAsync(id, cancellationToken);
+        return await DescribeAsync(approval, cancellationToken);
+    }
 
     public async Task<ApprovalLine> DecideAsync(string id, string decision, string? reason, HttpContext context)
     {
         var token = context.RequestAborted;
         var approval = await FindAsync(id, token);
         context.Concerns(approval.Cluster, approval.Run);
-        reason = string.IsNullOrWhiteSpace(reason) ? null : Printable.Line(reason.Trim());
-        if (reason?.Length > LongestReason)
-            throw new ConfigurationException("The decision", "reason", $"It has {reason.Length} characters; {LongestReason} are possible.");
+        reason = CheckedReason(reason);
+
         var because = reason is null ? "" : $" Reason: {reason}";
         var verb = decision == Approval.Approved ? "Approve" : "Reject";
-        AuditTrail.Describe($"{verb} {id}: {approval.Subject}. Plan: {approval.Plan.ReplaceLineEndings(" ").TrimEnd()}{because}");
+        var plan = approval.Plan.ReplaceLineEndings(" ").TrimEnd();
+        AuditTrail.Describe($"{verb} {id}: {approval.Subject}. Plan: {plan}{because}");
 
         var person = context.User.Identity?.Name ?? "";
         var line = await DescribeAsync(approval, token);
         if (line.IsOpen)
-            line = await DescribeAsync(await book.DecideAsync(approval, decision, person, reason, token), token);
+        {
+            var decided = await book.DecideAsync(approval, decision, person, reason, token);
+            line = await DescribeAsync(decided, token);
+        }
+
         // The step also ends when it finds its approval void.
         await runtime.TriggerBookmarkAsync(Approval.BookmarkOf(id), cancellationToken: CancellationToken.None);
         if (line.DecidedBy == person && line.Status.Equals(decision, StringComparison.OrdinalIgnoreCase))
             return line;
+
         throw new RunStateException(approval.Run, $"The approval '{id}' is not open: it {line.Outcome()}");
     }
 
-    private async Task<Approval> FindAsync(string id, CancellationToken cancellationToken) =>
-        (await book.ListAsync(null, cancellationToken)).FirstOrDefault(one => one.Id == id) ?? throw new ApprovalNotFoundException(id);
+    private static string? CheckedReason(string? typed)
+    {
+        if (string.IsNullOrWhiteSpace(typed))
+            return null;
+
+        var reason = Printable.Line(typed.Trim());
+        if (reason.Length <= LongestReason)
+            return reason;
+
+        var problem = $"It has {reason.Length} characters; {LongestReason} are possible.";
+        throw new ConfigurationException("The decision", "reason", problem);
+    }
+
+    private async Task<Approval> FindAsync(string id, CancellationToken cancellationToken)
+    {
+        var approvals = await book.ListAsync(null, cancellationToken);
+        return approvals.FirstOrDefault(one => one.Id == id) ?? throw new ApprovalNotFoundException(id);
+    }
 
     private async Task<ApprovalLine> DescribeAsync(Approval approval, CancellationToken cancellationToken)
     {
         var line = ApprovalLine.Of(approval);
         if (!line.IsOpen)
             return line;
+
         var bookmarks = await instances.BookmarksAsync(approval.Instance, cancellationToken);
         if (!bookmarks.Any(bookmark => bookmark.Id == Approval.BookmarkOf(approval.Id)))
             return line with { Status = ApprovalLine.Withdrawn, Reason = "Its run no longer waits for it." };
-        return await book.WhyVoidAsync(approval, cancellationToken) is { } why ? line with { Status = "expired", Reason = why } : line;
+
+        if (await book.WhyVoidAsync(approval, cancellationToken) is { } why)
+            return line with { Status = "expired", Reason = why };
+
+        return line;
     }
 }
 
-/// <summary>The status is <c>open</c>, <c>approved</c>, <c>rejected</c>, <c>expired</c> (also if it is void) or <c>withdrawn</c>.</summary>
+/// <summary>
+/// The status is <c>open</c>, <c>approved</c>, <c>rejected</c>, <c>expired</c> (also if it is void) or <c>withdrawn</c>.
+/// </summary>
 internal sealed record ApprovalLine(
-    string Id, string Cluster, string Run, string Subject, string Plan, string Status, DateTimeOffset AskedAt, DateTimeOffset ExpiresAt)
+    string Id,
+    string Cluster,
+    string Run,
+    string Subject,
+    string Plan,
+    string Status,
+    DateTimeOffset AskedAt,
+    DateTimeOffset ExpiresAt)
 {
     public const string Open = "open";
     public const string Withdrawn = "withdrawn";
@@ -76,8 +117,15 @@ internal sealed record ApprovalLine(
     [JsonIgnore]
     public bool IsOpen => Status == Open;
 
-    public static ApprovalLine Of(Approval approval) => new(approval.Id, approval.Cluster, approval.Run, approval.Subject, approval.Plan,
-        approval.Decision?.ToLowerInvariant() ?? Open, approval.AskedAt, approval.ExpiresAt)
+    public static ApprovalLine Of(Approval approval) => new(
+        approval.Id,
+        approval.Cluster,
+        approval.Run,
+        approval.Subject,
+        approval.Plan,
+        Status: approval.Decision?.ToLowerInvariant() ?? Open,
+        approval.AskedAt,
+        approval.ExpiresAt)
     {
         Consequences = approval.Consequences,
         DecidedBy = approval.DecidedBy,

@@ -8,23 +8,32 @@ internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances inst
         var described = new List<EtcdBackup>();
         foreach (var backup in await backups.ListAsync(cluster, cancellationToken))
             described.Add(await WithReasonAsync(backup, cancellationToken));
+
         return described;
     }
 
-    public async Task<EtcdBackup> FindAsync(string cluster, string id, CancellationToken cancellationToken) =>
-        await WithReasonAsync(await backups.FindAsync(cluster, id, cancellationToken), cancellationToken);
+    public async Task<EtcdBackup> FindAsync(string cluster, string id, CancellationToken cancellationToken)
+    {
+        var backup = await backups.FindAsync(cluster, id, cancellationToken);
+        return await WithReasonAsync(backup, cancellationToken);
+    }
 
     public static string Describe(EtcdBackup backup)
     {
         var facts = $"{backup.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, Kubernetes {backup.Version}";
-        return backup.Reason is null ? $"{backup.Id} ({facts})" : $"{backup.Id} ({facts}, {backup.Reason})";
+        if (backup.Reason is not null)
+            facts += $", {backup.Reason}";
+
+        return $"{backup.Id} ({facts})";
     }
 
     private async Task<EtcdBackup> WithReasonAsync(EtcdBackup backup, CancellationToken cancellationToken)
     {
         if (backup.IsBeforeRestore)
             return backup with { Reason = "before a restore" };
-        var reason = (await instances.FindAsync(backup.Run, cancellationToken))?.DefinitionId switch
+
+        var run = await instances.FindAsync(backup.Run, cancellationToken);
+        var reason = run?.DefinitionId switch
         {
             null => null,
             WorkflowIds.ScheduledBackup => "scheduled",

@@ -26,8 +26,11 @@ internal sealed class BackupOperation : Operation
 
     public override string? ClosingText(RunSummary summary)
     {
+        if (!summary.IsSuccess)
+            return null;
+
         var list = $"./masterplan backup {summary.Cluster} --list{summary.There}";
         var restore = $"./masterplan restore {summary.Cluster}{summary.There}";
-        return summary.IsSuccess ? $"The backup is taken; `{list}` lists all, `{restore}` puts one back." : null;
+        return $"The backup is taken; `{list}` lists all, `{restore}` puts one back.";
     }
 }

@@ -15,7 +15,8 @@ internal sealed class DrillOperation : ReportingOperation
 
     public override string Switch => "--verify";
 
-    public override string Summary => "Restore a backup into a throw-away etcd and API server, and read every object; take none.";
+    public override string Summary =>
+        "Restore a backup into a throw-away etcd and API server, and read every object; take none.";
 
     public override string Label => "Verify a backup";
 
@@ -28,7 +29,10 @@ internal sealed class DrillOperation : ReportingOperation
     public override bool ServesAll => true;
 
     public override IReadOnlyList<string> Effects =>
-        ["A master restores the backup into a throw-away etcd and API server, which read every object. The cluster is not changed."];
+    [
+        "A master restores the backup into a throw-away etcd and API server, which read every object. "
+            + "The cluster is not changed.",
+    ];
 
     protected override DrillKind Kind => DrillKind.Drill;
 
@@ -39,16 +43,21 @@ internal sealed class DrillOperation : ReportingOperation
         await scope.Get<EtcdBackups>().FindAsync(scope.Cluster, id, scope.CancellationToken);
     }
 
-    public override Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope) => Of<RestoreOperation>().FieldsAsync(scope);
+    public override Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope) =>
+        Of<RestoreOperation>().FieldsAsync(scope);
 
     protected override string Heading(DrillReport report)
     {
         var backup = report.Backup is null ? "The backup" : $"Backup {report.Backup}";
-        var subject = report.Bucket is null ? backup : $"{backup} from bucket '{report.Bucket}'";
-        return report.HasPassed
-            ? $"{subject} is proven: the API server {report.Versions[0]} read {Plural.Of(report.Objects, "object")} "
-                + $"of {Plural.Of(report.Keys, "key")} in etcd. The drill took {report.Seconds:0.0} s."
-            : $"{subject} failed its drill:";
+        if (report.Bucket is not null)
+            backup += $" from bucket '{report.Bucket}'";
+        if (!report.HasPassed)
+            return $"{backup} failed its drill:";
+
+        var objects = Plural.Of(report.Objects, "object");
+        var keys = Plural.Of(report.Keys, "key");
+        return $"{backup} is proven: the API server {report.Versions[0]} read {objects} of {keys} in etcd. "
+            + $"The drill took {report.Seconds:0.0} s.";
     }
 }
 
@@ -60,23 +69,35 @@ internal abstract class ReportingOperation : Operation
     protected abstract DrillKind Kind { get; }
 
     /// <summary>Null unless the cluster's last report is of this run.</summary>
-    public async Task<DrillReport?> ReportAsync(DrillReports reports, string cluster, string run, CancellationToken cancellationToken) =>
-        await reports.FindAsync(cluster, Kind, cancellationToken) is { } report && report.Run == run ? report : null;
+    public async Task<DrillReport?> ReportAsync(
+        DrillReports reports, string cluster, string run, CancellationToken cancellationToken)
+    {
+        var report = await reports.FindAsync(cluster, Kind, cancellationToken);
+        return report?.Run == run ? report : null;
+    }
 
-    public override async Task<string?> MissedAsync(OperationScope scope) =>
-        await ReportAsync(scope.Get<DrillReports>(), scope.Cluster, scope.Run, scope.CancellationToken) switch
-        {
-            { HasPassed: true } => null,
-            { } report when report.Problems() is { Count: > 0 } problems =>
-                $"it found {Plural.Of(problems.Count, "problem")}: {string.Join(' ', problems.Select(Sentence)).TrimEnd('.')}",
-            _ => "no API server has read the cluster's data",
-        };
+    public override async Task<string?> MissedAsync(OperationScope scope)
+    {
+        var report = await ReportAsync(scope.Get<DrillReports>(), scope.Cluster, scope.Run, scope.CancellationToken);
+        if (report is { HasPassed: true })
+            return null;
+        if (report?.Problems() is not { Count: > 0 } problems)
+            return "no API server has read the cluster's data";
+
+        var count = Plural.Of(problems.Count, "problem");
+        var sentences = string.Join(' ', problems.Select(Sentence)).TrimEnd('.');
+        return $"it found {count}: {sentences}";
+    }
 
     public override string? ClosingText(RunSummary summary)
     {
-        if (summary is not { Status: "succeeded" or "failed", Report: { } report } || !(report.HasPassed || report.Problems().Count > 0))
+        if (summary is not { Status: "succeeded" or "failed", Report: { } report })
             return null;
-        return string.Join('\n', report.Problems().Select(problem => $"- {Printable.Line(problem)}").Prepend(Heading(report)));
+        if (!report.HasPassed && report.Problems().Count == 0)
+            return null;
+
+        var problems = report.Problems().Select(problem => $"- {Printable.Line(problem)}");
+        return string.Join('\n', problems.Prepend(Heading(report)));
     }
 
     protected abstract string Heading(DrillReport report);

@@ -7,15 +7,29 @@ internal sealed record DrillView(DrillReport? Proven, DrillReport? Failed)
 {
     public static DrillView None { get; } = new(null, null);
 
-    public static DrillView Of(IReadOnlyDictionary<DrillKind, DrillReport> reports) => new(
-        reports.GetValueOrDefault(DrillKind.Proof), reports.GetValueOrDefault(DrillKind.Drill) is { HasPassed: false } last ? last : null);
+    public static DrillView Of(IReadOnlyDictionary<DrillKind, DrillReport> reports)
+    {
+        var proven = reports.GetValueOrDefault(DrillKind.Proof);
+        var last = reports.GetValueOrDefault(DrillKind.Drill);
+        return new(proven, last is { HasPassed: false } ? last : null);
+    }
 
-    public string DescribeProof(string cluster) => Proven is { } proof
-        ? $"Last proven backup: {proof.Backup}, restored at {proof.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC "
-            + $"with {Plural.Of(proof.Objects, "object")} in {proof.Seconds:0.0} s."
-        : $"Last proven backup: none yet. Prove one with: ./masterplan backup {cluster} --verify";
+    public string DescribeProof(string cluster)
+    {
+        if (Proven is not { } proof)
+            return $"Last proven backup: none yet. Prove one with: ./masterplan backup {cluster} --verify";
 
-    public string? DescribeFailure() => Failed is { } drill
-        ? $"The drill of {drill.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC failed: {Printable.Line(drill.Problems()[0])}"
-        : null;
+        var time = $"{proof.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
+        var objects = Plural.Of(proof.Objects, "object");
+        return $"Last proven backup: {proof.Backup}, restored at {time} with {objects} in {proof.Seconds:0.0} s.";
+    }
+
+    public string? DescribeFailure()
+    {
+        if (Failed is not { } drill)
+            return null;
+
+        var problem = Printable.Line(drill.Problems()[0]);
+        return $"The drill of {drill.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC failed: {problem}";
+    }
 }

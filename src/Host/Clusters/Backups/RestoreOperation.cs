@@ -36,11 +36,16 @@ internal sealed class RestoreOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Backup];
 
-    public override Footprint Footprint => new(Reach.Alone) { Priority = Priority.Recovery, Takes = Parts.Turn };
+    public override Footprint Footprint => new(Reach.Alone)
+    {
+        Priority = Priority.Recovery,
+        Takes = Parts.Turn,
+    };
 
     public override Consent Consent => Consent.Losses;
 
-    public override string CancelNotice => "if the restore has stopped the control plane, it starts it again first.";
+    public override string CancelNotice =>
+        "if the restore has stopped the control plane, it starts it again first.";
 
     public override string StartNotice(RunInput input) => $"During a restore: {string.Join(' ', Interruptions)}";
 
@@ -52,13 +57,15 @@ internal sealed class RestoreOperation : Operation
 
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {
-        var backup = await scope.Get<BackupHistory>().FindAsync(scope.Cluster, scope.Input.Text(Backup), scope.CancellationToken);
+        var token = scope.CancellationToken;
+        var backup = await scope.Get<BackupHistory>().FindAsync(scope.Cluster, scope.Input.Text(Backup), token);
         var described = BackupHistory.Describe(backup);
-        var version = (await scope.KnownAsync()).Version;
-        string[] unreadable = KubernetesVersion.Parse(backup.Version).Minor > KubernetesVersion.Parse(version).Minor
-            ? [$"The cluster was rolled back to {version}, which cannot read objects and fields that only {backup.Version} knows."] : [];
-        var work = await scope.Get<ActiveRuns>().ReadAsync(scope.Cluster, scope.CancellationToken);
+        var known = await scope.KnownAsync();
+        var unreadable = UnreadableAfterRollback(backup.Version, known.Version);
+
+        var work = await scope.Get<ActiveRuns>().ReadAsync(scope.Cluster, token);
         var cancels = work.Ask(Id).Cancels.Select(run => $"Run '{run.Id}' of '{run.Workflow}' is cancelled.");
+
         var loss = $"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.";
         return [loss, .. cancels, .. unreadable, .. Interruptions];
     }
@@ -67,6 +74,7 @@ internal sealed class RestoreOperation : Operation
     {
         if (summary is not { Status: "cancelled", Changes: > 0 })
             return null;
+
         return "The restore was cancelled, and its locks were released. "
             + $"Bring the cluster to its spec with: ./masterplan bootstrap {summary.Cluster}{summary.There}";
     }
@@ -79,7 +87,23 @@ internal sealed class RestoreOperation : Operation
         var options = backups.Select(backup => backup.Id).ToList();
         if (newest is null && options.Count > 0)
             options.Insert(0, "");
+
         var labels = backups.ToDictionary(backup => backup.Id, BackupHistory.Describe, StringComparer.Ordinal);
-        return [FormField.Of(Backup) with { Kind = FieldKind.Choice, Value = newest?.Id ?? "", Options = options, Labels = labels }];
+        var choice = FormField.Of(Backup) with
+        {
+            Kind = FieldKind.Choice,
+            Value = newest?.Id ?? "",
+            Options = options,
+            Labels = labels,
+        };
+        return [choice];
+    }
+
+    private static string[] UnreadableAfterRollback(string saved, string current)
+    {
+        if (KubernetesVersion.Parse(saved).Minor <= KubernetesVersion.Parse(current).Minor)
+            return [];
+
+        return [$"The cluster was rolled back to {current}, which cannot read objects and fields that only {saved} knows."];
     }
 }

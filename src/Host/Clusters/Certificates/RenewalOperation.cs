@@ -7,12 +7,13 @@ namespace Masterplan.Host.Clusters.Certificates;
 
 internal sealed class RenewalOperation : Operation
 {
-    public static OperationInput RenewsAll { get; } = new("All", InputKind.Flag, "With --renew: renew all of them, as after a leak.")
-    {
-        IsIgnoredOnRejoin = true,
-        Label = "Also those with more than 30 days left",
-        FormName = OperationForm.Value,
-    };
+    public static OperationInput RenewsAll { get; } =
+        new("All", InputKind.Flag, "With --renew: renew all of them, as after a leak.")
+        {
+            IsIgnoredOnRejoin = true,
+            Label = "Also those with more than 30 days left",
+            FormName = OperationForm.Value,
+        };
 
     public override string Id => WorkflowIds.Renewal;
 
@@ -32,7 +33,11 @@ internal sealed class RenewalOperation : Operation
 
     public override IReadOnlyList<string> Effects => ["Masters restart one at a time. Pods continue."];
 
-    public override Footprint Footprint => Footprint.Routine with { Needs = Parts.MasterList, Keeps = Parts.WorkerList };
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Needs = Parts.MasterList,
+        Keeps = Parts.WorkerList,
+    };
 
     public override string? ClosingText(RunSummary summary) =>
         summary is { IsSuccess: true, Warnings.Count: > 0 } ? summary.SeeWarnings : null;

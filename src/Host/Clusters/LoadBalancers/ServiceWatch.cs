@@ -1,8 +1,13 @@
 namespace Masterplan.Host.Clusters.LoadBalancers;
 
 /// <summary>Starts the workflow 'load-balancers' for clusters whose Services of type LoadBalancer have changed.</summary>
-internal sealed class ServiceWatch(ClusterRegistry registry, ResourceLedger ledger, IKubernetesClients kubernetes, IWorkflowRuntime runtime,
-    TimeProvider clock) : BackgroundService
+internal sealed class ServiceWatch(
+    ClusterRegistry registry,
+    ResourceLedger ledger,
+    IKubernetesClients kubernetes,
+    IWorkflowRuntime runtime,
+    TimeProvider clock)
+    : BackgroundService
 {
     public const string DefinitionId = "load-balancers";
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
@@ -18,15 +23,12 @@ internal sealed class ServiceWatch(ClusterRegistry registry, ResourceLedger ledg
         {
             try
             {
-                var work = await FindWorkAsync(await registry.PlanAsync(cluster.Name, cancellationToken), cancellationToken);
-                if (work.Length == 0 || (_begun.TryGetValue(cluster.Name, out var last) && last.Work == work
-                    && clock.GetUtcNow() - last.At < Rest))
+                var plan = await registry.PlanAsync(cluster.Name, cancellationToken);
+                var work = await FindWorkAsync(plan, cancellationToken);
+                if (work.Length == 0 || WasBegunRecently(cluster.Name, work))
                     continue;
-                await runtime.StartAsync(new(DefinitionId)
-                {
-                    Input = { [RunInput.ClusterName] = cluster.Name }, CorrelationId = cluster.Name,
-                    Name = $"{DefinitionId} {cluster.Name}", ExclusiveWith = [DefinitionId, WorkflowIds.Teardown],
-                }, cancellationToken);
+
+                await runtime.StartAsync(RequestFor(cluster.Name), cancellationToken);
                 _begun[cluster.Name] = (work, clock.GetUtcNow());
             }
             catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
@@ -40,6 +42,7 @@ internal sealed class ServiceWatch(ClusterRegistry registry, ResourceLedger ledg
     {
         using var timer = new PeriodicTimer(Period, clock);
         while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
             try
             {
                 await LookAsync(stoppingToken);
@@ -48,22 +51,45 @@ internal sealed class ServiceWatch(ClusterRegistry registry, ResourceLedger ledg
             {
                 // The database does not answer, which others report.
             }
+        }
     }
+
+    private static StartRequest RequestFor(string cluster) => new(DefinitionId)
+    {
+        Input = { [RunInput.ClusterName] = cluster },
+        CorrelationId = cluster,
+        Name = $"{DefinitionId} {cluster}",
+        ExclusiveWith = [DefinitionId, WorkflowIds.Teardown],
+    };
+
+    private bool WasBegunRecently(string cluster, string work) =>
+        _begun.TryGetValue(cluster, out var last)
+        && last.Work == work
+        && clock.GetUtcNow() - last.At < Rest;
 
     private async Task<string> FindWorkAsync(ClusterPlan plan, CancellationToken cancellationToken)
     {
         var held = await ledger.ListAsync(plan.Name, cancellationToken);
         if (await kubernetes.FindReadyAsync(plan, held, cancellationToken) is not { } api)
             return "";
+
         var services = await ExposedServices.ListAsync(api, cancellationToken);
         var decided = ExposedServices.Decide(plan, services);
-        var elasticIps = held.Where(
-            entry => entry.Kind == ResourceKinds.ElasticIp && entry.Name.StartsWith(plan.ServiceIpPrefix, StringComparison.Ordinal))
-            .ToDictionary(entry => entry.Name[plan.ServiceIpPrefix.Length..], entry => entry.Address ?? "", StringComparer.Ordinal);
-        var missing = decided.Where(service => service.Refusal is null).Select(service => service.Id).Except(elasticIps.Keys);
+        var prefix = plan.ServiceIpPrefix;
+        var elasticIps = held
+            .Where(entry => entry.Kind == ResourceKinds.ElasticIp)
+            .Where(entry => entry.Name.StartsWith(prefix, StringComparison.Ordinal))
+            .ToDictionary(entry => entry.Name[prefix.Length..], entry => entry.Address ?? "", StringComparer.Ordinal);
+
+        var missing = decided
+            .Where(service => service.Refusal is null)
+            .Select(service => service.Id)
+            .Except(elasticIps.Keys);
         var surplus = elasticIps.Keys.Except(decided.Select(service => service.Id));
-        return string.Join(' ', missing.Concat(surplus).Concat(
-            ExposedServices.Changes(services, decided, elasticIps, ExposedServices.WorkerAddresses(held, plan), DateTimeOffset.UnixEpoch)
-                .Select(change => $"{change.Path} {change.Content}")));
+        var workers = ExposedServices.WorkerAddresses(held, plan);
+        var changes = ExposedServices.Changes(services, decided, elasticIps, workers, DateTimeOffset.UnixEpoch)
+            .Select(change => $"{change.Path} {change.Content}");
+
+        return string.Join(' ', missing.Concat(surplus).Concat(changes));
     }
 }

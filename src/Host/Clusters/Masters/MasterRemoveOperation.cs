@@ -29,7 +29,8 @@ internal sealed class MasterRemoveOperation : Operation
 
     public override string BackupReason => "before a removal of masters";
 
-    public override string CancelNotice => "The masters may be half removed. Run the same command again to finish.";
+    public override string CancelNotice =>
+        "The masters may be half removed. Run the same command again to finish.";
 
     public override async Task CheckAsync(OperationScope scope)
     {
@@ -40,7 +41,8 @@ internal sealed class MasterRemoveOperation : Operation
 
     public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) => new() { Shrunk = NodeRole.Master };
 
-    public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => (await RemovalAsync(scope)).Leaving;
+    public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
+        (await RemovalAsync(scope)).Leaving;
 
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {
@@ -48,10 +50,14 @@ internal sealed class MasterRemoveOperation : Operation
         if (leaving.Count == 0)
             return [];
 
-        var tolerance = staying.Count == 1
-            ? $"The API is away whenever {staying[0]} restarts, also once in this run. If that master is lost, only a backup helps."
-            : "The cluster then survives the loss of one master instead of two.";
-        return [$"{string.Join(", ", leaving)} are drained and deleted with everything on them.", tolerance];
+        var names = string.Join(", ", leaving);
+        var machines = $"{names} are drained and deleted with everything on them.";
+        if (staying.Count != 1)
+            return [machines, "The cluster then survives the loss of one master instead of two."];
+
+        var outage = $"The API is away whenever {staying[0]} restarts, also once in this run. "
+            + "If that master is lost, only a backup helps.";
+        return [machines, outage];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)

@@ -6,14 +6,15 @@ namespace Masterplan.Host.Clusters.Masters;
 
 internal sealed class MasterReplaceOperation : Operation
 {
-    public static OperationInput Node { get; } = new("Node", InputKind.Text, "The master's name, such as demo-master-2.")
-    {
-        Option = "master",
-        IsRequired = true,
-        Label = "Master",
-        FormName = OperationForm.Value,
-        ChoicesAsync = MastersAsync,
-    };
+    public static OperationInput Node { get; } =
+        new("Node", InputKind.Text, "The master's name, such as demo-master-2.")
+        {
+            Option = "master",
+            IsRequired = true,
+            Label = "Master",
+            FormName = OperationForm.Value,
+            ChoicesAsync = MastersAsync,
+        };
 
     public override string Id => WorkflowIds.MasterReplace;
 
@@ -44,11 +45,15 @@ internal sealed class MasterReplaceOperation : Operation
         var node = scope.Input.Text(Node);
         var masters = await MastersAsync(scope);
         if (!masters.Contains(node))
-            throw new ConfigurationException(subject, Node.Path, $"'{node}' is no master of it; they are {string.Join(", ", masters)}.");
+        {
+            var names = string.Join(", ", masters);
+            throw new ConfigurationException(subject, Node.Path, $"'{node}' is no master of it; they are {names}.");
+        }
+
         if (masters.Count == 1)
         {
-            throw new ConfigurationException(subject, Node.Path,
-                $"'{node}' is the only master: etcd's data would go with it, and no other member has it.");
+            var problem = $"'{node}' is the only master: etcd's data would go with it, and no other member has it.";
+            throw new ConfigurationException(subject, Node.Path, problem);
         }
     }
 
@@ -58,12 +63,20 @@ internal sealed class MasterReplaceOperation : Operation
     public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
         Task.FromResult<IReadOnlyList<string>>([scope.Input.Text(Node)]);
 
-    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>(
-    [
-        $"The instance {scope.Input.Text(Node)} is deleted with its disk and created again. It gets a new address.",
-        "The cluster works with the other masters meanwhile.",
-    ]);
+    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    {
+        var node = scope.Input.Text(Node);
+        IReadOnlyList<string> losses =
+        [
+            $"The instance {node} is deleted with its disk and created again. It gets a new address.",
+            "The cluster works with the other masters meanwhile.",
+        ];
+        return Task.FromResult(losses);
+    }
 
-    private static async Task<IReadOnlyList<string>> MastersAsync(OperationScope scope) =>
-        [.. (await scope.PlanAsync()).Masters.Select(master => master.Name)];
+    private static async Task<IReadOnlyList<string>> MastersAsync(OperationScope scope)
+    {
+        var plan = await scope.PlanAsync();
+        return [.. plan.Masters.Select(master => master.Name)];
+    }
 }

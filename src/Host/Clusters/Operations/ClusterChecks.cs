@@ -12,36 +12,44 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
     /// <summary>In another cloud than its own, a cluster would be built a second time.</summary>
     public async Task SameCloudAsync()
     {
-        var held = (await services.GetRequiredService<ResourceLedger>().ListAsync(_cluster, cancellationToken))
-            .Select(entry => entry.Address).FirstOrDefault(address => address is not null);
+        var entries = await services.GetRequiredService<ResourceLedger>().ListAsync(_cluster, cancellationToken);
+        var held = entries.Select(entry => entry.Address).FirstOrDefault(address => address is not null);
         var cloud = services.GetRequiredService<CloudEndpoint>();
         var isRehearsal = cloud.IsRehearsal || cloud.Address is { IsLoopback: true };
         if (held is null || isRehearsal == CloudChoice.IsRehearsalAddress(held))
             return;
-        throw new ConfigurationException($"Cluster '{_cluster}'", "", isRehearsal
-            ? "It lives on Exoscale, and this is a rehearsal. Set EXOSCALE_API_KEY and EXOSCALE_API_SECRET, and leave out `--cloud "
-                + "rehearsal`."
-            : "It lives in a rehearsal, and Exoscale's credentials are set. Add `--cloud rehearsal`.");
+
+        const string onExoscale = "It lives on Exoscale, and this is a rehearsal. "
+            + "Set EXOSCALE_API_KEY and EXOSCALE_API_SECRET, and leave out `--cloud rehearsal`.";
+        const string inRehearsal = "It lives in a rehearsal, and Exoscale's credentials are set. "
+            + "Add `--cloud rehearsal`.";
+        throw new ConfigurationException($"Cluster '{_cluster}'", "", isRehearsal ? onExoscale : inRehearsal);
     }
 
     /// <summary>New keys would lock out the nodes, and make the cluster's Secrets unreadable.</summary>
     public async Task SecretsAsync()
     {
-        if ((await Registry.NodesAsync(_cluster, cancellationToken)).Any(node => node.ConfiguredAt is not null)
-            && services.GetRequiredService<ClusterSecrets>().Missing(_cluster) is { Count: > 0 } missing)
-            throw new SecretException($"Cluster '{_cluster}' was built with secrets that are missing now: {string.Join(", ", missing)}. "
-                + "Nothing was changed. Restore Masterplan's database from a backup.");
+        var nodes = await Registry.NodesAsync(_cluster, cancellationToken);
+        if (!nodes.Any(node => node.ConfiguredAt is not null))
+            return;
+        if (services.GetRequiredService<ClusterSecrets>().Missing(_cluster) is not { Count: > 0 } missing)
+            return;
+
+        var names = string.Join(", ", missing);
+        throw new SecretException($"Cluster '{_cluster}' was built with secrets that are missing now: {names}. "
+            + "Nothing was changed. Restore Masterplan's database from a backup.");
     }
 
     /// <summary>
-    /// A look at manifests and charts downloads their files, and tries their objects as the cluster's admin. So others' changes of them
-    /// are refused before any other check, also in a plan.
+    /// A look at manifests and charts downloads their files, and tries their objects as the cluster's admin.
+    /// So others' changes of them are refused before any other check, also in a plan.
     /// </summary>
     public async Task GuardedEarlyAsync()
     {
         try
         {
-            if (!(await ForAdminsAsync()).Any(path => path is "manifests" or "charts"))
+            var paths = await ForAdminsAsync();
+            if (!paths.Any(path => path is "manifests" or "charts"))
                 return;
         }
         catch (ConfigurationException)
@@ -56,7 +64,8 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
     /// <summary>Refuses changes of the fields that only an admin may change.</summary>
     public async Task GuardedAsync()
     {
-        var faults = (await ForAdminsAsync()).Select(path => new ConfigurationFault(path, "Only an admin may change this.")).ToList();
+        var paths = await ForAdminsAsync();
+        var faults = paths.Select(path => new ConfigurationFault(path, "Only an admin may change this.")).ToList();
         if (faults.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{_cluster}'", faults);
     }
@@ -65,7 +74,10 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
     {
         if (Request.Yaml.Length == 0)
             return [];
+
         var known = await Registry.FindAsync(_cluster, cancellationToken);
-        return SpecChanges.ForAdmins(known?.ReadSpec().LastKnown ?? new(), SpecRevision.Revise(known, _cluster, Request).Spec);
+        var current = known?.ReadSpec().LastKnown ?? new();
+        var next = SpecRevision.Revise(known, _cluster, Request);
+        return SpecChanges.ForAdmins(current, next.Spec);
     }
 }

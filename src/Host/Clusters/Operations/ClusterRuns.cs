@@ -4,8 +4,12 @@ using Masterplan.Rehearsal.Latencies;
 namespace Masterplan.Host.Clusters.Operations;
 
 /// <summary>The only way to start a cluster's workflows: checked first, and never beside a conflicting run.</summary>
-internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime runtime, IWorkflowInstances instances,
-    WebhookAddress webhooks, ActiveRuns active)
+internal sealed class ClusterRuns(
+    IServiceProvider services,
+    IWorkflowRuntime runtime,
+    IWorkflowInstances instances,
+    WebhookAddress webhooks,
+    ActiveRuns active)
 {
     public async Task CheckAsync(string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
@@ -15,19 +19,24 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
             throw new AlreadyRunningException(definitionId, input.Cluster, other.Id, other.Workflow);
 
         await CheckAloneAsync(operation, input, isAdmin, cancellationToken);
-        if (work.Ask(definitionId, await operation.NodesAsync(new(services, input, cancellationToken))).Obstacle is { } busy)
+
+        var nodes = await operation.NodesAsync(new(services, input, cancellationToken));
+        if (work.Ask(definitionId, nodes).Obstacle is { } busy)
             throw new AlreadyRunningException(definitionId, input.Cluster, busy.Id, busy.Workflow);
     }
 
     /// <summary>All checks of a start, except those of other runs.</summary>
-    public async Task CheckAloneAsync(Operation operation, RunInput input, bool isAdmin, CancellationToken cancellationToken)
+    public async Task CheckAloneAsync(
+        Operation operation, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
         var checks = new ClusterChecks(services, input, cancellationToken);
         if (!isAdmin)
             await checks.GuardedEarlyAsync();
+
         await checks.SameCloudAsync();
         if (operation.NeedsSecrets)
             await checks.SecretsAsync();
+
         await CheckInputAsync(operation, new(services, input, cancellationToken));
         if (!isAdmin)
             await checks.GuardedAsync();
@@ -36,7 +45,8 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
     /// <summary>Refuses what a start would refuse, whichever runs are active.</summary>
     public async Task CheckInputAsync(Operation operation, OperationScope scope)
     {
-        IReadOnlyList<ConfigurationFault> faults = [.. await LackingAsync(operation, scope), .. webhooks.Faults(scope.Input.Webhook)];
+        var lacking = await LackingAsync(operation, scope);
+        IReadOnlyList<ConfigurationFault> faults = [.. lacking, .. webhooks.Faults(scope.Input.Webhook)];
         try
         {
             await operation.CheckAsync(scope);
@@ -49,13 +59,17 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         Refuse(operation.Id, faults);
     }
 
-    public void CheckForAll(string definitionId, RunInput input) => Refuse(definitionId, webhooks.Faults(input.Webhook));
+    public void CheckForAll(string definitionId, RunInput input) =>
+        Refuse(definitionId, webhooks.Faults(input.Webhook));
 
     public async Task<string> StartAsync(StartRequest request, CancellationToken cancellationToken)
     {
-        var run = await runtime.StartAsync(await OfClusterAsync(request, cancellationToken), cancellationToken);
-        await RunMarks.WriteAsync(services.GetRequiredService<DataFolder>(), services.GetRequiredService<CloudEndpoint>(), run,
-            cancellationToken);
+        var ofCluster = await OfClusterAsync(request, cancellationToken);
+        var run = await runtime.StartAsync(ofCluster, cancellationToken);
+
+        var folder = services.GetRequiredService<DataFolder>();
+        var cloud = services.GetRequiredService<CloudEndpoint>();
+        await RunMarks.WriteAsync(folder, cloud, run, cancellationToken);
         return run;
     }
 
@@ -66,6 +80,7 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         var operation = Operation.Find(request.DefinitionId)!;
         var version = await operation.VersionAsync(scope);
         AuditTrail.Describe(await DescribeAsync(request, operation, scope));
+
         var cloud = CloudName.Of(services.GetRequiredService<HostSetup>().Cloud?.IsRehearsal);
         return request with
         {
@@ -79,32 +94,49 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
     public async Task<string?> SameAsync(string definitionId, RunInput input, CancellationToken cancellationToken)
     {
         var cluster = input.Cluster;
-        var working = (await active.ListAsync(cluster, cancellationToken)).FirstOrDefault(run => run.DefinitionId == definitionId)?.Id;
-        var same = working ?? (definitionId == WorkflowIds.Upgrade ? await active.FindSoakingAsync(cluster, cancellationToken) : null);
+        var runs = await active.ListAsync(cluster, cancellationToken);
+        var working = runs.FirstOrDefault(run => run.DefinitionId == definitionId)?.Id;
+
+        var same = working;
+        if (same is null && definitionId == WorkflowIds.Upgrade)
+            same = await active.FindSoakingAsync(cluster, cancellationToken);
         if (same is null)
             return null;
+
         var asked = RunInput.Of(await instances.GetAsync(same, cancellationToken));
         var compared = Operation.Find(definitionId)!.Inputs.Where(one => !one.IsIgnoredOnRejoin);
         if (compared.All(one => asked.Text(one) == input.Text(one)))
             return same;
+
         // Another upgrade takes over from a soak.
-        return working is null ? null : throw new AlreadyRunningException(definitionId, cluster, same, definitionId);
+        if (working is null)
+            return null;
+
+        throw new AlreadyRunningException(definitionId, cluster, same, definitionId);
     }
 
     /// <summary>The run that an earlier request with this key started.</summary>
     public async Task<string?> RepeatedAsync(string idempotencyKey, RunInput input, CancellationToken cancellationToken)
     {
-        if ((await instances.ListAsync(new() { IdempotencyKey = idempotencyKey }, cancellationToken)).Items is not [var known])
+        var page = await instances.ListAsync(new() { IdempotencyKey = idempotencyKey }, cancellationToken);
+        if (page.Items is not [var known])
             return null;
-        var before = (await instances.GetAsync(known.Id, cancellationToken)).Input;
-        if (input.Values.Any(pair =>
-            !before.TryGetValue(pair.Key, out var value) || RuntimeJson.Serialize(value) != RuntimeJson.Serialize(pair.Value)))
-            throw new ConfigurationException("The header Idempotency-Key", "",
-                $"Its value came before with a request for something else, which started run '{known.Id}'. Send another one.");
-        return known.Id;
+
+        var earlier = await instances.GetAsync(known.Id, cancellationToken);
+        var isSame = input.Values.All(pair =>
+            earlier.Input.TryGetValue(pair.Key, out var value)
+            && RuntimeJson.Serialize(value) == RuntimeJson.Serialize(pair.Value));
+        if (isSame)
+            return known.Id;
+
+        var problem = $"Its value came before with a request for something else, which started run '{known.Id}'. "
+            + "Send another one.";
+        throw new ConfigurationException("The header Idempotency-Key", "", problem);
     }
 
-    /// <summary>The store checks these in the transaction of the start, so two requests at the same time cannot both pass.</summary>
+    /// <summary>
+    /// The store checks these in the transaction of the start, so two requests at the same time cannot both pass.
+    /// </summary>
     private async Task<IReadOnlyCollection<string>> ExclusiveWithAsync(
         string definitionId, string cluster, CancellationToken cancellationToken)
     {
@@ -112,10 +144,14 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         var tolerated = work.Runs
             .Where(run => new ClusterWork(work.Situation with { Runs = [run] }).Ask(definitionId).IsYes)
             .Select(run => run.Workflow);
+
         // Two upgrades that start at the same time during a soak still take turns at the disruption lock.
         if (await active.FindSoakingAsync(cluster, cancellationToken) is not null)
             tolerated = tolerated.Append(WorkflowIds.Upgrade);
-        var excluded = ClusterWorkflows.Ids.Where(other => ClusterWorkflows.Excludes(definitionId, other)).Except(tolerated);
+
+        var excluded = ClusterWorkflows.Ids
+            .Where(other => ClusterWorkflows.Excludes(definitionId, other))
+            .Except(tolerated);
         return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
     }
 
@@ -124,25 +160,38 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
         var filter = request.DefinitionVersionId is { } id
             ? new DefinitionFilter { Ids = [id] }
             : new DefinitionFilter { DefinitionIds = [operation.Id], Version = VersionOptions.Published };
-        var versions = (await scope.Get<IDefinitionCatalog>().ListAsync(filter, scope.CancellationToken)).Items;
-        var start = versions is [var one] ? $"Start '{operation.Id}' version {one.Version}" : $"Start '{operation.Id}'";
+        var versions = await scope.Get<IDefinitionCatalog>().ListAsync(filter, scope.CancellationToken);
+
+        var text = $"Start '{operation.Id}'";
+        if (versions.Items is [var one])
+            text += $" version {one.Version}";
+
         var changes = await operation.ChangesAsync(scope);
-        return changes.Count == 0 ? start : $"{start} with {string.Join(", ", changes)}";
+        if (changes.Count > 0)
+            text += " with " + string.Join(", ", changes);
+
+        return text;
     }
 
     /// <summary>A workflow that ignored the pool, for example, would change another one.</summary>
     private static async Task<IEnumerable<ConfigurationFault>> LackingAsync(Operation operation, OperationScope scope)
     {
-        var asked = operation.Inputs.Where(input => input.IsLater && input.Matters(scope.Input.Text(input))).ToList();
+        var asked = operation.Inputs
+            .Where(input => input.IsLater && input.Matters(scope.Input.Text(input)))
+            .ToList();
         if (asked.Count == 0)
             return [];
 
-        var published = await scope.Get<IWorkflowDefinitions>().FindAsync(operation.Id, VersionOptions.Published, scope.CancellationToken);
+        var definitions = scope.Get<IWorkflowDefinitions>();
+        var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, scope.CancellationToken);
         if (published is null)
             return [];
 
-        var declared = RunInputReader.Offered(published.Document["inputs"] as JsonArray).Select(one => $"{one["name"]}");
-        return asked.ExceptBy(declared, input => input.Name).Select(input => input.LackedBy(operation));
+        var offered = RunInputReader.Offered(published.Document["inputs"] as JsonArray);
+        var declared = offered.Select(one => $"{one["name"]}");
+        return asked
+            .ExceptBy(declared, input => input.Name)
+            .Select(input => input.LackedBy(operation));
     }
 
     private static void Refuse(string definitionId, IReadOnlyList<ConfigurationFault> faults)
@@ -155,14 +204,18 @@ internal sealed class ClusterRuns(IServiceProvider services, IWorkflowRuntime ru
 /// <summary>Records where in the rehearsal's log of waits a run began.</summary>
 internal static class RunMarks
 {
-    public static async Task WriteAsync(DataFolder folder, CloudEndpoint cloud, string run, CancellationToken cancellationToken)
+    public static async Task WriteAsync(
+        DataFolder folder, CloudEndpoint cloud, string run, CancellationToken cancellationToken)
     {
         if (!cloud.IsRehearsal)
             return;
+
         using var http = Client(cloud);
         var status = await http.GetFromJsonAsync<RehearsalStatus>("rehearsal/status", cancellationToken);
-        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(folder, run))!);
-        await File.WriteAllTextAsync(PathOf(folder, run), status!.Latencies.ToString(), cancellationToken);
+
+        var path = PathOf(folder, run);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        await File.WriteAllTextAsync(path, status!.Latencies.ToString(), cancellationToken);
     }
 
     public static async Task<IReadOnlyList<LatencyLog.Entry>> WaitsAsync(
@@ -170,11 +223,13 @@ internal static class RunMarks
     {
         if (!cloud.IsRehearsal || !File.Exists(PathOf(folder, run)))
             return [];
+
         using var http = Client(cloud);
         var since = await File.ReadAllTextAsync(PathOf(folder, run), cancellationToken);
         try
         {
-            return (await http.GetFromJsonAsync<LatencyPage>($"rehearsal/latencies?since={since}", cancellationToken))!.Entries;
+            var page = await http.GetFromJsonAsync<LatencyPage>($"rehearsal/latencies?since={since}", cancellationToken);
+            return page!.Entries;
         }
         catch (HttpRequestException)
         {
@@ -183,8 +238,12 @@ internal static class RunMarks
         }
     }
 
-    private static HttpClient Client(CloudEndpoint cloud) =>
-        new(Surroundings.Current.Transport(new SocketsHttpHandler())) { BaseAddress = new Uri(cloud.Address!, "/") };
+    private static HttpClient Client(CloudEndpoint cloud)
+    {
+        var transport = Surroundings.Current.Transport(new SocketsHttpHandler());
+        return new(transport) { BaseAddress = new Uri(cloud.Address!, "/") };
+    }
 
-    private static string PathOf(DataFolder folder, string run) => Path.Combine(folder.Root, "rehearsal", "marks", run);
+    private static string PathOf(DataFolder folder, string run) =>
+        Path.Combine(folder.Root, "rehearsal", "marks", run);
 }

@@ -28,8 +28,12 @@ internal static class ClusterWorkflows
         new(id, workflow, pace, nodes) { Footprint = FootprintOf(workflow) };
 
     /// <summary>Whether a run of the first must wait for a working run of the second.</summary>
-    public static bool Excludes(string starting, string active) =>
-        !new ClusterWork(new([RunOf("", active, RunPace.Working, [])])).Ask(starting).IsYes;
+    public static bool Excludes(string starting, string active)
+    {
+        var working = RunOf("", active, RunPace.Working, []);
+        var work = new ClusterWork(new Situation([working]));
+        return !work.Ask(starting).IsYes;
+    }
 }
 
 /// <summary>The active runs of one cluster.</summary>
@@ -47,9 +51,11 @@ internal sealed record ClusterWork(Situation Situation)
     {
         if (workflow == WorkflowIds.Renewal && RenewsEveryNode)
             nodes = [.. Runs.SelectMany(run => run.BusyNodes).Select(node => node.Name)];
+
         var start = new Request.Start(workflow, ClusterWorkflows.FootprintOf(workflow)) { Nodes = nodes };
         return Arbiter.Decide(start, Situation);
     }
 
-    public ActiveRun? ObstacleToContinue(string run) => Arbiter.Decide(new Request.Continue(run), Situation).Obstacle;
+    public ActiveRun? ObstacleToContinue(string run) =>
+        Arbiter.Decide(new Request.Continue(run), Situation).Obstacle;
 }

@@ -31,7 +31,8 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan, Date
         try
         {
             var held = await scope.Get<ResourceLedger>().ListAsync(plan.Name, limit.Token);
-            return await OfNodesAsync(goal, held, limit.Token) ?? await OfMachinesAsync(goal, held, limit.Token);
+            return await OfNodesAsync(goal, held, limit.Token)
+                ?? await OfMachinesAsync(goal, held, limit.Token);
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
         {
@@ -47,18 +48,29 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan, Date
             return null;
 
         var nodes = await api.NodesAsync(token);
-        var others = (await scope.Get<ActiveRuns>().ReadAsync(plan.Name, token)).Runs.Where(run => run.Id != scope.Run).ToList();
-        var absent = goal.Registered.Except(nodes.Select(node => node.Name())).Where(name => !others.Exists(run => run.IsAt(name)));
+        var work = await scope.Get<ActiveRuns>().ReadAsync(plan.Name, token);
+        var others = work.Runs.Where(run => run.Id != scope.Run).ToList();
+        bool IsBusy(string node) => others.Exists(run => run.IsAt(node));
+
+        var absent = goal.Registered
+            .Except(nodes.Select(node => node.Name()))
+            .Where(name => !IsBusy(name));
         if (absent.FirstOrDefault() is { } missing)
             return $"node '{missing}' has not joined cluster '{plan.Name}'";
         if (goal.Kubelet is null)
             return null;
 
         var rows = await scope.Registry.NodesAsync(plan.Name, token);
-        var earlier = rows.Where(row => row.ConfiguredAt < began && !others.Exists(run => run.IsAt(row.Name))).Select(row => row.Name);
-        var behind = nodes.IntersectBy(earlier, node => node.Name())
+        var earlier = rows
+            .Where(row => row.ConfiguredAt < began && !IsBusy(row.Name))
+            .Select(row => row.Name);
+        var behind = nodes
+            .IntersectBy(earlier, node => node.Name())
             .FirstOrDefault(node => node.IsReady() && node.KubeletVersion() != goal.Kubelet);
-        return behind is null ? null : $"node '{behind.Name()}' runs {behind.KubeletVersion()} instead of {goal.Kubelet}";
+        if (behind is null)
+            return null;
+
+        return $"node '{behind.Name()}' runs {behind.KubeletVersion()} instead of {goal.Kubelet}";
     }
 
     private async Task<string?> OfMachinesAsync(LiveGoal goal, IReadOnlyList<LedgerEntry> held, CancellationToken token)
@@ -66,18 +78,26 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan, Date
         if (goal is { Replaced: null, Shrunk: null })
             return null;
 
-        var ids = held.Where(entry => entry.Kind == ResourceKinds.Instance).Select(entry => entry.ResourceId).ToHashSet();
+        var ids = held
+            .Where(entry => entry.Kind == ResourceKinds.Instance)
+            .Select(entry => entry.ResourceId)
+            .ToHashSet();
         var listed = await scope.Get<IClouds>().Zone(plan.Spec.Zone).Instances.ListAsync(cancellationToken: token);
         var machines = listed.Where(machine => ids.Contains($"{machine.Id}") && !machine.IsLeaving).ToList();
-        if (goal.Replaced is { } name && !machines.Exists(machine => machine.Name == name && LabelOf(machine, Labels.Run) == scope.Run))
+
+        if (goal.Replaced is { } name && !machines.Exists(machine => machine.Name == name && IsOfThisRun(machine)))
             return $"node '{name}' has no new machine";
 
         if (goal.Shrunk is not { } role)
             return null;
 
-        var left = machines.Find(machine => LabelOf(machine, Labels.Role) == ClusterPlan.Word(role) && plan.FindNode(machine.Name) is null);
+        var left = machines
+            .Where(machine => LabelOf(machine, Labels.Role) == ClusterPlan.Word(role))
+            .FirstOrDefault(machine => plan.FindNode(machine.Name) is null);
         return left is null ? null : $"the cloud still has the instance '{left.Name}'";
     }
+
+    private bool IsOfThisRun(Instance machine) => LabelOf(machine, Labels.Run) == scope.Run;
 
     private static string? LabelOf(Instance machine, string label) => machine.Labels?.GetValueOrDefault(label);
 }

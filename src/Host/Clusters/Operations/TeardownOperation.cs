@@ -8,14 +8,18 @@ namespace Masterplan.Host.Clusters.Operations;
 
 internal sealed class TeardownOperation : Operation
 {
-    public static OperationInput DeleteVolumes { get; } =
-        new("DeleteVolumes", InputKind.Flag, "Delete the volumes and snapshots too, with their data. Without it they stay, and are named.")
-        {
-            IsLater = true,
-            IsIgnoredOnRejoin = true,
-            Label = "Delete the volumes and snapshots too, with their data",
-            FormName = "volumes",
-        };
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    public static OperationInput DeleteVolumes { get; } = new(
+        "DeleteVolumes",
+        InputKind.Flag,
+        "Delete the volumes and snapshots too, with their data. Without it they stay, and are named.")
+    {
+        IsLater = true,
+        IsIgnoredOnRejoin = true,
+        Label = "Delete the volumes and snapshots too, with their data",
+        FormName = "volumes",
+    };
 
     public override string Id => WorkflowIds.Teardown;
 
@@ -46,6 +50,7 @@ internal sealed class TeardownOperation : Operation
         var held = await scope.Get<ResourceLedger>().ListAsync(plan.Name, scope.CancellationToken);
         var instances = held.Count(entry => entry.Kind == ResourceKinds.Instance);
         var backups = (await scope.Get<BackupHistory>().ListAsync(plan.Name, scope.CancellationToken)).Count;
+
         List<string> losses =
         [
             $"Every instance of cluster '{plan.Name}' is deleted with its disk ({instances} in all).",
@@ -54,6 +59,7 @@ internal sealed class TeardownOperation : Operation
         ];
         if (plan.Spec.Backup.Bucket.Length > 0)
             losses.Add($"The copies in bucket '{plan.Spec.Backup.Bucket}' stay.");
+
         return losses;
     }
 
@@ -83,11 +89,24 @@ internal sealed class TeardownOperation : Operation
         return Task.FromResult(WaitChain.OfTeardown([.. nodes], waits));
     }
 
-    private static Task<IReadOnlyList<string>> VolumesAsync(OperationScope scope, ClusterPlan plan) =>
-        LiveLosses.LookAsync(scope, "The volumes", async token =>
+    /// <summary>A broken cluster must not prevent its repair, so a failed look becomes a sentence.</summary>
+    private static async Task<IReadOnlyList<string>> VolumesAsync(OperationScope scope, ClusterPlan plan)
+    {
+        using var limit = new CancellationTokenSource(Patience, scope.Get<TimeProvider>());
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, scope.CancellationToken);
+        try
         {
             var fate = scope.Input.Flag(DeleteVolumes) ? "is deleted with its data" : "stays, and costs money";
-            var volumes = await ClusterVolumes.ListAsync(scope.Get<IClouds>().Zone(plan.Spec.Zone), plan, token);
+            var zone = scope.Get<IClouds>().Zone(plan.Spec.Zone);
+            var volumes = await ClusterVolumes.ListAsync(zone, plan, either.Token);
             return [.. volumes.Select(volume => $"The {volume} {fate}.")];
-        });
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
+        {
+            var why = limit.IsCancellationRequested
+                ? $"No answer came within {Patience.TotalSeconds:0} s."
+                : exception.Message;
+            return [$"The volumes could not be listed, so more may be lost: {why}"];
+        }
+    }
 }

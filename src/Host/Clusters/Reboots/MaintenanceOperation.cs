@@ -18,7 +18,8 @@ internal sealed class MaintenanceOperation : Operation
 
     public override string Command => "maintenance";
 
-    public override string Summary => "Reboot the nodes that wait for it, one at a time, inside the maintenance windows.";
+    public override string Summary =>
+        "Reboot the nodes that wait for it, one at a time, inside the maintenance windows.";
 
     public override string Label => "Maintenance now";
 
@@ -43,21 +44,31 @@ internal sealed class MaintenanceOperation : Operation
 
         var masters = MaintenanceWindow.Next(windows, NodeRole.Master, now).Opens;
         var workers = MaintenanceWindow.Next(windows, NodeRole.Worker, now).Opens;
-        throw new ConfigurationException($"The maintenance of cluster '{scope.Cluster}'", "maintenance",
-            $"No window is open: masters' next opens at {masters:u}, workers' at {workers:u}. `--now` reboots outside of them.");
+        var problem = $"No window is open: masters' next opens at {masters:u}, workers' at {workers:u}. "
+            + "`--now` reboots outside of them.";
+        throw new ConfigurationException($"The maintenance of cluster '{scope.Cluster}'", "maintenance", problem);
     }
 
-    public override string? ClosingText(RunSummary summary) => summary switch
+    public override string? ClosingText(RunSummary summary)
     {
-        { IsSuccess: true, Warnings.Count: > 0 } => summary.SeeWarnings,
-        { IsSuccess: true, Changes: 0 } => "No node was rebooted. "
-            + $"Either none waits for it, or the rest waits for the next window: `./masterplan runs show {summary.Run}{summary.There}`.",
-        _ => null,
-    };
+        if (summary is { IsSuccess: true, Warnings.Count: > 0 })
+            return summary.SeeWarnings;
+        if (summary is not { IsSuccess: true, Changes: 0 })
+            return null;
 
-    public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
-        Task.FromResult(waits.Where(wait => wait.Step == LatencySteps.Boot).Sum(wait => wait.Seconds));
+        var show = $"./masterplan runs show {summary.Run}{summary.There}";
+        return $"No node was rebooted. Either none waits for it, or the rest waits for the next window: `{show}`.";
+    }
 
-    public override Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form) =>
-        Task.FromResult(new OperationPlan(this, RunInput.Of(scope.Cluster, (IgnoreWindows, true)), Effects));
+    public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits)
+    {
+        var boots = waits.Where(wait => wait.Step == LatencySteps.Boot);
+        return Task.FromResult(boots.Sum(wait => wait.Seconds));
+    }
+
+    public override Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form)
+    {
+        var input = RunInput.Of(scope.Cluster, (IgnoreWindows, true));
+        return Task.FromResult(new OperationPlan(this, input, Effects));
+    }
 }

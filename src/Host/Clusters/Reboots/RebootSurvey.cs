@@ -12,14 +12,18 @@ internal sealed class RebootSurvey(ClusterSecrets secrets, IEnumerable<INodeConn
     {
         using var late = new CancellationTokenSource(Patience, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+
         var answers = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
         var nodes = cluster.Nodes.Where(node => node is { IsReady: true, Address: not null });
-        await Parallel.ForEachAsync(nodes, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (node, _) =>
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce };
+        await Parallel.ForEachAsync(nodes, options, async (node, _) =>
         {
             if (await AskAsync(cluster.Cluster, node, either.Token) is { } isPending)
                 answers[node.Name] = isPending;
         });
-        return new([.. cluster.Nodes.Select(node => node.Name).Where(answers.GetValueOrDefault)], answers.Count);
+
+        var pending = cluster.Nodes.Select(node => node.Name).Where(answers.GetValueOrDefault);
+        return new([.. pending], answers.Count);
     }
 
     private static bool IsNoAnswer(Exception exception) =>
@@ -29,11 +33,13 @@ internal sealed class RebootSurvey(ClusterSecrets secrets, IEnumerable<INodeConn
     {
         if (connectors.FirstOrDefault() is not { } connector)
             return null;
+
         try
         {
             await using var node = await connector.OpenAsync(
                 new(cluster, asked.Name, asked.Address!, secrets.SshKey(cluster)), cancellationToken);
-            return (await node.InspectAsync([RebootNode.Flag], cancellationToken)).Count > 0;
+            var flags = await node.InspectAsync([RebootNode.Flag], cancellationToken);
+            return flags.Count > 0;
         }
         catch (Exception exception) when (IsNoAnswer(exception))
         {

@@ -12,7 +12,8 @@ internal sealed class DressRehearsalOperation : ReportingOperation
 
     public override string Switch => "--rehearse";
 
-    public override string Summary => "Only try the new version on a throw-away copy of the cluster's data, and show the differences.";
+    public override string Summary =>
+        "Only try the new version on a throw-away copy of the cluster's data, and show the differences.";
 
     public override string Label => "Rehearse an upgrade";
 
@@ -23,7 +24,10 @@ internal sealed class DressRehearsalOperation : ReportingOperation
     public override IReadOnlyList<OperationInput> Inputs => [UpgradeOperation.Version];
 
     public override IReadOnlyList<string> Effects =>
-        ["On a master, the current and the new API server read a throw-away copy of the cluster's data. The cluster is not changed."];
+    [
+        "On a master, the current and the new API server read a throw-away copy of the cluster's data. "
+            + "The cluster is not changed.",
+    ];
 
     protected override DrillKind Kind => DrillKind.DressRehearsal;
 
@@ -32,20 +36,27 @@ internal sealed class DressRehearsalOperation : ReportingOperation
         var known = await scope.KnownAsync();
         var version = scope.Input.Text(UpgradeOperation.Version);
         var subject = $"The dress rehearsal of cluster '{scope.Cluster}' with {version}";
-        var faults = UpgradeRules.Check(KubernetesVersion.Parse(known.Version), version, new Dictionary<string, KubernetesVersion>());
-        if (faults.ToList() is { Count: > 0 } found)
-            throw new ConfigurationException(subject, found);
+
+        var current = KubernetesVersion.Parse(known.Version);
+        var faults = UpgradeRules.Check(current, version, new Dictionary<string, KubernetesVersion>()).ToList();
+        if (faults.Count > 0)
+            throw new ConfigurationException(subject, faults);
+
         await scope.CheckPublishedAsync(known.ReadSpec().Spec, version, subject, UpgradeOperation.Version.Path);
     }
 
-    public override Task<string> VersionAsync(OperationScope scope) => Task.FromResult(scope.Input.Text(UpgradeOperation.Version));
+    public override Task<string> VersionAsync(OperationScope scope) =>
+        Task.FromResult(scope.Input.Text(UpgradeOperation.Version));
 
     protected override string Heading(DrillReport report)
     {
         if (report.Error is not null || report.Versions is not [var current, var next])
             return "The dress rehearsal did not get to its end:";
+
         var found = report.HasPassed ? "no difference" : Plural.Of(report.Findings.Count, "difference");
-        return $"The dress rehearsal found {found} between {current} and {next} "
-            + $"in {Plural.Of(report.Objects, "object")}, in {report.Seconds:0.0} s{(report.HasPassed ? '.' : ':')}";
+        var objects = Plural.Of(report.Objects, "object");
+        var time = $"{report.Seconds:0.0} s";
+        var end = report.HasPassed ? '.' : ':';
+        return $"The dress rehearsal found {found} between {current} and {next} in {objects}, in {time}{end}";
     }
 }

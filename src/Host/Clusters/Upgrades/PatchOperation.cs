@@ -16,8 +16,10 @@ internal sealed class PatchOperation : Operation
             FormName = OperationForm.Value,
         };
 
-    public static OperationInput WhenDue { get; } =
-        new("WhenDue", InputKind.Flag, "Do what the schedule would: respect kubernetes.autoUpgrade, the release's age and the calendar.");
+    public static OperationInput WhenDue { get; } = new(
+        "WhenDue",
+        InputKind.Flag,
+        "Do what the schedule would: respect kubernetes.autoUpgrade, the release's age and the calendar.");
 
     public override string Id => WorkflowIds.Patch;
 
@@ -33,7 +35,8 @@ internal sealed class PatchOperation : Operation
 
     public override Footprint Footprint => Footprint.Watching;
 
-    public override string CancelNotice => "An upgrade or rollback that this run has started continues, but nothing watches health.";
+    public override string CancelNotice =>
+        "An upgrade or rollback that this run has started continues, but nothing watches health.";
 
     public override IReadOnlyList<string> Effects =>
     [
@@ -44,16 +47,25 @@ internal sealed class PatchOperation : Operation
 
     public override async Task CheckAsync(OperationScope scope)
     {
-        var (known, version) = (await scope.KnownAsync(), scope.Input.Text(Version));
-        var (spec, subject) = (known.ReadSpec().Spec, $"The patch of cluster '{scope.Cluster}'");
+        var known = await scope.KnownAsync();
+        var version = scope.Input.Text(Version);
+        var spec = known.ReadSpec().Spec;
         if (version.Length == 0)
             return;
+
+        var subject = $"The patch of cluster '{scope.Cluster}'";
         if (scope.Input.Flag(WhenDue))
-            throw new ConfigurationException(subject, WhenDue.Path, "The schedule chooses its own version. Name only one of the two.");
-        if (!new PatchPolicy(spec, KubernetesVersion.Parse(known.Version), new()).IsPatch(version))
         {
-            throw new ConfigurationException(subject, Version.Path,
-                $"'{version}' is not a higher patch version of {known.Version}. `upgrade` and `rollback` reach other versions.");
+            var problem = "The schedule chooses its own version. Name only one of the two.";
+            throw new ConfigurationException(subject, WhenDue.Path, problem);
+        }
+
+        var policy = new PatchPolicy(spec, KubernetesVersion.Parse(known.Version), new());
+        if (!policy.IsPatch(version))
+        {
+            var problem = $"'{version}' is not a higher patch version of {known.Version}. "
+                + "`upgrade` and `rollback` reach other versions.";
+            throw new ConfigurationException(subject, Version.Path, problem);
         }
 
         await scope.CheckPublishedAsync(spec, version, subject, Version.Path);
@@ -67,15 +79,22 @@ internal sealed class PatchOperation : Operation
         var record = await scope.Get<PatchRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
         var runs = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, scope.CancellationToken);
         if (record.Last is { } last && runs.Any(run => run.Id == last.Run))
-            return last.Outcome == PatchOutcome.Installed ? null : $"cluster '{scope.Cluster}' was not patched to {last.To}";
+        {
+            var isInstalled = last.Outcome == PatchOutcome.Installed;
+            return isInstalled ? null : $"cluster '{scope.Cluster}' was not patched to {last.To}";
+        }
+
         return record.LookProblem is null ? null : "the releases are unknown";
     }
 
-    public override string? ClosingText(RunSummary summary) => summary switch
+    public override string? ClosingText(RunSummary summary)
     {
-        { Missed: not null, Warnings.Count: > 0 } =>
-            $"The cluster is not patched. The warnings say why. Next: ./masterplan status {summary.Cluster}{summary.There}",
-        { IsSuccess: true } => $"See the version and the next patch with: ./masterplan status {summary.Cluster}{summary.There}",
-        _ => null,
-    };
+        var status = $"./masterplan status {summary.Cluster}{summary.There}";
+        return summary switch
+        {
+            { Missed: not null, Warnings.Count: > 0 } => $"The cluster is not patched. The warnings say why. Next: {status}",
+            { IsSuccess: true } => $"See the version and the next patch with: {status}",
+            _ => null,
+        };
+    }
 }

@@ -2,37 +2,45 @@ using Masterplan.Activities.Patches;
 
 namespace Masterplan.Host.Clusters.Upgrades;
 
-/// <summary>The state of a cluster's automatic patches. <c>next</c> is the version that is installed at <c>nextAt</c>.</summary>
+/// <summary>
+/// The state of a cluster's automatic patches. <c>next</c> is the version that is installed at <c>nextAt</c>.
+/// </summary>
 internal sealed record PatchView(bool IsAutomatic, string? Next, DateTimeOffset? NextAt, string? Rejected, string Text)
 {
     /// <summary>Why the last patch was postponed or has failed, or why the releases are unknown.</summary>
     public string? Problem { get; init; }
 
     /// <summary>Null for a cluster that has nothing to report.</summary>
-    public static PatchView? Of(ClusterSpec spec, string version, PatchRecord record, UpgradeRecord? upgrade, DateTimeOffset now)
+    public static PatchView? Of(
+        ClusterSpec spec, string version, PatchRecord record, UpgradeRecord? upgrade, DateTimeOffset now)
     {
         var isAutomatic = spec.Kubernetes.AutoUpgrade == KubernetesSpec.Patch;
-        var policy = new PatchPolicy(spec, KubernetesVersion.Parse(version), isAutomatic ? record.With(upgrade) : record);
+        var current = KubernetesVersion.Parse(version);
+        var policy = new PatchPolicy(spec, current, isAutomatic ? record.With(upgrade) : record);
         if (!isAutomatic && policy.Rejected is null)
             return null;
 
-        var next = upgrade?.IsUnfinished == true ? null : policy.Next(now);
+        var isBetween = upgrade?.IsUnfinished == true;
+        var next = isBetween ? null : policy.Next(now);
         var outlook = (isAutomatic, next) switch
         {
             (false, _) => "not automatic.",
             (_, var (patch, at)) when at > now => $"automatic. {patch} is due at {at.UtcDateTime:yyyy-MM-dd HH:mm} UTC.",
             (_, var (patch, _)) => $"automatic. {patch} is due in the open window.",
-            _ when upgrade?.IsUnfinished == true => "automatic, after the current upgrade has ended.",
+            _ when isBetween => "automatic, after the current upgrade has ended.",
             _ => "automatic. No newer one is known.",
         };
-        var problem = string.Join(' ', Problems(spec.Name, policy, record, isAutomatic, upgrade?.IsUnfinished == true));
-        return new(isAutomatic, next?.Version, next?.At, policy.Rejected?.Version, $"{outlook} {problem}".TrimEnd())
+
+        var problem = string.Join(' ', Problems(spec.Name, policy, record, isAutomatic, isBetween));
+        var text = $"{outlook} {problem}".TrimEnd();
+        return new(isAutomatic, next?.Version, next?.At, policy.Rejected?.Version, text)
         {
             Problem = problem.Length == 0 ? null : problem,
         };
     }
 
-    private static IEnumerable<string> Problems(string cluster, PatchPolicy policy, PatchRecord record, bool isAutomatic, bool isBetween)
+    private static IEnumerable<string> Problems(
+        string cluster, PatchPolicy policy, PatchRecord record, bool isAutomatic, bool isBetween)
     {
         if (policy.Rejected is { Version: var version } rejected)
         {
@@ -41,9 +49,12 @@ internal sealed record PatchView(bool IsAutomatic, string? Next, DateTimeOffset?
                 yield return $"Install it by hand with: `masterplan upgrade {cluster} --to {version}`.";
         }
 
-        if (isAutomatic && record.Last is { Outcome: PatchOutcome.Postponed } last && policy.IsPatch(last.To))
+        if (!isAutomatic)
+            yield break;
+
+        if (record.Last is { Outcome: PatchOutcome.Postponed } last && policy.IsPatch(last.To))
             yield return last.Describe();
-        if (isAutomatic && record.LookProblem is { } problem)
+        if (record.LookProblem is { } problem)
             yield return $"The releases are unknown: {problem}";
     }
 }

@@ -30,7 +30,8 @@ internal sealed class RollbackOperation : Operation
 
     public override string BackupReason => "before a rollback";
 
-    public override string CancelNotice => "The cluster may stay between two versions, until a rollback or an upgrade succeeds.";
+    public override string CancelNotice =>
+        "The cluster may stay between two versions, until a rollback or an upgrade succeeds.";
 
     public override Footprint Footprint => Footprint.Routine with
     {
@@ -44,18 +45,24 @@ internal sealed class RollbackOperation : Operation
     public override async Task CheckAsync(OperationScope scope)
     {
         var rollback = await RollbackAsync(scope);
+
         // A version that the cluster has had needs no answer from a download server.
-        if (scope.Input.Text(Version).Length > 0)
-        {
-            var subject = $"The rollback of cluster '{scope.Cluster}'";
-            await scope.CheckPublishedAsync((await scope.PlanAsync()).Spec, $"{rollback.Target}", subject, Version.Path);
-        }
+        if (scope.Input.Text(Version).Length == 0)
+            return;
+
+        var subject = $"The rollback of cluster '{scope.Cluster}'";
+        var plan = await scope.PlanAsync();
+        await scope.CheckPublishedAsync(plan.Spec, $"{rollback.Target}", subject, Version.Path);
     }
 
     public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
         new() { Kubelet = scope.Get<UpgradeClaims>().Find(scope.Cluster)?.From };
 
-    public override async Task<string> VersionAsync(OperationScope scope) => $"{(await RollbackAsync(scope)).Target}";
+    public override async Task<string> VersionAsync(OperationScope scope)
+    {
+        var rollback = await RollbackAsync(scope);
+        return $"{rollback.Target}";
+    }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
     {
@@ -75,10 +82,15 @@ internal sealed class RollbackOperation : Operation
     {
         var plan = await base.PlanAsync(scope, form);
         var rollback = await RollbackAsync(new(scope.Services, plan.Input, scope.CancellationToken));
-        return plan with { Effects = [$"The cluster goes from {rollback.Newest} back to {rollback.Target}, one master at a time."] };
+        var effect = $"The cluster goes from {rollback.Newest} back to {rollback.Target}, one master at a time.";
+        return plan with { Effects = [effect] };
     }
 
-    private static async Task<Rollback> RollbackAsync(OperationScope scope) => Rollback.Of(
-        await scope.KnownAsync(), await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken),
-        scope.Get<UpgradeClaims>().Find(scope.Cluster), scope.Input.Text(Version));
+    private static async Task<Rollback> RollbackAsync(OperationScope scope)
+    {
+        var known = await scope.KnownAsync();
+        var nodes = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
+        var upgrade = scope.Get<UpgradeClaims>().Find(scope.Cluster);
+        return Rollback.Of(known, nodes, upgrade, scope.Input.Text(Version));
+    }
 }

@@ -12,17 +12,23 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         var scope = new OperationScope(services, input, cancellationToken);
         await scope.Get<ClusterRuns>().CheckInputAsync(Operation.Of<UpgradeOperation>(), scope);
         var plan = await registry.PlanAsync(cluster, cancellationToken);
+
         // Resolved on use, because a host that only reads has no connections to nodes.
         var report = await services.GetRequiredService<UpgradeReview>().ReadAsync(plan, version, cancellationToken);
         await services.GetRequiredService<SettingsReview>().AddToAsync(report, plan, version, cancellationToken);
-        List<string> findings = [.. report.VersionFaults.Select(fault => fault.ToString()), .. report.Obstacles, .. report.Warnings];
+
+        var faults = report.VersionFaults.Select(fault => fault.ToString());
+        List<string> findings = [.. faults, .. report.Obstacles, .. report.Warnings];
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             findings.Add($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}.");
+
         return new(findings, report.Losses) { Workloads = report.Workloads };
     }
 }
 
-/// <summary><c>findings</c> should be fixed first. <c>losses</c> are what the drains destroy, and do not stop the upgrade.</summary>
+/// <summary>
+/// <c>findings</c> should be fixed first. <c>losses</c> are what the drains destroy, and do not stop the upgrade.
+/// </summary>
 internal sealed record UpgradeOutlook(IReadOnlyList<string> Findings, IReadOnlyList<string> Losses)
 {
     /// <summary>What the drains do to each workload.</summary>

@@ -53,49 +53,69 @@ internal sealed class UpgradeOperation : Operation
 
     public override string BackupReason => "before an upgrade";
 
-    public override string? StartNotice(RunInput input) => SoakTime.Parse(input.Text(Soak)) is null ? null
-        : "The run waits during the soak. You can leave with Ctrl-C then: a server completes the upgrade, and so does this command "
-            + "if you repeat it.";
+    public override string? StartNotice(RunInput input)
+    {
+        if (SoakTime.Parse(input.Text(Soak)) is null)
+            return null;
+
+        return "The run waits during the soak. "
+            + "You can leave with Ctrl-C then: a server completes the upgrade, and so does this command if you repeat it.";
+    }
 
     public override async Task CheckAsync(OperationScope scope)
     {
         var known = await scope.KnownAsync();
         var version = scope.Input.Text(Version);
         var subject = $"The upgrade of cluster '{scope.Cluster}' to {version}";
+
         var faults = Faults(KubernetesVersion.Parse(known.Version), version);
         var record = scope.Get<UpgradeClaims>().Find(scope.Cluster);
         faults.AddRange(UpgradeRules.Beside(record, version));
+
         if (scope.Input.Text(Soak) is { Length: > 0 } soak)
             faults.AddRange(SoakRules.Check(known, record, version, soak));
         else if (scope.Input.Flag(Approval))
             faults.Add(new(Approval.Path, "Only a soak waits for an approval. Name its time too, as in `--soak 2d`."));
+
         if (faults.Count == 0)
             faults.AddRange(EmulationFlags.Against(known.ReadSpec().Spec, KubernetesVersion.Parse(version)));
         if (faults.Count > 0)
             throw new ConfigurationException(subject, faults);
+
         await scope.CheckPublishedAsync(known.ReadSpec().Spec, version, subject, Version.Path);
     }
 
-    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) => new() { Kubelet = scope.Input.Text(Version) };
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { Kubelet = scope.Input.Text(Version) };
 
     public override Task<string> VersionAsync(OperationScope scope) => Task.FromResult(scope.Input.Text(Version));
 
-    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope) =>
-    [
-        $"Kubernetes: {(await scope.KnownAsync()).Version} -> {scope.Input.Text(Version)}",
-        .. (await base.ChangesAsync(scope)).Skip(1),
-    ];
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var known = await scope.KnownAsync();
+        var versions = $"Kubernetes: {known.Version} -> {scope.Input.Text(Version)}";
+        var inputs = await base.ChangesAsync(scope);
+        return [versions, .. inputs.Skip(1)];
+    }
 
     public override async Task<string?> MissedAsync(OperationScope scope)
     {
         var version = (await scope.FindAsync())!.Version;
-        return version == scope.Input.Text(Version) ? null : $"cluster '{scope.Cluster}' still has Kubernetes {version}";
+        if (version == scope.Input.Text(Version))
+            return null;
+
+        return $"cluster '{scope.Cluster}' still has Kubernetes {version}";
     }
 
     /// <summary>A rollback or another upgrade may have cancelled the run, so repeating it is no advice.</summary>
-    public override string? ClosingText(RunSummary summary) => summary is not { Status: "cancelled", Changes: > 0 } ? null
-        : $"The run was cancelled, and its locks were released. See where the upgrade stands with: ./masterplan status {summary.Cluster}"
-            + summary.There;
+    public override string? ClosingText(RunSummary summary)
+    {
+        if (summary is not { Status: "cancelled", Changes: > 0 })
+            return null;
+
+        return "The run was cancelled, and its locks were released. "
+            + $"See where the upgrade stands with: ./masterplan status {summary.Cluster}{summary.There}";
+    }
 
     public override async Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
         await scope.FindPlanAsync() is { } plan ? WaitChain.OfUpgrade(plan, waits) : 0;
@@ -104,9 +124,12 @@ internal sealed class UpgradeOperation : Operation
     {
         var plan = await base.PlanAsync(scope, form);
         var version = plan.Input.Text(Version);
-        string[] soaking = plan.Input.Text(Soak).Length > 0
-            ? [$"Only the control plane gets {version} now. The rest follows after the soak."] : [];
-        return plan with { Effects = [.. soaking, $"Masters are drained and upgraded to {version} one by one, then the workers."] };
+        var nodes = $"Masters are drained and upgraded to {version} one by one, then the workers.";
+        if (plan.Input.Text(Soak).Length == 0)
+            return plan with { Effects = [nodes] };
+
+        var soak = $"Only the control plane gets {version} now. The rest follows after the soak.";
+        return plan with { Effects = [soak, nodes] };
     }
 
     private static List<ConfigurationFault> Faults(KubernetesVersion current, string version) =>
@@ -115,15 +138,19 @@ internal sealed class UpgradeOperation : Operation
     /// <summary>Newest first.</summary>
     private static async Task<IReadOnlyList<string>> PublishedVersionsAsync(OperationScope scope)
     {
-        var current = KubernetesVersion.Parse((await scope.KnownAsync()).Version);
+        var known = await scope.KnownAsync();
+        var current = KubernetesVersion.Parse(known.Version);
         int[] minors = [current.Minor + 1, current.Minor];
+        var patches = Enumerable.Range(0, MostPatches + 1).Reverse();
         var possible = minors
-            .SelectMany(minor => Enumerable.Range(0, MostPatches + 1).Reverse().Select(patch => $"v1.{minor}.{patch}"))
+            .SelectMany(minor => patches.Select(patch => $"v1.{minor}.{patch}"))
             .Where(version => KubernetesVersion.Parse(version) > current && Faults(current, version).Count == 0)
             .ToList();
+
         var source = scope.Get<IArtifactSource>();
         var urls = possible.Select(version => NodeArtifacts.KubeletUrl(KubernetesVersion.Parse(version)));
-        var isPublished = await Task.WhenAll(urls.Select(url => source.IsPublishedAsync(url, scope.CancellationToken)));
+        var answers = urls.Select(url => source.IsPublishedAsync(url, scope.CancellationToken));
+        var isPublished = await Task.WhenAll(answers);
         return [.. possible.Where((_, index) => isPublished[index])];
     }
 }

@@ -1,7 +1,10 @@
 namespace Masterplan.Host.Clusters.Upgrades;
 
-/// <summary>Where the last upgrade stands. The phase is <c>soaking</c>, <c>upgrading</c>, <c>upgraded</c>, <c>rolling back</c> or
-/// <c>rolled back</c>. <c>from</c> is always the lower version.</summary>
+/// <summary>
+/// Where the last upgrade stands.
+/// The phase is <c>soaking</c>, <c>upgrading</c>, <c>upgraded</c>, <c>rolling back</c> or <c>rolled back</c>.
+/// <c>from</c> is always the lower version.
+/// </summary>
 internal sealed record UpgradeView(string Phase, string From, string To, DateTimeOffset Since)
 {
     /// <summary>Null unless all masters soak.</summary>
@@ -27,8 +30,13 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
     /// <summary>Null if the cluster's version has never changed, or has changed without a record.</summary>
     public static UpgradeView? Of(ClusterRow cluster, UpgradeRecord? record, UpgradeWork work, DateTimeOffset now)
     {
-        if (record is null || cluster.Version != (record.Phase == UpgradePhase.Upgraded ? record.To : record.From))
+        if (record is null)
             return null;
+
+        var recorded = record.Phase == UpgradePhase.Upgraded ? record.To : record.From;
+        if (cluster.Version != recorded)
+            return null;
+
         var view = new UpgradeView(Word(record.Phase), record.From, record.To, record.Since)
         {
             SoakEnds = record.SoakEnds,
@@ -38,7 +46,10 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
             WayBack = WayBackOf(record),
             IsAbandoned = record.IsUnfinished && work is { Soaking: null, IsActive: false },
         };
-        return view with { Text = $"{view.State(record, now)} {view.Advice(record, cluster.Name)}".TrimEnd() };
+
+        var state = view.State(record, now);
+        var advice = view.Advice(record, cluster.Name);
+        return view with { Text = $"{state} {advice}".TrimEnd() };
     }
 
     private static string WayBackOf(UpgradeRecord record) => record switch
@@ -48,7 +59,8 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
         _ => "open",
     };
 
-    private static string Word(UpgradePhase phase) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{phase}").Replace('-', ' ');
+    private static string Word(UpgradePhase phase) =>
+        JsonNamingPolicy.KebabCaseLower.ConvertName($"{phase}").Replace('-', ' ');
 
     private static string At(DateTimeOffset time) => $"{time.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
 
@@ -57,19 +69,29 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
         var build = ProgramBuild.Of(record.Higher, record.Lower);
         return record.Phase switch
         {
-            UpgradePhase.Soaking when SoakEnds is null => $"The control plane is changing from {From} to {build}.",
-            UpgradePhase.Soaking when Run is null => $"The control plane has {build}; the nodes have {From}.",
-            UpgradePhase.Soaking when NeedsPerson =>
-                $"The control plane soaks {build}, and the run waits for a person: `masterplan runs show {Run}` says why.",
-            UpgradePhase.Soaking when SoakEnds > now => $"The control plane soaks {build} until {At(SoakEnds.Value)}. "
-                + $"Then run {Run} {(NeedsApproval ? "waits for an approval" : "completes the upgrade")}.",
-            UpgradePhase.Soaking => $"The soak of {build} ended at {At(SoakEnds!.Value)}. "
-                + $"`masterplan runs show {Run}` says what the upgrade waits for.",
+            UpgradePhase.Soaking => StateOfSoak($"{build}", now),
             UpgradePhase.Upgrading => $"The cluster is between {From} and {To}, on its way up.",
             UpgradePhase.RollingBack => $"The cluster is between {To} and {From}, on its way back.",
             UpgradePhase.Upgraded => $"From {From} to {To}, completed at {At(Since)}.",
             _ => $"Rolled back from {To} to {From} at {At(Since)}.",
         };
+    }
+
+    private string StateOfSoak(string build, DateTimeOffset now)
+    {
+        if (SoakEnds is not { } end)
+            return $"The control plane is changing from {From} to {build}.";
+        if (Run is null)
+            return $"The control plane has {build}; the nodes have {From}.";
+
+        var show = $"`masterplan runs show {Run}`";
+        if (NeedsPerson)
+            return $"The control plane soaks {build}, and the run waits for a person: {show} says why.";
+        if (end <= now)
+            return $"The soak of {build} ended at {At(end)}. {show} says what the upgrade waits for.";
+
+        var next = NeedsApproval ? "waits for an approval" : "completes the upgrade";
+        return $"The control plane soaks {build} until {At(end)}. Then run {Run} {next}.";
     }
 
     private string Advice(UpgradeRecord record, string cluster)
@@ -78,14 +100,17 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
         var back = (record.Phase, WayBack) switch
         {
             (_, "none") => "",
-            (UpgradePhase.RollingBack, _) => IsAbandoned ? $"No run finishes it; repeat {rollback}." : "",
+            (UpgradePhase.RollingBack, _) when IsAbandoned => $"No run finishes it; repeat {rollback}.",
+            (UpgradePhase.RollingBack, _) => "",
             (_, "checked") => $"{rollback} takes it back as long as {From} can read all data.",
             _ when record.Lower.Minor == record.Higher.Minor => $"{rollback} takes it back at any time.",
             _ => $"Until it is completed, {rollback} takes it back and loses nothing.",
         };
-        return IsAbandoned && record.Phase != UpgradePhase.RollingBack
-            ? $"No run completes it; `masterplan upgrade {cluster} --to {To}` does. {back}"
-            : back;
+
+        if (IsAbandoned && record.Phase != UpgradePhase.RollingBack)
+            return $"No run completes it; `masterplan upgrade {cluster} --to {To}` does. {back}";
+
+        return back;
     }
 }
 

@@ -43,8 +43,12 @@ internal sealed class WorkerAddOperation : Operation
     /// <summary>Null if the pool has the number of workers that the input names.</summary>
     public static async Task<string?> MissedTotalAsync(OperationScope scope)
     {
-        var workers = (await scope.PlanAsync()).WorkersOf(scope.Input.Text(Pool)).Count;
-        return workers == scope.Input.Number(Workers) ? null : $"cluster '{scope.Cluster}' has {Plural.Of(workers, "worker")}";
+        var plan = await scope.PlanAsync();
+        var workers = plan.WorkersOf(scope.Input.Text(Pool)).Count;
+        if (workers == scope.Input.Number(Workers))
+            return null;
+
+        return $"cluster '{scope.Cluster}' has {Plural.Of(workers, "worker")}";
     }
 
     public override async Task CheckAsync(OperationScope scope)
@@ -60,8 +64,11 @@ internal sealed class WorkerAddOperation : Operation
         await BootstrapOperation.CheckSpecAsync(scope, new("") { Workers = workers, Pool = scope.Input.Text(Pool) });
     }
 
-    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
-        new() { Registered = [.. plan.WorkersOf(scope.Input.Text(Pool)).TakeLast(1).Select(worker => worker.Name)] };
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan)
+    {
+        var last = plan.WorkersOf(scope.Input.Text(Pool)).TakeLast(1);
+        return new() { Registered = [.. last.Select(worker => worker.Name)] };
+    }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
     {
@@ -103,9 +110,15 @@ internal sealed class WorkerAddOperation : Operation
             return new(Of<WorkerRemoveOperation>(), input, []);
 
         var added = total - held;
-        var effect = added == 1 ? "1 worker is created and joins the cluster." : $"{added} workers are created and join the cluster.";
+        var effect = added == 1
+            ? "1 worker is created and joins the cluster."
+            : $"{added} workers are created and join the cluster.";
         return new(this, input, [effect]);
     }
 
-    private static string Describe(ClusterPlan plan, string pool) => $"{pool} ({Plural.Of(plan.WorkersOf(pool).Count, "worker")})";
+    private static string Describe(ClusterPlan plan, string pool)
+    {
+        var workers = Plural.Of(plan.WorkersOf(pool).Count, "worker");
+        return $"{pool} ({workers})";
+    }
 }

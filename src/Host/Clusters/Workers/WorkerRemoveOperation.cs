@@ -7,11 +7,13 @@ namespace Masterplan.Host.Clusters.Workers;
 
 internal sealed class WorkerRemoveOperation : Operation
 {
-    public static OperationInput Workers { get; } =
-        new("Workers", InputKind.Number, "The total number of workers; never more than there are. Those with the highest numbers go.")
-        {
-            ValueName = "N",
-        };
+    public static OperationInput Workers { get; } = new(
+        "Workers",
+        InputKind.Number,
+        "The total number of workers; never more than there are. Those with the highest numbers go.")
+    {
+        ValueName = "N",
+    };
 
     public static OperationInput Nodes { get; } =
         new("Nodes", InputKind.Names, "A worker to remove, such as demo-worker-2. May be repeated.")
@@ -46,13 +48,18 @@ internal sealed class WorkerRemoveOperation : Operation
 
     public override Consent Consent => Consent.Losses;
 
-    public static IReadOnlyList<string> Leaving(ClusterPlan plan, RunInput input) =>
-        [.. WorkerRemoval.Surplus(plan, input.Number(Workers), input.Text(WorkerAddOperation.Pool), input.Text(Nodes))];
+    public static IReadOnlyList<string> Leaving(ClusterPlan plan, RunInput input)
+    {
+        var total = input.Number(Workers);
+        var pool = input.Text(WorkerAddOperation.Pool);
+        return [.. WorkerRemoval.Surplus(plan, total, pool, input.Text(Nodes))];
+    }
 
     public override async Task CheckAsync(OperationScope scope)
     {
         // The run writes the new number into the text after the workers are gone.
         (await scope.KnownAsync()).ReadSpec().EditableYaml();
+
         var plan = await scope.PlanAsync();
         var leaving = Leaving(plan, scope.Input);
         if (!SpecRevision.RepelsAddOns(plan, leaving) || SpecRevision.RepelsAddOns(plan, []))
@@ -70,7 +77,8 @@ internal sealed class WorkerRemoveOperation : Operation
 
     public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) => new() { Shrunk = NodeRole.Worker };
 
-    public override async Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) => Leaving(await scope.PlanAsync(), scope.Input);
+    public override async Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) =>
+        Leaving(await scope.PlanAsync(), scope.Input);
 
     public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => NodesAsync(scope);
 
@@ -82,10 +90,10 @@ internal sealed class WorkerRemoveOperation : Operation
             return [];
 
         var names = string.Join(", ", leaving);
-        var machines = leaving.Count == 1
-            ? $"{names} is drained and deleted with everything on it."
-            : $"{names} are drained and deleted with everything on them.";
-        return [machines];
+        if (leaving.Count == 1)
+            return [$"{names} is drained and deleted with everything on it."];
+
+        return [$"{names} are drained and deleted with everything on them."];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
@@ -93,7 +101,11 @@ internal sealed class WorkerRemoveOperation : Operation
         var plan = await scope.PlanAsync();
         var leaving = Leaving(plan, scope.Input);
         var total = $"workers: {plan.Workers.Count} -> {plan.Workers.Count - leaving.Count}";
-        return leaving.Count == 0 ? [total] : [total, $"nodes: {string.Join(' ', leaving)}"];
+        if (leaving.Count == 0)
+            return [total];
+
+        var names = string.Join(' ', leaving);
+        return [total, $"nodes: {names}"];
     }
 
     public override async Task<string?> MissedAsync(OperationScope scope)
@@ -102,7 +114,8 @@ internal sealed class WorkerRemoveOperation : Operation
         if (named.Length == 0)
             return await WorkerAddOperation.MissedTotalAsync(scope);
 
-        var left = (await scope.PlanAsync()).Workers.FirstOrDefault(worker => named.Contains(worker.Name));
+        var plan = await scope.PlanAsync();
+        var left = plan.Workers.FirstOrDefault(worker => named.Contains(worker.Name));
         return left is null ? null : $"cluster '{scope.Cluster}' still has {left.Name}";
     }
 
