@@ -10,16 +10,21 @@ public static class Cordon
     {
         if (node.IsCordoned())
             return;
+
+        var name = node.Metadata.Name;
         var patch = Patch(true, scope.Run);
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Cordoning node '{node.Metadata.Name}'")],
-            () => api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", patch, scope.CancellationToken));
+        await scope.ChangeAsync(
+            [new(ChangeKind.Api, $"Cordoning node '{name}'")],
+            () => api.PatchAsync($"/api/v1/nodes/{name}", patch, scope.CancellationToken));
     }
 
     public static async Task<bool> RemoveAsync(KubernetesApi api, V1Node node, CancellationToken cancellationToken)
     {
         if (node.Metadata.Annotations?.ContainsKey(Annotation) != true)
             return false;
-        await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", OutOfService.Remove(Patch(false, null), node), cancellationToken);
+
+        var patch = OutOfService.Remove(Patch(false, null), node);
+        await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", patch, cancellationToken);
         return true;
     }
 

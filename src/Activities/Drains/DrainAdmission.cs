@@ -17,12 +17,16 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     /// <summary>Null if the drain may begin, or has begun. Without an API server, a rollback must still proceed.</summary>
     public static async Task<Progress?> WaitAsync(ClusterScope scope, string name)
     {
-        if (scope.Context.GetProperty<bool>(AdmittedProperty) || await scope.FindApiServerAsync() is not { } api)
+        if (scope.Context.GetProperty<bool>(AdmittedProperty))
+            return null;
+        if (await scope.FindApiServerAsync() is not { } api)
             return null;
         if (await api.NodeAsync(name, scope.CancellationToken) is not { } node)
             return null;
+
         if (await new DrainAdmission(scope, api, node).ClaimAsync() is { } refusal)
             return Progress.NotYet(refusal);
+
         scope.Context.SetProperty(AdmittedProperty, true);
         return null;
     }
@@ -37,8 +41,8 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
 
         var ended = await EndedAsync(situation);
         // A run that ended while the cluster refused changes has left its cordon.
-        if (ended.Exists(old => old.Run != scope.Run && situation.Find(old.Run) is null)
-            && scope.FindService<IUnclaimedChanges>() is { } unclaimed)
+        var hasLeftovers = ended.Exists(old => old.Run != scope.Run && situation.Find(old.Run) is null);
+        if (hasLeftovers && scope.FindService<IUnclaimedChanges>() is { } unclaimed)
             await unclaimed.UndoAsync(scope, api);
 
         var claim = new DrainClaim(node.Name(), scope.Run, situation.Now);
@@ -52,7 +56,8 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         if (!verdict.IsYes)
             return verdict.Refusal;
 
-        await Cordon.AddAsync(scope, api, await api.NodeAsync(node.Name(), scope.CancellationToken) ?? node);
+        var current = await api.NodeAsync(node.Name(), scope.CancellationToken) ?? node;
+        await Cordon.AddAsync(scope, api, current);
         Change(claims => Replaced(claims, claim with { IsCordoned = true }));
         return null;
     }
@@ -62,7 +67,9 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     {
         if (!node.IsReady() || (node.IsCordoned() && !HasOurCordon(node)))
             return false;
-        var isRemoval = situation.Find(scope.Run)?.Workflow is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove;
+
+        var workflow = situation.Find(scope.Run)?.Workflow;
+        var isRemoval = workflow is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove;
         return !isRemoval && scope.Plan.SpareCalled(node.Name()) is null;
     }
 
@@ -75,7 +82,8 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         {
             var isOfActiveRun = claim.Run == scope.Run || situation.Find(claim.Run) is not null;
             var isReserved = !claim.IsCordoned && situation.Now - claim.Since < Reservation;
-            if (!isOfActiveRun || !(isReserved || await IsAwayAsync(claim.Node)))
+            var isInForce = isOfActiveRun && (isReserved || await IsAwayAsync(claim.Node));
+            if (!isInForce)
                 ended.Add(claim);
         }
 
@@ -83,9 +91,13 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     }
 
     /// <summary>A planned node without a Node object is being replaced.</summary>
-    private async Task<bool> IsAwayAsync(string name) => await api.NodeAsync(name, scope.CancellationToken) is { } found
-        ? HasOurCordon(found)
-        : scope.Plan.FindNode(name) is not null;
+    private async Task<bool> IsAwayAsync(string name)
+    {
+        if (await api.NodeAsync(name, scope.CancellationToken) is { } found)
+            return HasOurCordon(found);
+
+        return scope.Plan.FindNode(name) is not null;
+    }
 
     private static List<DrainClaim> Replaced(List<DrainClaim> claims, DrainClaim claim) =>
         [.. claims.Where(other => other.Node != claim.Node), claim];

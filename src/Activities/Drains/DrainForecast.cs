@@ -25,7 +25,8 @@ public sealed record WorkloadForecast(string Kind, string Namespace, string Name
 }
 
 /// <summary>Decides for the forecast and for the drain itself. So many of the drained nodes are cordoned at once.</summary>
-internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyList<V1Node> nodes, IReadOnlyCollection<string> drained, int atOnce = 1)
+internal sealed class DrainForecast(
+    ClusterPlan plan, IReadOnlyList<V1Node> nodes, IReadOnlyCollection<string> drained, int atOnce = 1)
 {
     public const string OptOut = "masterplan/extra-replica";
 
@@ -34,16 +35,26 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyList<V1Node> node
         ["metrics-server", "cluster-autoscaler", "exoscale-csi-controller", "cilium-operator"];
 
     /// <summary>The field managers of Argo CD and Flux.</summary>
-    private static readonly string[] GitOps = ["argocd-controller", "argocd-application-controller", "kustomize-controller"];
+    private static readonly string[] GitOps =
+        ["argocd-controller", "argocd-application-controller", "kustomize-controller"];
 
     public static DrainForecast WithSpares(
-        ClusterPlan plan, IReadOnlyList<V1Node> nodes, IReadOnlyCollection<string> drained, IEnumerable<PlannedNode> spares, int atOnce) =>
-        new(plan, [.. nodes, .. spares.Select(spare => NodeFit.OfSpare(spare, nodes))], drained, atOnce);
+        ClusterPlan plan,
+        IReadOnlyList<V1Node> nodes,
+        IReadOnlyCollection<string> drained,
+        IEnumerable<PlannedNode> spares,
+        int atOnce)
+    {
+        var spareNodes = spares.Select(spare => NodeFit.OfSpare(spare, nodes));
+        return new(plan, [.. nodes, .. spareNodes], drained, atOnce);
+    }
 
     /// <summary>The worst comes first. A pod without a controller is a loss, and listed here only if it blocks.</summary>
     public IReadOnlyList<WorkloadForecast> Of(IEnumerable<Workload> workloads) =>
     [
-        .. workloads.Where(workload => workload.Pods.Any(IsDrained)).Select(Of)
+        .. workloads
+            .Where(workload => workload.Pods.Any(IsDrained))
+            .Select(Of)
             .Where(forecast => forecast.Kind != WorkloadId.Pod || forecast.Outcome == WorkloadForecast.Blocks)
             .OrderBy(forecast => forecast.Outcome, StringComparer.Ordinal)
             .ThenBy(forecast => $"{forecast.Namespace}/{forecast.Name}", StringComparer.Ordinal),
@@ -59,7 +70,8 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyList<V1Node> node
 
         return workload.Budget switch
         {
-            { LacksPods: true } budget => Blocks(workload, $"its budget '{budget.Name}' allows no eviction until more pods are ready"),
+            { LacksPods: true } budget =>
+                Blocks(workload, $"its budget '{budget.Name}' allows no eviction until more pods are ready"),
             { DemandsAll: true } budget => OfBlocked(workload, budget),
             { } budget when budget.KeepsOneOf(workload.Replicas) => OfBudgeted(workload, budget),
             _ => OfUnprotected(workload),
@@ -81,15 +93,19 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyList<V1Node> node
             return "it is paused";
         if (workload.Id.Namespace == "kube-system" && BackgroundAddOns.Contains(workload.Id.Name))
             return "this add-on serves no traffic of your applications";
+
         return AutoscalerExemption(workload) ?? OptOutOf(workload);
     }
 
     /// <summary>Whether one more pod could start outside the node of each drained pod.</summary>
     public bool HasRoom(Workload workload)
     {
-        var taken = NodeFit.NeedsOwnNode(workload.Pods[0]) ? workload.Pods.Select(pod => pod.Spec.NodeName).ToList() : [];
-        return workload.Deployment?["spec"]?["template"]?["spec"]?["nodeName"] is null
-            && workload.Pods.Where(IsDrained).All(pod => HasPlace(pod, taken));
+        var taken = new List<string>();
+        if (NodeFit.NeedsOwnNode(workload.Pods[0]))
+            taken.AddRange(workload.Pods.Select(pod => pod.Spec.NodeName));
+
+        var isPinned = workload.Deployment?["spec"]?["template"]?["spec"]?["nodeName"] is not null;
+        return !isPinned && workload.Pods.Where(IsDrained).All(pod => HasPlace(pod, taken));
     }
 
     private WorkloadForecast OfBlocked(Workload workload, Budget budget)
@@ -97,37 +113,58 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyList<V1Node> node
         var demand = $"its budget '{budget.Name}' allows no eviction";
         if (!budget.AllowsWithOneMore)
             return Blocks(workload, $"{demand}, also with one more replica");
-        return Obstacle(workload) is { } obstacle ? Blocks(workload, $"{demand}, and {obstacle}") : WithExtraReplica(workload);
+        if (Obstacle(workload) is { } obstacle)
+            return Blocks(workload, $"{demand}, and {obstacle}");
+
+        return WithExtraReplica(workload);
     }
 
-    private WorkloadForecast OfBudgeted(Workload workload, Budget budget) =>
-        workload.Pods.Where(IsDrained).All(pod => nodes.Any(node => node.Name() != pod.Spec.NodeName && NodeFit.Takes(node, pod)))
-            ? Forecast(workload, WorkloadForecast.Moves, $"its budget '{budget.Name}' keeps a replica ready")
-            : Blocks(workload, $"its budget '{budget.Name}' keeps a replica, and no other node can take its pods");
+    private WorkloadForecast OfBudgeted(Workload workload, Budget budget)
+    {
+        if (workload.Pods.Where(IsDrained).All(FitsElsewhere))
+            return Moves(workload, $"its budget '{budget.Name}' keeps a replica ready");
+
+        return Blocks(workload, $"its budget '{budget.Name}' keeps a replica, and no other node can take its pods");
+    }
+
+    private bool FitsElsewhere(V1Pod pod) =>
+        nodes.Any(node => node.Name() != pod.Spec.NodeName && NodeFit.Takes(node, pod));
 
     private WorkloadForecast OfUnprotected(Workload workload)
     {
         if (workload.Id.Kind == "Job")
-            return Forecast(workload, WorkloadForecast.Interrupted, "its evicted pods start again from the beginning");
+            return Interrupted(workload, "its evicted pods start again from the beginning");
+
         var ready = workload.Pods.Where(Workload.IsReady).ToList();
         if (ready.Count == 0)
-            return Forecast(workload, WorkloadForecast.Interrupted, "none of its pods is ready now");
+            return Interrupted(workload, "none of its pods is ready now");
         if (!ready.TrueForAll(IsDrained))
-            return Forecast(workload, WorkloadForecast.Moves, "it has a replica on a node that is not drained");
+            return Moves(workload, "it has a replica on a node that is not drained");
+
         var hosts = ready.DistinctBy(pod => pod.Spec.NodeName).Count();
         if (hosts > atOnce)
         {
-            var caveat = Exemption(workload) is null ? "" : ", but without a budget, the next drain does not wait for a starting replica";
-            return Forecast(workload, WorkloadForecast.Moves, $"its replicas run on {hosts} nodes{caveat}");
+            var reason = $"its replicas run on {hosts} nodes";
+            if (Exemption(workload) is not null)
+                reason += ", but without a budget, the next drain does not wait for a starting replica";
+
+            return Moves(workload, reason);
         }
 
+        if (Obstacle(workload) is not { } obstacle)
+            return WithExtraReplica(workload);
+
         var exposure = ready.Count == 1 ? "it has one replica" : "all its replicas are drained together";
-        return Obstacle(workload) is { } obstacle
-            ? Forecast(workload, WorkloadForecast.Interrupted, $"{exposure}, and {obstacle}")
-            : WithExtraReplica(workload);
+        return Interrupted(workload, $"{exposure}, and {obstacle}");
     }
 
-    private string? Obstacle(Workload workload) => Exemption(workload) ?? (HasRoom(workload) ? null : "no other node can take its pod");
+    private string? Obstacle(Workload workload)
+    {
+        if (Exemption(workload) is { } exemption)
+            return exemption;
+
+        return HasRoom(workload) ? null : "no other node can take its pod";
+    }
 
     private static string? AutoscalerExemption(Workload workload) => workload.Autoscalers switch
     {
@@ -139,22 +176,30 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyList<V1Node> node
 
     private string? OptOutOf(Workload workload)
     {
-        var annotations = new[] { workload.Deployment!["metadata"], workload.Deployment["spec"]?["template"]?["metadata"] }
+        var deployment = workload.Deployment!;
+        var template = deployment["spec"]?["template"];
+        var annotations = new[] { deployment["metadata"], template?["metadata"] }
             .Select(metadata => $"{metadata?["annotations"]?[OptOut]}");
         if (annotations.Contains("false", StringComparer.OrdinalIgnoreCase))
             return $"it has the annotation {OptOut}: \"false\"";
         if (!plan.Spec.Maintenance.ExtraReplicas)
             return "maintenance.extraReplicas is false";
+
         var hosts = workload.Pods.Where(IsDrained).Select(pod => plan.FindNode(pod.Spec.NodeName));
-        return hosts.FirstOrDefault(host => host?.Pool.ExtraReplicas == false) is { } host
-            ? $"pool '{host.PoolName}' has extraReplicas: false"
-            : null;
+        if (hosts.FirstOrDefault(host => host?.Pool.ExtraReplicas == false) is { } host)
+            return $"pool '{host.PoolName}' has extraReplicas: false";
+
+        return null;
     }
 
     private bool HasPlace(V1Pod pod, List<string> taken)
     {
-        var others = nodes.Where(node => node.Name() != pod.Spec.NodeName && !taken.Contains(node.Name()) && NodeFit.Takes(node, pod))
-            .Select(node => node.Name()).ToList();
+        var others = nodes
+            .Where(node => node.Name() != pod.Spec.NodeName && !taken.Contains(node.Name()))
+            .Where(node => NodeFit.Takes(node, pod))
+            .Select(node => node.Name())
+            .ToList();
+
         return others.Count >= atOnce || others.Exists(name => !drained.Contains(name));
     }
 
@@ -162,12 +207,22 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyList<V1Node> node
 
     private static WorkloadForecast WithExtraReplica(Workload workload)
     {
-        var manager = FieldOwners.Managers(workload.Deployment!, "replicas").FirstOrDefault(GitOps.Contains);
-        var caveat = manager is null ? "" : $", but the run stops if '{manager}' resets the number";
-        return Forecast(workload, WorkloadForecast.Moves, $"an extra replica starts first{caveat}") with { ExtraReplica = true };
+        var reason = "an extra replica starts first";
+        var managers = FieldOwners.Managers(workload.Deployment!, "replicas");
+        if (managers.FirstOrDefault(GitOps.Contains) is { } manager)
+            reason += $", but the run stops if '{manager}' resets the number";
+
+        return Moves(workload, reason) with { ExtraReplica = true };
     }
 
-    private static WorkloadForecast Blocks(Workload workload, string reason) => Forecast(workload, WorkloadForecast.Blocks, reason);
+    private static WorkloadForecast Moves(Workload workload, string reason) =>
+        Forecast(workload, WorkloadForecast.Moves, reason);
+
+    private static WorkloadForecast Interrupted(Workload workload, string reason) =>
+        Forecast(workload, WorkloadForecast.Interrupted, reason);
+
+    private static WorkloadForecast Blocks(Workload workload, string reason) =>
+        Forecast(workload, WorkloadForecast.Blocks, reason);
 
     private static WorkloadForecast Forecast(Workload workload, string outcome, string reason) =>
         new(workload.Id.Kind, workload.Id.Namespace, workload.Id.Name, outcome, reason);

@@ -24,19 +24,28 @@ public sealed class DrainLeftovers(IServiceProvider services)
     /// <summary>One sentence, or none. Active runs remove their own.</summary>
     public async Task<IReadOnlyList<string>> WarningsAsync(string cluster, CancellationToken cancellationToken)
     {
+        var spares = await _records.SparesAsync(cluster, cancellationToken);
+        var extras = await _records.ReplicasAsync(cluster, cancellationToken);
         List<string> found =
         [
-            .. (await _records.SparesAsync(cluster, cancellationToken)).Select(spare => $"the spare worker '{spare.Name}'"),
-            .. (await _records.ReplicasAsync(cluster, cancellationToken)).Select(extra => $"an extra replica of {extra.Workload}"),
+            .. spares.Select(spare => $"the spare worker '{spare.Name}'"),
+            .. extras.Select(extra => $"an extra replica of {extra.Workload}"),
         ];
-        if (found.Count == 0 || await services.GetRequiredService<IClusterRuns>().IsAnyUnderWayAsync(cluster, cancellationToken))
+        if (found.Count == 0)
             return [];
-        return [$"A cancelled run has left {string.Join(", ", found)}. Run `masterplan drain-cleanup {cluster}`."];
+
+        var runs = services.GetRequiredService<IClusterRuns>();
+        if (await runs.IsAnyUnderWayAsync(cluster, cancellationToken))
+            return [];
+
+        var leftovers = string.Join(", ", found);
+        return [$"A cancelled run has left {leftovers}. Run `masterplan drain-cleanup {cluster}`."];
     }
 
     private async Task RestoreAsync(string cluster, Func<ExtraReplica, bool> isDue, CancellationToken cancellationToken)
     {
-        var extras = (await _records.ReplicasAsync(cluster, cancellationToken)).Where(isDue).ToList();
+        var recorded = await _records.ReplicasAsync(cluster, cancellationToken);
+        var extras = recorded.Where(isDue).ToList();
         try
         {
             if (extras.Count > 0 && await FindApiServerAsync(cluster, cancellationToken) is { } api)
@@ -51,8 +60,11 @@ public sealed class DrainLeftovers(IServiceProvider services)
         }
     }
 
-    private async Task<KubernetesApi?> FindApiServerAsync(string cluster, CancellationToken cancellationToken) =>
-        await services.GetRequiredService<IKubernetesClients>().FindReadyAsync(
-            await services.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, cancellationToken),
-            await services.GetRequiredService<ResourceLedger>().ListAsync(cluster, cancellationToken), cancellationToken);
+    private async Task<KubernetesApi?> FindApiServerAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var clients = services.GetRequiredService<IKubernetesClients>();
+        var plan = await services.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, cancellationToken);
+        var held = await services.GetRequiredService<ResourceLedger>().ListAsync(cluster, cancellationToken);
+        return await clients.FindReadyAsync(plan, held, cancellationToken);
+    }
 }

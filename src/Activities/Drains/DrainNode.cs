@@ -2,12 +2,16 @@ using k8s.Models;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-[Activity("Masterplan", "Kubernetes", "Cordons a node and drains it without breaking a PodDisruptionBudget. The node stays cordoned.",
+[Activity("Masterplan", "Kubernetes",
+    "Cordons a node and drains it without breaking a PodDisruptionBudget. The node stays cordoned.",
     DisplayName = "Drain node")]
 public sealed class DrainNode : NodeActivity, IPreviewed
 {
-    [Input(DisplayName = "For good", Description = "The node leaves the cluster. If it is not registered, "
-        + "it counts as drained. If it is not Ready, accepted evictions are enough, as no kubelet ends its pods.", DefaultValue = false)]
+    [Input(
+        DisplayName = "For good",
+        Description = "The node leaves the cluster. If it is not registered, it counts as drained. "
+            + "If it is not Ready, accepted evictions are enough, as no kubelet ends its pods.",
+        DefaultValue = false)]
     public Input<bool> ForGood { get; set; } = new(false);
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
@@ -17,10 +21,16 @@ public sealed class DrainNode : NodeActivity, IPreviewed
             return needed;
         if (await DrainAdmission.WaitAsync(scope, name) is { } limited)
             return limited;
+
         var forGood = scope.Context.Get(ForGood);
         var api = await scope.AnyApiServerAsync();
-        var node = forGood ? await api.NodeAsync(name, scope.CancellationToken) : await NodeDrain.RegisteredAsync(scope, api, name);
-        return node is null ? Progress.Done : await NodeDrain.AdvanceAsync(scope, api, node, forGood) ?? Progress.Done;
+        var node = forGood
+            ? await api.NodeAsync(name, scope.CancellationToken)
+            : await NodeDrain.RegisteredAsync(scope, api, name);
+        if (node is null)
+            return Progress.Done;
+
+        return await NodeDrain.AdvanceAsync(scope, api, node, forGood) ?? Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => DrainPreview.Of(scope).AddAsync(scope, NodeOf(scope));
@@ -37,13 +47,20 @@ internal static class NodeDrain
     public static Change Eviction(V1Pod pod, string node) =>
         new(ChangeKind.Api, $"Evicting pod '{pod.Namespace()}/{pod.Name()}' from '{node}'");
 
-    public static async Task<V1Node> RegisteredAsync(ClusterScope scope, KubernetesApi api, string name) =>
-        await api.NodeAsync(name, scope.CancellationToken)
-        ?? throw new KubernetesException($"Node '{name}' is not registered with cluster '{scope.Cluster}'. "
-            + $"Run `masterplan bootstrap {scope.Cluster}` to bring it back, then retry the step.", isTransient: false);
+    public static async Task<V1Node> RegisteredAsync(ClusterScope scope, KubernetesApi api, string name)
+    {
+        if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
+            return node;
 
-    // Null once the drain is done. Accepted evictions are enough on an unready node that leaves for good, as no kubelet ends its pods.
-    public static async Task<Progress?> AdvanceAsync(ClusterScope scope, KubernetesApi api, V1Node node, bool forGood = false)
+        var message = $"Node '{name}' is not registered with cluster '{scope.Cluster}'. "
+            + $"Run `masterplan bootstrap {scope.Cluster}` to bring it back, then retry the step.";
+        throw new KubernetesException(message, isTransient: false);
+    }
+
+    // Null once the drain is done.
+    // Accepted evictions are enough on an unready node that leaves for good, as no kubelet ends its pods.
+    public static async Task<Progress?> AdvanceAsync(
+        ClusterScope scope, KubernetesApi api, V1Node node, bool forGood = false)
     {
         await Cordon.AddAsync(scope, api, node);
         var name = node.Metadata.Name;
@@ -51,8 +68,8 @@ internal static class NodeDrain
         await PendingDrain.SteerAsync(scope, api, node);
         if (Begin(scope.Context, name, pods) is { } announcing)
             return announcing;
-        var found = JsonSerializer.Deserialize<HashSet<string>>(scope.Context.GetProperty<string>(FoundProperty)!)!;
-        var leaving = pods.Where(pod => found.Contains(Identity(pod))).ToList();
+
+        var leaving = FoundAtStart(scope.Context, pods);
         var extras = new ExtraReplicas(scope, api, node);
         var held = await extras.AdvanceAsync(leaving);
         if (leaving.Count == 0)
@@ -61,7 +78,9 @@ internal static class NodeDrain
             return null;
         }
 
-        var due = leaving.Where(pod => pod.Metadata.DeletionTimestamp is null && !held.ContainsKey(WorkloadId.Of(pod)));
+        var due = leaving
+            .Where(pod => pod.Metadata.DeletionTimestamp is null)
+            .Where(pod => !held.ContainsKey(WorkloadId.Of(pod)));
         var (evicted, refusal) = await EvictAsync(scope, api, name, due);
         refusal ??= held.Values.FirstOrDefault();
         if (refusal is null && forGood && !node.IsReady())
@@ -71,11 +90,26 @@ internal static class NodeDrain
         }
 
         // The replacement of an evicted pod should be scaled away before it starts.
-        TimeSpan? delay = evicted.Exists(pod => extras.Raised.Contains(WorkloadId.Of(pod))) ? Soon : null;
+        var isUrgent = evicted.Exists(pod => extras.Raised.Contains(WorkloadId.Of(pod)));
+        TimeSpan? delay = isUrgent ? Soon : null;
         if (refusal is not null)
             return Progress.NotYet($"Draining '{name}': {refusal}", delay);
-        var named = string.Join(", ", leaving.Take(MostNamed).Select(pod => $"'{pod.Namespace()}/{pod.Name()}'"));
-        return Progress.NotYet($"{leaving.Count} pods are leaving '{name}': {named}{(leaving.Count > MostNamed ? ", …" : "")}", delay);
+
+        return Progress.NotYet($"{leaving.Count} pods are leaving '{name}': {FirstNames(leaving)}", delay);
+    }
+
+    private static List<V1Pod> FoundAtStart(ActivityExecutionContext context, IEnumerable<V1Pod> pods)
+    {
+        var noted = context.GetProperty<string>(FoundProperty)!;
+        var found = JsonSerializer.Deserialize<HashSet<string>>(noted)!;
+        return [.. pods.Where(pod => found.Contains(Identity(pod)))];
+    }
+
+    private static string FirstNames(List<V1Pod> pods)
+    {
+        var names = pods.Take(MostNamed).Select(pod => $"'{pod.Namespace()}/{pod.Name()}'");
+        var text = string.Join(", ", names);
+        return pods.Count > MostNamed ? $"{text}, …" : text;
     }
 
     /// <summary>The refusal is the first one.</summary>
@@ -86,11 +120,15 @@ internal static class NodeDrain
         string? refusal = null;
         foreach (var pod in pods)
         {
-            if (await scope.ChangeAsync([Eviction(pod, node)], () => api.EvictAsync(pod, dryRun: false, scope.CancellationToken),
-                refused => refused is null) is { } refused)
-                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {refused}";
-            else
+            var refused = await scope.ChangeAsync(
+                [Eviction(pod, node)],
+                () => api.EvictAsync(pod, dryRun: false, scope.CancellationToken),
+                refused => refused is null);
+
+            if (refused is null)
                 evicted.Add(pod);
+            else
+                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {refused}";
         }
 
         return (evicted, refusal);
@@ -101,21 +139,31 @@ internal static class NodeDrain
     {
         if (context.GetProperty<string>(FoundProperty) is not null)
             return null;
+
         context.SetProperty(FoundProperty, JsonSerializer.Serialize(pods.Select(Identity)));
         var losses = DrainPlan.Losses(pods).ToList();
+        if (losses.Count == 0)
+            return null;
+
         foreach (var loss in losses)
             context.AddExecutionLogEntry("Warning", loss);
-        return losses.Count == 0 ? null : Progress.NotYet($"The drain of '{node}' begins. {string.Join(' ', losses)}", TimeSpan.Zero);
+
+        var warnings = string.Join(' ', losses);
+        return Progress.NotYet($"The drain of '{node}' begins. {warnings}", TimeSpan.Zero);
     }
 
     private static void ReportStaying(ActivityExecutionContext context, string node, IReadOnlyList<V1Pod> pods)
     {
         if (pods.Count == 0 || context.GetProperty<bool>(ReportedProperty))
             return;
+
         context.SetProperty(ReportedProperty, true);
         foreach (var pod in pods)
-            context.AddExecutionLogEntry("Warning", $"Pod '{pod.Namespace()}/{pod.Name()}' stays on '{node}', where it started "
-                + "during the drain. It tolerates the cordon or names the node.");
+        {
+            var warning = $"Pod '{pod.Namespace()}/{pod.Name()}' stays on '{node}', where it started during the drain. "
+                + "It tolerates the cordon or names the node.";
+            context.AddExecutionLogEntry("Warning", warning);
+        }
     }
 
     /// <summary>The pod of a StatefulSet returns with the same name.</summary>
@@ -131,19 +179,36 @@ public static class DrainPlan
     /// <summary>What a drain of these pods destroys for good, one sentence each. The caches of Masterplan's add-ons do not count.</summary>
     public static IEnumerable<string> Losses(IEnumerable<V1Pod> pods)
     {
-        foreach (var pod in Leaving(pods).Where(pod => pod.Spec?.ServiceAccountName is not ("exoscale-csi-controller" or "metrics-server")))
+        foreach (var pod in Leaving(pods).Where(pod => !IsAddOnWithCache(pod)))
         {
             var subject = $"Pod '{pod.Namespace()}/{pod.Name()}' on '{pod.Spec?.NodeName}'";
             if (pod.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true)
                 yield return $"{subject} has no controller, so nothing starts it again.";
-            var scratch = (pod.Spec?.Volumes ?? []).Where(volume => volume.EmptyDir is not null).Select(volume => volume.Name).ToList();
-            if (scratch.Count > 0)
-                yield return $"{subject} loses the data of its emptyDir volumes: {string.Join(", ", scratch)}.";
+
+            var scratch = (pod.Spec?.Volumes ?? [])
+                .Where(volume => volume.EmptyDir is not null)
+                .Select(volume => volume.Name)
+                .ToList();
+            if (scratch.Count == 0)
+                continue;
+
+            var volumes = string.Join(", ", scratch);
+            yield return $"{subject} loses the data of its emptyDir volumes: {volumes}.";
         }
     }
 
-    private static bool Leaves(V1Pod pod) =>
-        pod.Metadata.Annotations?.ContainsKey(MirrorAnnotation) != true
-        && pod.Metadata.OwnerReferences?.Any(owner => owner.Kind == "DaemonSet" && owner.Controller == true) != true
-        && pod.Status?.Phase is not ("Succeeded" or "Failed");
+    private static bool IsAddOnWithCache(V1Pod pod) =>
+        pod.Spec?.ServiceAccountName is "exoscale-csi-controller" or "metrics-server";
+
+    private static bool Leaves(V1Pod pod)
+    {
+        if (pod.Metadata.Annotations?.ContainsKey(MirrorAnnotation) == true)
+            return false;
+
+        var owners = pod.Metadata.OwnerReferences ?? [];
+        if (owners.Any(owner => owner.Kind == "DaemonSet" && owner.Controller == true))
+            return false;
+
+        return pod.Status?.Phase is not ("Succeeded" or "Failed");
+    }
 }

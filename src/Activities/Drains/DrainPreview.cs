@@ -69,8 +69,10 @@ internal sealed class DrainPreview
             return [];
 
         var token = scope.CancellationToken;
-        var forecast = DrainForecast.WithSpares(scope.Plan, await api.NodesAsync(token), _leaving.Keys, Spares, AtOnce);
+        var nodes = await api.NodesAsync(token);
+        var forecast = DrainForecast.WithSpares(scope.Plan, nodes, _leaving.Keys, Spares, AtOnce);
         var workloads = forecast.Of(await Workload.ReadAsync(api, null, token));
+
         var raised = workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToList();
         foreach (var workload in raised)
             await scope.ListAsync(ExtraReplicas.Adding(workload), ExtraReplicas.Removing(workload));

@@ -22,25 +22,34 @@ internal sealed class DrainRecords(ClaimBook claims)
     public Task<IReadOnlyList<SpareWorker>> SparesAsync(string cluster, CancellationToken cancellationToken) =>
         claims.ListAsync<SpareWorker>(cluster, ClaimKinds.Spares, cancellationToken);
 
-    public async Task<bool> HasAnyOfAsync(string cluster, string run, CancellationToken cancellationToken) =>
-        (await SparesAsync(cluster, cancellationToken)).Any(spare => spare.Run == run)
-        || (await ReplicasAsync(cluster, cancellationToken)).Any(extra => extra.Run == run);
+    public async Task<bool> HasAnyOfAsync(string cluster, string run, CancellationToken cancellationToken)
+    {
+        var spares = await SparesAsync(cluster, cancellationToken);
+        if (spares.Any(spare => spare.Run == run))
+            return true;
+
+        var extras = await ReplicasAsync(cluster, cancellationToken);
+        return extras.Any(extra => extra.Run == run);
+    }
 
     /// <summary>False if the drain of another node was faster.</summary>
     public bool TryAdd(string cluster, ExtraReplica extra) => claims.TryAdd(KeyOf(cluster, extra), extra);
 
     public void Save(string cluster, ExtraReplica extra) => claims.Save(KeyOf(cluster, extra), extra);
 
-    public void Save(string cluster, SpareWorker spare) => claims.Save(new(cluster, ClaimKinds.Spares, spare.Name), spare);
+    public void Save(string cluster, SpareWorker spare) =>
+        claims.Save(new(cluster, ClaimKinds.Spares, spare.Name), spare);
 
     public void ForgetSpare(string cluster, string name) => claims.Delete(new(cluster, ClaimKinds.Spares, name));
 
     /// <summary>An autoscaler's minimum goes first, or it would add the replica again.</summary>
-    public async Task RestoreAsync(string cluster, KubernetesApi api, ExtraReplica extra, CancellationToken cancellationToken)
+    public async Task RestoreAsync(
+        string cluster, KubernetesApi api, ExtraReplica extra, CancellationToken cancellationToken)
     {
         string[] order = [RaisedField.Minimum, RaisedField.Replicas, RaisedField.Maximum];
         foreach (var field in extra.Fields.OrderBy(field => Array.IndexOf(order, field.Name)))
             await field.RestoreAsync(api, cancellationToken);
+
         claims.Delete(KeyOf(cluster, extra));
     }
 

@@ -20,8 +20,10 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
 
     public static Change Removing(WorkloadId id) => new(ChangeKind.Api, $"Scaling {id} back");
 
-    public static Task RestoreAsync(ClusterScope scope, KubernetesApi api, ExtraReplica extra) => scope.ChangeAsync(
-        [Removing(extra.Workload)], () => scope.Service<DrainRecords>().RestoreAsync(scope.Cluster, api, extra, scope.CancellationToken));
+    public static Task RestoreAsync(ClusterScope scope, KubernetesApi api, ExtraReplica extra) =>
+        scope.ChangeAsync(
+            [Removing(extra.Workload)],
+            () => scope.Service<DrainRecords>().RestoreAsync(scope.Cluster, api, extra, scope.CancellationToken));
 
     /// <summary>Returns the workloads whose pods must not be evicted yet, each with the reason.</summary>
     public async Task<IReadOnlyDictionary<WorkloadId, string>> AdvanceAsync(IReadOnlyList<V1Pod> leaving)
@@ -29,24 +31,36 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         var extras = await AdoptAsync();
         var own = extras.Where(extra => extra.Node == _name).ToList();
         var guarded = GuardedAmong(leaving);
+        var workloads = await ReadNamespacesOfAsync(guarded.Concat(own.Select(extra => extra.Workload)));
+
+        foreach (var extra in own)
+        {
+            if (HasLeft(extra, leaving, workloads.GetValueOrDefault(extra.Workload)))
+                await RestoreAsync(scope, api, extra);
+        }
+
+        var held = new Dictionary<WorkloadId, string>();
+        _nodes = guarded.Count == 0 ? [] : await api.NodesAsync(_token);
+        foreach (var workload in guarded.Select(workloads.GetValueOrDefault).OfType<Workload>())
+        {
+            var extra = extras.Find(extra => extra.Workload == workload.Id);
+            if (await HoldAsync(workload, extra) is { } reason)
+                held[workload.Id] = reason;
+        }
+
+        return held;
+    }
+
+    private async Task<Dictionary<WorkloadId, Workload>> ReadNamespacesOfAsync(IEnumerable<WorkloadId> ids)
+    {
         var workloads = new Dictionary<WorkloadId, Workload>();
-        foreach (var space in guarded.Concat(own.Select(extra => extra.Workload)).Select(id => id.Namespace).Distinct())
+        foreach (var space in ids.Select(id => id.Namespace).Distinct())
         {
             foreach (var workload in await Workload.ReadAsync(api, space, _token))
                 workloads[workload.Id] = workload;
         }
 
-        foreach (var extra in own.Where(extra => HasLeft(extra, leaving, workloads.GetValueOrDefault(extra.Workload))))
-            await RestoreAsync(scope, api, extra);
-        var held = new Dictionary<WorkloadId, string>();
-        _nodes = guarded.Count == 0 ? [] : await api.NodesAsync(_token);
-        foreach (var workload in guarded.Select(workloads.GetValueOrDefault).OfType<Workload>())
-        {
-            if (await HoldAsync(workload, extras.Find(extra => extra.Workload == workload.Id)) is { } reason)
-                held[workload.Id] = reason;
-        }
-
-        return held;
+        return workloads;
     }
 
     /// <summary>Undoes what ended runs have left. The drains of active runs share their extra replicas.</summary>
@@ -55,10 +69,13 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         var extras = await _records.ReplicasAsync(scope.Cluster, _token);
         if (extras.All(extra => extra.Run == scope.Run))
             return [.. extras];
-        var active = (await scope.OtherRunsAsync()).Select(run => run.Id).Append(scope.Run).ToList();
+
+        var others = await scope.OtherRunsAsync();
+        var active = others.Select(run => run.Id).Append(scope.Run).ToList();
         var byClaim = extras.ToLookup(extra => active.Contains(extra.Run));
         foreach (var left in byClaim[false])
             await RestoreAsync(scope, api, left);
+
         return [.. byClaim[true]];
     }
 
@@ -67,7 +84,10 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
     {
         if (!scope.Plan.Spec.Maintenance.ExtraReplicas || !node.IsReady())
             return [];
-        var serving = leaving.Where(pod => pod.Metadata.DeletionTimestamp is null && Workload.IsReady(pod)).Select(WorkloadId.Of);
+
+        var serving = leaving
+            .Where(pod => pod.Metadata.DeletionTimestamp is null && Workload.IsReady(pod))
+            .Select(WorkloadId.Of);
         return [.. serving.Where(id => id.Kind == WorkloadId.Deployment && !IsGivenUp(id)).Distinct()];
     }
 
@@ -79,7 +99,8 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
     {
         var here = leaving.Where(pod => WorkloadId.Of(pod) == extra.Workload).ToList();
         var isReplaced = workload is null || workload.Pods.Count >= workload.Replicas;
-        return here.Count == 0 || (isReplaced && here.TrueForAll(pod => pod.Metadata.DeletionTimestamp is not null));
+        var areEvicted = here.TrueForAll(pod => pod.Metadata.DeletionTimestamp is not null);
+        return here.Count == 0 || (isReplaced && areEvicted);
     }
 
     private async Task<string?> HoldAsync(Workload workload, ExtraReplica? extra)
@@ -99,6 +120,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
             return Awaited(workload);
         if (workload.Budget?.AllowsNow == false || !await IsServedElsewhereAsync(workload))
             return await WaitAsync(workload, isOwn ? extra : null);
+
         scope.Context.SetProperty($"{SinceProperty} {workload.Id}", "");
         if (isOwn)
             Raised.Add(workload.Id);
@@ -108,13 +130,21 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
     private async Task<string?> BeginAsync(Workload workload, DrainForecast rules)
     {
         if (workload.Budget is { DemandsAll: true } blocking)
-            return blocking.AllowsWithOneMore && rules.HasRoom(workload) ? await AddAsync(workload) : null;
+        {
+            var canHelp = blocking.AllowsWithOneMore && rules.HasRoom(workload);
+            return canHelp ? await AddAsync(workload) : null;
+        }
+
         if (workload.Budget?.KeepsOneOf(workload.Replicas) == true || await IsServedElsewhereAsync(workload))
             return null;
         if (!rules.HasRoom(workload) && !Elsewhere(workload).Any(pod => pod.Spec.NodeName is not null))
             return null;
+
         // A replica that an earlier drain has evicted may still be starting.
-        return Elsewhere(workload).Any() ? await WaitAsync(workload, null) : await AddAsync(workload);
+        if (Elsewhere(workload).Any())
+            return await WaitAsync(workload, null);
+
+        return await AddAsync(workload);
     }
 
     private async Task<string> AddAsync(Workload workload)
@@ -148,6 +178,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         {
             if (await field.ResetByAsync(api, _token) is not { } managers)
                 continue;
+
             if (extra.Resets > 0)
             {
                 await RestoreAsync(scope, api, extra);
@@ -165,41 +196,63 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
 
     private string ResetText(ExtraReplica extra, RaisedField field, IReadOnlyList<string> managers)
     {
-        var who = managers.Count == 0 ? "an unknown field manager" : $"the field manager '{string.Join("', '", managers)}'";
+        var names = string.Join("', '", managers);
+        var who = managers.Count == 0 ? "an unknown field manager" : $"the field manager '{names}'";
         var what = field.Name == RaisedField.Replicas ? "its replicas" : $"the {field.Name} of its autoscaler";
+
         return $"{extra.Workload} needs an extra replica for the drain of '{_name}', but {who} has reset {what} twice. "
             + "Its pod was not evicted.";
     }
 
     private async Task<string?> WaitAsync(Workload workload, ExtraReplica? extra)
     {
-        var (property, spent) = ($"{SinceProperty} {workload.Id}", DurableActivity.Spent(scope.Context));
-        if (!TimeSpan.TryParse(scope.Context.GetProperty<string>(property), CultureInfo.InvariantCulture, out var since))
-            scope.Context.SetProperty(property, (since = spent).ToString("c", CultureInfo.InvariantCulture));
+        var waited = TrackWait(workload.Id);
         var minutes = scope.Plan.Spec.Maintenance.ExtraReplicaMinutes;
-        if (spent - since < TimeSpan.FromMinutes(minutes) + TimeSpan.FromSeconds(MinReadySeconds(workload)))
+        var patience = TimeSpan.FromMinutes(minutes) + TimeSpan.FromSeconds(MinReadySeconds(workload));
+        if (waited < patience)
             return Awaited(workload);
 
         if (extra is not null)
             await RestoreAsync(scope, api, extra);
+
         scope.Context.SetProperty($"{GivenUpProperty} {workload.Id}", _name);
         scope.Warn($"No other replica of {workload.Id} was ready after {minutes} min{Cause(workload)}. "
             + $"The drain of '{_name}' continues without one.");
+
         // The next attempt sees the budget without the extra replica.
         return Awaited(workload);
     }
 
-    private bool IsGivenUp(WorkloadId id) => scope.Context.GetProperty<string>($"{GivenUpProperty} {id}") is not null;
+    private TimeSpan TrackWait(WorkloadId id)
+    {
+        var property = $"{SinceProperty} {id}";
+        var spent = DurableActivity.Spent(scope.Context);
+        var noted = scope.Context.GetProperty<string>(property);
+        if (!TimeSpan.TryParse(noted, CultureInfo.InvariantCulture, out var since))
+        {
+            since = spent;
+            scope.Context.SetProperty(property, since.ToString("c", CultureInfo.InvariantCulture));
+        }
 
-    private string Awaited(Workload workload) => $"{workload.Id} waits for a ready replica on another node{Cause(workload)}";
+        return spent - since;
+    }
+
+    private bool IsGivenUp(WorkloadId id) =>
+        scope.Context.GetProperty<string>($"{GivenUpProperty} {id}") is not null;
+
+    private string Awaited(Workload workload) =>
+        $"{workload.Id} waits for a ready replica on another node{Cause(workload)}";
 
     private string Cause(Workload workload)
     {
         foreach (var pod in Elsewhere(workload).Where(pod => !Workload.IsReady(pod)))
         {
-            var unscheduled = pod.Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" });
-            var waiting = (pod.Status?.ContainerStatuses ?? []).Select(container => container.State?.Waiting?.Reason)
+            var unscheduled = (pod.Status?.Conditions ?? [])
+                .FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" });
+            var waiting = (pod.Status?.ContainerStatuses ?? [])
+                .Select(container => container.State?.Waiting?.Reason)
                 .FirstOrDefault(reason => reason is not (null or "ContainerCreating" or "PodInitializing"));
+
             if ((unscheduled?.Message ?? waiting) is { } why)
                 return $" (pod '{pod.Name()}' is {pod.Status?.Phase}: {why.TrimEnd('.')})";
         }
@@ -208,23 +261,35 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
     }
 
     /// <summary>Pods on nodes that Masterplan has cordoned are about to be evicted too.</summary>
-    private IEnumerable<V1Pod> Elsewhere(Workload workload) => workload.Pods.Where(pod => pod.Spec.NodeName != _name
-        && !_nodes.Any(other => other.Name() == pod.Spec.NodeName && other.GetAnnotation(Cordon.Annotation) is not null));
+    private IEnumerable<V1Pod> Elsewhere(Workload workload) =>
+        workload.Pods.Where(pod => pod.Spec.NodeName != _name && !HasOurCordon(pod.Spec.NodeName));
 
-    private static int MinReadySeconds(Workload workload) => (int?)workload.Deployment!["spec"]!["minReadySeconds"] ?? 0;
+    private bool HasOurCordon(string name) =>
+        _nodes.Any(other => other.Name() == name && other.GetAnnotation(Cordon.Annotation) is not null);
+
+    private static int MinReadySeconds(Workload workload) =>
+        (int?)workload.Deployment!["spec"]!["minReadySeconds"] ?? 0;
 
     private async Task<bool> IsServedElsewhereAsync(Workload workload)
     {
         var ready = Elsewhere(workload).Where(Workload.IsReady).ToList();
         var available = (int?)workload.Deployment!["status"]?["availableReplicas"] ?? 0;
-        if (ready.Count == 0 || (MinReadySeconds(workload) > 0 && available <= workload.Pods.Count(Workload.IsReady) - ready.Count))
+        if (ready.Count == 0)
             return false;
+
+        var readyOnDrainedNodes = workload.Pods.Count(Workload.IsReady) - ready.Count;
+        if (MinReadySeconds(workload) > 0 && available <= readyOnDrainedNodes)
+            return false;
+
         var space = workload.Id.Namespace;
         foreach (var service in await api.ItemsAsync($"/api/v1/namespaces/{space}/services", _token))
         {
             var selector = service["spec"]?["selector"] as JsonObject;
-            var selected = ready.Where(pod => selector?.Count > 0 && LabelRules.HaveAll(pod.Metadata.Labels, selector)).ToList();
-            if (selected.Count > 0 && $"{service["spec"]!["type"]}" != "ExternalName" && !await HasEndpointAsync(service, selected))
+            var selected = ready.FindAll(pod => selector?.Count > 0 && LabelRules.HaveAll(pod.Metadata.Labels, selector));
+            if (selected.Count == 0 || $"{service["spec"]!["type"]}" == "ExternalName")
+                continue;
+
+            if (!await HasEndpointAsync(service, selected))
                 return false;
         }
 
@@ -235,10 +300,14 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
     {
         var path = $"/apis/discovery.k8s.io/v1/namespaces/{pods[0].Namespace()}/endpointslices"
             + $"?labelSelector=kubernetes.io%2Fservice-name%3D{Workload.NameOf(service)}";
-        return (await api.ItemsAsync(path, _token)).SelectMany(slice => slice["endpoints"] as JsonArray ?? [])
-            .Any(endpoint => (bool?)endpoint?["conditions"]?["ready"] != false
-                && pods.Exists(pod => pod.Name() == $"{endpoint?["targetRef"]?["name"]}"));
+        var slices = await api.ItemsAsync(path, _token);
+
+        return slices
+            .SelectMany(slice => slice["endpoints"] as JsonArray ?? [])
+            .Where(endpoint => (bool?)endpoint?["conditions"]?["ready"] != false)
+            .Any(endpoint => pods.Exists(pod => pod.Name() == $"{endpoint?["targetRef"]?["name"]}"));
     }
 }
 
-public sealed class ReplicasResetException(string message) : MasterplanException(message, isTransient: false, exitCode: 7);
+public sealed class ReplicasResetException(string message)
+    : MasterplanException(message, isTransient: false, exitCode: 7);

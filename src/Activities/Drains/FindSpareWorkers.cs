@@ -12,8 +12,11 @@ public sealed class FindSpareWorkers : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var recorded = await scope.Service<DrainRecords>().SparesAsync(scope.Cluster, scope.CancellationToken);
+
         // A bucket's copy of the cluster's records has the ledger only.
-        var machines = (await scope.HeldAsync()).Where(entry => entry.Kind == ResourceKinds.Instance).Select(entry => entry.Name);
+        var held = await scope.HeldAsync();
+        var machines = held.Where(entry => entry.Kind == ResourceKinds.Instance).Select(entry => entry.Name);
+
         var names = recorded.Select(spare => spare.Name).Union(machines);
         scope.Context.Set(Spares, names.Where(name => scope.Plan.SpareCalled(name) is not null).ToList());
         return Progress.Done;

@@ -2,7 +2,8 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Lifecycle.Spares;
 
-[Activity("Masterplan", "Clusters", "Deletes the records of spare workers whose instances are gone.", DisplayName = "Forget spare workers")]
+[Activity("Masterplan", "Clusters", "Deletes the records of spare workers whose instances are gone.",
+    DisplayName = "Forget spare workers")]
 public sealed class ForgetSpareWorkers : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)

@@ -2,11 +2,14 @@ using k8s.Models;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-[Activity("Masterplan", "Kubernetes", "Taints workers with PreferNoSchedule until they are uncordoned, so that evicted pods avoid them.",
+[Activity("Masterplan", "Kubernetes",
+    "Taints workers with PreferNoSchedule until they are uncordoned, so that evicted pods avoid them.",
     DisplayName = "Mark pending drains")]
 public sealed class MarkPendingDrains : ClusterActivity, IUnplanned
 {
-    [Input(DisplayName = "Workers", Description = "The names of the workers that will be drained. All other nodes lose the taint.")]
+    [Input(
+        DisplayName = "Workers",
+        Description = "The names of the workers that will be drained. All other nodes lose the taint.")]
     public Input<List<string>> Workers { get; set; } = new(new List<string>());
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -14,7 +17,13 @@ public sealed class MarkPendingDrains : ClusterActivity, IUnplanned
         var pending = scope.Context.Get(Workers) ?? [];
         var api = await scope.AnyApiServerAsync();
         foreach (var node in await api.NodesAsync(scope.CancellationToken))
-            await (pending.Contains(node.Name()) ? PendingDrain.AddAsync(scope, api, node) : PendingDrain.RemoveAsync(scope, api, node));
+        {
+            if (pending.Contains(node.Name()))
+                await PendingDrain.AddAsync(scope, api, node);
+            else
+                await PendingDrain.RemoveAsync(scope, api, node);
+        }
+
         return Progress.Done;
     }
 }

@@ -11,10 +11,14 @@ internal static class NodeFit
 
     public static bool Takes(V1Node node, V1Pod pod)
     {
-        var terms = pod.Spec.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [];
-        return node.IsReady() && !node.IsCordoned()
+        var required = pod.Spec.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution;
+        var terms = required?.NodeSelectorTerms ?? [];
+        var labels = pod.Spec.NodeSelector ?? new Dictionary<string, string>();
+
+        return node.IsReady()
+            && !node.IsCordoned()
             && BlockingTaints(node).All(taint => Tolerates(pod, taint))
-            && (pod.Spec.NodeSelector ?? new Dictionary<string, string>()).All(label => node.GetLabel(label.Key) == label.Value)
+            && labels.All(label => node.GetLabel(label.Key) == label.Value)
             && (terms.Count == 0 || terms.Any(term => Matches(node, term)));
     }
 
@@ -27,7 +31,9 @@ internal static class NodeFit
     {
         var ports = (pod.Spec.Containers ?? []).SelectMany(container => container.Ports ?? []);
         var terms = pod.Spec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
-        return ports.Any(port => port.HostPort > 0) || terms.Any(term => term.TopologyKey == Hostname && Selects(term.LabelSelector, pod));
+
+        return ports.Any(port => port.HostPort > 0)
+            || terms.Any(term => term.TopologyKey == Hostname && Selects(term.LabelSelector, pod));
     }
 
     /// <summary>The Node object that a spare worker will have. A worker of its pool has the labels that kubelets add.</summary>
@@ -37,8 +43,12 @@ internal static class NodeFit
         var labels = new Dictionary<string, string>(sibling?.Metadata.Labels ?? new Dictionary<string, string>());
         foreach (var (key, value) in NodeMarks.LabelsOf(spare).Append(new(Hostname, spare.Name)))
             labels[key] = value;
-        var taints = spare.Pool.Taints.Select(NodeTaint.Parse).OfType<NodeTaint>()
+
+        var taints = spare.Pool.Taints
+            .Select(NodeTaint.Parse)
+            .OfType<NodeTaint>()
             .Select(taint => new V1Taint { Key = taint.Key, Value = taint.Value, Effect = taint.Effect });
+
         return new()
         {
             Metadata = new() { Name = spare.Name, Labels = labels },
@@ -47,17 +57,36 @@ internal static class NodeFit
         };
     }
 
-    private static bool Tolerates(V1Pod pod, V1Taint taint) => (pod.Spec.Tolerations ?? []).Any(toleration =>
-        (string.IsNullOrEmpty(toleration.Effect) || toleration.Effect == taint.Effect)
-        && (string.IsNullOrEmpty(toleration.Key) || toleration.Key == taint.Key)
-        && (toleration.OperatorProperty == "Exists" || (toleration.Value ?? "") == (taint.Value ?? "")));
+    private static bool Tolerates(V1Pod pod, V1Taint taint) =>
+        (pod.Spec.Tolerations ?? []).Any(toleration => Covers(toleration, taint));
 
-    private static bool Matches(V1Node node, V1NodeSelectorTerm term) =>
-        (term.MatchExpressions ?? []).All(rule => LabelRules.Holds(node.GetLabel(rule.Key), rule.OperatorProperty, rule.Values ?? []))
-        && (term.MatchFields ?? []).All(rule => LabelRules.Holds(node.Name(), rule.OperatorProperty, rule.Values ?? []));
+    private static bool Covers(V1Toleration toleration, V1Taint taint)
+    {
+        var coversEffect = string.IsNullOrEmpty(toleration.Effect) || toleration.Effect == taint.Effect;
+        var coversKey = string.IsNullOrEmpty(toleration.Key) || toleration.Key == taint.Key;
+        var coversValue = toleration.OperatorProperty == "Exists" || (toleration.Value ?? "") == (taint.Value ?? "");
+        return coversEffect && coversKey && coversValue;
+    }
 
-    private static bool Selects(V1LabelSelector? selector, V1Pod pod) => selector is not null
-        && (selector.MatchLabels ?? new Dictionary<string, string>()).All(label => pod.GetLabel(label.Key) == label.Value)
-        && (selector.MatchExpressions ?? [])
-            .All(rule => LabelRules.Holds(pod.GetLabel(rule.Key), rule.OperatorProperty, rule.Values ?? []));
+    private static bool Matches(V1Node node, V1NodeSelectorTerm term)
+    {
+        var labelRules = term.MatchExpressions ?? [];
+        var fieldRules = term.MatchFields ?? [];
+        return labelRules.All(rule => Holds(node.GetLabel(rule.Key), rule))
+            && fieldRules.All(rule => Holds(node.Name(), rule));
+    }
+
+    private static bool Holds(string? value, V1NodeSelectorRequirement rule) =>
+        LabelRules.Holds(value, rule.OperatorProperty, rule.Values ?? []);
+
+    private static bool Selects(V1LabelSelector? selector, V1Pod pod)
+    {
+        if (selector is null)
+            return false;
+
+        var labels = selector.MatchLabels ?? new Dictionary<string, string>();
+        var rules = selector.MatchExpressions ?? [];
+        return labels.All(label => pod.GetLabel(label.Key) == label.Value)
+            && rules.All(rule => LabelRules.Holds(pod.GetLabel(rule.Key), rule.OperatorProperty, rule.Values ?? []));
+    }
 }

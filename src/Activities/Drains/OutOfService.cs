@@ -18,7 +18,9 @@ internal static class OutOfService
 
         var patch = Cordon.Patch(true, scope.Run);
         SetTaints(patch, node, [.. taints, new() { Key = Key, Value = Value, Effect = "NoExecute" }]);
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Marking node '{node.Name()}' as out of service")],
+
+        await scope.ChangeAsync(
+            [new(ChangeKind.Api, $"Marking node '{node.Name()}' as out of service")],
             () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
     }
 
@@ -26,11 +28,15 @@ internal static class OutOfService
     public static JsonObject Remove(JsonObject patch, V1Node node)
     {
         var taints = node.Spec?.Taints ?? [];
-        var others = taints.Where(taint => !PendingDrain.Is(taint) && (!IsOutOfService(taint) || taint.Value != Value)).ToList();
+        var others = taints.Where(taint => !IsOurs(taint)).ToList();
         if (others.Count < taints.Count)
             SetTaints(patch, node, others);
+
         return patch;
     }
+
+    private static bool IsOurs(V1Taint taint) =>
+        PendingDrain.Is(taint) || (IsOutOfService(taint) && taint.Value == Value);
 
     private static bool IsOutOfService(V1Taint taint) => taint is { Key: Key, Effect: "NoExecute" };
 

@@ -12,26 +12,40 @@ internal static class PendingDrain
 
     public static bool Marks(V1Node node) => node.Spec?.Taints?.Any(Is) == true;
 
-    public static Task AddAsync(ClusterScope scope, KubernetesApi api, V1Node node) => Marks(node)
-        ? Task.CompletedTask
-        : SetAsync(scope, api, node, $"Tainting node '{node.Name()}' until its drain",
-            [.. node.Spec?.Taints ?? [], new() { Key = Key, Effect = "PreferNoSchedule" }]);
+    public static Task AddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
+    {
+        if (Marks(node))
+            return Task.CompletedTask;
 
-    public static Task RemoveAsync(ClusterScope scope, KubernetesApi api, V1Node node) => Marks(node)
-        ? SetAsync(scope, api, node, $"Untainting node '{node.Name()}'", [.. node.Spec.Taints.Where(taint => !Is(taint))])
-        : Task.CompletedTask;
+        var others = node.Spec?.Taints ?? [];
+        var pending = new V1Taint { Key = Key, Effect = "PreferNoSchedule" };
+        return SetAsync(scope, api, node, $"Tainting node '{node.Name()}' until its drain", [.. others, pending]);
+    }
+
+    public static Task RemoveAsync(ClusterScope scope, KubernetesApi api, V1Node node)
+    {
+        if (!Marks(node))
+            return Task.CompletedTask;
+
+        var others = node.Spec.Taints.Where(taint => !Is(taint));
+        return SetAsync(scope, api, node, $"Untainting node '{node.Name()}'", [.. others]);
+    }
 
     /// <summary>Spare workers take the pods of the first drains. Once a worker of the pool is done, later pods should go there.</summary>
     public static async Task SteerAsync(ClusterScope scope, KubernetesApi api, V1Node drained)
     {
         if (!Marks(drained) || scope.Plan.FindNode(drained.Name()) is not { } planned)
             return;
-        var pool = (await api.NodesAsync(scope.CancellationToken))
+
+        var nodes = await api.NodesAsync(scope.CancellationToken);
+        var pool = nodes
             .Where(node => scope.Plan.FindNode(node.Name())?.PoolName == planned.PoolName)
             .ToLookup(node => scope.Plan.SpareCalled(node.Name()) is not null);
-        if (!pool[false].Any(worker => worker.IsReady() && !worker.IsCordoned() && !Marks(worker)))
+        var (workers, spares) = (pool[false], pool[true]);
+        if (!workers.Any(worker => worker.IsReady() && !worker.IsCordoned() && !Marks(worker)))
             return;
-        foreach (var spare in pool[true])
+
+        foreach (var spare in spares)
             await AddAsync(scope, api, spare);
     }
 
@@ -43,7 +57,9 @@ internal static class PendingDrain
             ["metadata"] = new JsonObject { ["resourceVersion"] = node.ResourceVersion() },
             ["spec"] = new JsonObject { ["taints"] = JsonNode.Parse(KubernetesJson.Serialize(taints)) },
         };
-        return scope.ChangeAsync([new(ChangeKind.Api, what)],
+
+        return scope.ChangeAsync(
+            [new(ChangeKind.Api, what)],
             () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
     }
 }

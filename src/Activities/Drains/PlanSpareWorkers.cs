@@ -3,14 +3,17 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Lifecycle.Spares;
 
-[Activity("Masterplan", "Clusters", "Names and records the spare workers that maintenance.maxSurge and the account's quota allow for "
-    + "the drains of some workers.", DisplayName = "Plan spare workers")]
+[Activity("Masterplan", "Clusters",
+    "Names and records the spare workers that maintenance.maxSurge and the account's quota allow for the drains of some workers.",
+    DisplayName = "Plan spare workers")]
 public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Workers", Description = "The names of the workers that will be drained.")]
     public Input<List<string>> Workers { get; set; } = new(new List<string>());
 
-    [Input(DisplayName = "Version", Description = "Workers that have this Kubernetes version are not drained. Empty counts all.")]
+    [Input(
+        DisplayName = "Version",
+        Description = "Workers that have this Kubernetes version are not drained. Empty counts all.")]
     public Input<string> TargetVersion { get; set; } = new("");
 
     [Output(DisplayName = "Spares", Description = "The names of the spare workers; empty if there are none.")]
@@ -22,13 +25,16 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var pending = scope.Plan.Spec.Maintenance.MaxSurge == 0 ? [] : await PendingAsync(scope);
-        var spares = await SparePlan.ReadAsync(scope.Plan, pending, await scope.HeldAsync(), () => scope.Cloud, scope.CancellationToken);
+        var held = await scope.HeldAsync();
+        var spares = await SparePlan.ReadAsync(scope.Plan, pending, held, () => scope.Cloud, scope.CancellationToken);
         if (spares.Shortage is { } shortage)
             scope.Warn(shortage);
+
         if (scope.Preview is null)
             Record(scope, spares.Workers);
         else
             DrainPreview.Of(scope).Spares = spares.Workers;
+
         scope.Context.Set(Spares, spares.Workers.Select(spare => spare.Name).ToList());
         scope.Context.Set(Pending, pending);
         return Progress.Done;
@@ -45,8 +51,11 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
     private async Task<List<string>> PendingAsync(ClusterScope scope)
     {
         var version = scope.Context.Get(TargetVersion) ?? "";
-        var done = (await scope.NodesAsync()).Where(row => row.Version == version).Select(row => row.Name);
-        return [.. (scope.Context.Get(Workers) ?? []).Except(done)];
+        var rows = await scope.NodesAsync();
+        var done = rows.Where(row => row.Version == version).Select(row => row.Name);
+
+        var workers = scope.Context.Get(Workers) ?? [];
+        return [.. workers.Except(done)];
     }
 }
 
@@ -56,24 +65,35 @@ internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Sho
     /// <summary>A node's name is also the value of a label.</summary>
     private const int LongestName = 63;
 
-    public static async Task<SparePlan> ReadAsync(ClusterPlan plan, IReadOnlyCollection<string> drained, IEnumerable<LedgerEntry> held,
-        Func<IExoscaleApi> cloud, CancellationToken cancellationToken)
+    public static async Task<SparePlan> ReadAsync(
+        ClusterPlan plan,
+        IReadOnlyCollection<string> drained,
+        IEnumerable<LedgerEntry> held,
+        Func<IExoscaleApi> cloud,
+        CancellationToken cancellationToken)
     {
         if (Wanted(plan, drained).Count == 0)
             return new([]);
-        var quota = (await cloud().Quotas.ListAsync(cancellationToken)).FirstOrDefault(quota => quota.Resource == "instance");
-        var existing = held.Where(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true }).Select(entry => entry.Name).ToList();
+
+        var quotas = await cloud().Quotas.ListAsync(cancellationToken);
+        var quota = quotas.FirstOrDefault(quota => quota.Resource == "instance");
+        var existing = held
+            .Where(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true })
+            .Select(entry => entry.Name)
+            .ToList();
+
         return Of(plan, drained, existing, quota?.Free ?? long.MaxValue);
     }
 
     /// <summary>A spare worker that an earlier run has left needs no more quota.</summary>
-    public static SparePlan Of(ClusterPlan plan, IReadOnlyCollection<string> drained, IReadOnlyCollection<string> existing, long quota)
+    public static SparePlan Of(
+        ClusterPlan plan, IReadOnlyCollection<string> drained, IReadOnlyCollection<string> existing, long quota)
     {
         var wanted = Wanted(plan, drained);
-        var subnets = (1L << Math.Max(0, 24 - IPNetwork.Parse(plan.Spec.Network.PodCidr).PrefixLength)) - plan.AllNodes.Count();
         var named = wanted.FindAll(spare => spare.Name.Length <= LongestName);
-        var addressed = named.Take((int)Math.Min(subnets, named.Count)).ToList();
-        var refused = addressed.Where(spare => !existing.Contains(spare.Name)).Skip((int)Math.Min(quota, addressed.Count)).ToList();
+        var addressed = named.Take((int)Math.Min(FreeSubnets(plan), named.Count)).ToList();
+        var missing = addressed.Where(spare => !existing.Contains(spare.Name));
+        var refused = missing.Skip((int)Math.Min(quota, addressed.Count)).ToList();
         var granted = addressed.Except(refused).ToList();
         if (granted.Count == wanted.Count)
             return new(granted);
@@ -83,7 +103,16 @@ internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Sho
             cause = "the account's quota of instances allows no more";
         else if (addressed.Count < named.Count)
             cause = "network.podCidr has no more /24 networks";
-        return new(granted, $"maintenance.maxSurge: Only {granted.Count} of the {wanted.Count} spare workers start, because {cause}.");
+
+        var shortage = $"Only {granted.Count} of the {wanted.Count} spare workers start, because {cause}.";
+        return new(granted, $"maintenance.maxSurge: {shortage}");
+    }
+
+    private static long FreeSubnets(ClusterPlan plan)
+    {
+        var prefix = IPNetwork.Parse(plan.Spec.Network.PodCidr).PrefixLength;
+        var subnets = 1L << Math.Max(0, 24 - prefix);
+        return subnets - plan.AllNodes.Count();
     }
 
     /// <summary>Every pool gets its first one before any gets a second.</summary>

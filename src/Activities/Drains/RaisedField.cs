@@ -16,10 +16,12 @@ internal sealed record RaisedField(string Path, string Uid, string Name, int Fro
     /// <summary>The changes that give a Deployment one more replica, in their order.</summary>
     public static IReadOnlyList<RaisedField> ForOneMore(Workload workload)
     {
-        var (space, wanted) = (workload.Id.Namespace, workload.Replicas + 1);
-        var replicas = Of($"/apis/apps/v1/namespaces/{space}/deployments/{workload.Id.Name}", workload.Deployment!, Replicas, wanted);
+        var space = workload.Id.Namespace;
+        var wanted = workload.Replicas + 1;
+        var replicas = Of(PathOf(workload.Id), workload.Deployment!, Replicas, wanted);
         if (workload.Autoscalers is not [var autoscaler])
             return [replicas];
+
         var path = $"/apis/autoscaling/v2/namespaces/{space}/horizontalpodautoscalers/{Workload.NameOf(autoscaler)}";
         RaisedField[] limits = [Of(path, autoscaler, Maximum, wanted), Of(path, autoscaler, Minimum, wanted)];
         return [.. limits.Where(limit => limit.From < wanted), replicas with { IsAutoscaled = true }];
@@ -28,10 +30,12 @@ internal sealed record RaisedField(string Path, string Uid, string Name, int Fro
     /// <summary>Null unless a drain was the last to set the Deployment's replicas. Their earlier owners are unknown.</summary>
     public static RaisedField? FindReplicas(WorkloadId id, JsonObject live)
     {
-        if (FieldOwners.Managers(live, Replicas) is not [FieldOwners.Drain] || (int?)live["spec"]![Replicas] is not (> 1 and var raised))
+        if (FieldOwners.Managers(live, Replicas) is not [FieldOwners.Drain])
             return null;
-        var path = $"/apis/apps/v1/namespaces/{id.Namespace}/deployments/{id.Name}";
-        return new(path, $"{live["metadata"]!["uid"]}", Replicas, raised - 1, raised, []);
+        if ((int?)live["spec"]![Replicas] is not (> 1 and var raised))
+            return null;
+
+        return new(PathOf(id), UidOf(live), Replicas, raised - 1, raised, []);
     }
 
     /// <summary>Does nothing if somebody else has changed the number since it was read.</summary>
@@ -39,19 +43,41 @@ internal sealed record RaisedField(string Path, string Uid, string Name, int Fro
         ChangeAsync(api, live => ValueOf(live) == From ? Setting(To) : null, cancellationToken);
 
     /// <summary>The field managers that have lowered the number again. Null if it is still raised.</summary>
-    public async Task<IReadOnlyList<string>?> ResetByAsync(KubernetesApi api, CancellationToken cancellationToken) =>
-        await ReadAsync(api, cancellationToken) is { } live && ValueOf(live) < To ? FieldOwners.Managers(live, Name) : null;
+    public async Task<IReadOnlyList<string>?> ResetByAsync(KubernetesApi api, CancellationToken cancellationToken)
+    {
+        var live = await ReadAsync(api, cancellationToken);
+        if (live is null || ValueOf(live) >= To)
+            return null;
+
+        return FieldOwners.Managers(live, Name);
+    }
 
     /// <summary>Leaves a number that somebody else has set since.</summary>
     public async Task RestoreAsync(KubernetesApi api, CancellationToken cancellationToken)
     {
         await ChangeAsync(api, live => IsOurs(live) ? Setting(From) : null, cancellationToken);
+
         // As long as a drain owns the field, a server-side apply with another number fails with a conflict.
-        await ChangeAsync(api, live => FieldOwners.HandBack(live, Name, ValueOf(live) == From ? Owners : []), cancellationToken);
+        await ChangeAsync(api, HandBack, cancellationToken);
     }
 
-    private static RaisedField Of(string path, JsonObject live, string name, int to) =>
-        new(path, $"{live["metadata"]!["uid"]}", name, (int?)live["spec"]![name] ?? 1, to, FieldOwners.Entries(live, name));
+    private static RaisedField Of(string path, JsonObject live, string name, int to)
+    {
+        var uid = UidOf(live);
+        var current = (int?)live["spec"]![name] ?? 1;
+        return new(path, uid, name, current, to, FieldOwners.Entries(live, name));
+    }
+
+    private static string PathOf(WorkloadId deployment) =>
+        $"/apis/apps/v1/namespaces/{deployment.Namespace}/deployments/{deployment.Name}";
+
+    private static string UidOf(JsonObject live) => $"{live["metadata"]!["uid"]}";
+
+    private JsonObject? HandBack(JsonObject live)
+    {
+        var owners = ValueOf(live) == From ? Owners : [];
+        return FieldOwners.HandBack(live, Name, owners);
+    }
 
     private bool IsOurs(JsonObject live)
     {
@@ -62,23 +88,33 @@ internal sealed record RaisedField(string Path, string Uid, string Name, int Fro
 
     private int ValueOf(JsonObject live) => (int?)live["spec"]![Name] ?? 1;
 
-    private JsonObject Setting(int value) => new() { ["metadata"] = new JsonObject(), ["spec"] = new JsonObject { [Name] = value } };
+    private JsonObject Setting(int value) => new()
+    {
+        ["metadata"] = new JsonObject(),
+        ["spec"] = new JsonObject { [Name] = value },
+    };
 
-    private async Task<JsonObject?> ReadAsync(KubernetesApi api, CancellationToken cancellationToken) =>
-        await api.GetAsync(Path, cancellationToken) is { } live && $"{live["metadata"]!["uid"]}" == Uid ? live : null;
+    private async Task<JsonObject?> ReadAsync(KubernetesApi api, CancellationToken cancellationToken)
+    {
+        var live = await api.GetAsync(Path, cancellationToken);
+        return live is not null && UidOf(live) == Uid ? live : null;
+    }
 
-    private async Task ChangeAsync(KubernetesApi api, Func<JsonObject, JsonObject?> decide, CancellationToken cancellationToken)
+    private async Task ChangeAsync(
+        KubernetesApi api, Func<JsonObject, JsonObject?> decide, CancellationToken cancellationToken)
     {
         for (var attempt = 0; attempt < Tries; attempt++)
         {
             if (await ReadAsync(api, cancellationToken) is not { } live || decide(live) is not { } patch)
                 return;
+
             patch["metadata"]!["resourceVersion"] = $"{live["metadata"]!["resourceVersion"]}";
             if (await api.TryPatchAsAsync(FieldOwners.Drain, Path, patch, cancellationToken))
                 return;
         }
 
-        throw new KubernetesException($"'{Path}' changed {Tries} times while its {Name} were being set.", isTransient: true);
+        var message = $"'{Path}' changed {Tries} times while its {Name} were being set.";
+        throw new KubernetesException(message, isTransient: true);
     }
 }
 
@@ -97,7 +133,11 @@ internal static class FieldOwners
     {
         var entries = All(live).Where(entry => Owns(entry, field) && !IsDrain(entry)).Select(Copy).ToList();
         foreach (var entry in entries)
-            entry["fieldsV1"] = new JsonObject { ["f:spec"] = new JsonObject { [$"f:{field}"] = new JsonObject() } };
+        {
+            var spec = new JsonObject { [$"f:{field}"] = new JsonObject() };
+            entry["fieldsV1"] = new JsonObject { ["f:spec"] = spec };
+        }
+
         return [.. entries];
     }
 
@@ -107,12 +147,14 @@ internal static class FieldOwners
         var entries = All(live).Select(Copy).ToList();
         if (entries.Find(entry => IsDrain(entry) && Owns(entry, field)) is not { } own)
             return null;
+
         SpecOf(own).Remove($"f:{field}");
         if (SpecOf(own).All(member => member.Key == "."))
             entries.Remove(own);
+
         foreach (var owner in owners.OfType<JsonObject>())
         {
-            if (entries.Find(entry => Identity.All(part => $"{entry[part]}" == $"{owner[part]}")) is { } known)
+            if (entries.Find(entry => HaveSameIdentity(entry, owner)) is { } known)
                 SpecOf(known)[$"f:{field}"] = new JsonObject();
             else
                 entries.Add(Copy(owner));
@@ -126,9 +168,14 @@ internal static class FieldOwners
 
     private static bool IsDrain(JsonObject entry) => $"{entry["manager"]}" == Drain;
 
-    private static bool Owns(JsonObject entry, string field) => entry["fieldsV1"]?["f:spec"]?[$"f:{field}"] is not null;
+    private static bool HaveSameIdentity(JsonObject entry, JsonObject other) =>
+        Identity.All(part => $"{entry[part]}" == $"{other[part]}");
 
-    private static JsonObject SpecOf(JsonObject entry) => (entry["fieldsV1"]!["f:spec"] ??= new JsonObject()).AsObject();
+    private static bool Owns(JsonObject entry, string field) =>
+        entry["fieldsV1"]?["f:spec"]?[$"f:{field}"] is not null;
+
+    private static JsonObject SpecOf(JsonObject entry) =>
+        (entry["fieldsV1"]!["f:spec"] ??= new JsonObject()).AsObject();
 
     private static JsonObject Copy(JsonObject entry) => entry.DeepClone().AsObject();
 }

@@ -1,13 +1,17 @@
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-[Activity("Masterplan", "Kubernetes", "Removes the extra replicas that interrupted drains have left. Keeps a number that somebody else "
-    + "has set since.", DisplayName = "Remove extra replicas")]
+[Activity("Masterplan", "Kubernetes",
+    "Removes the extra replicas that interrupted drains have left. "
+        + "Keeps a number that somebody else has set since.",
+    DisplayName = "Remove extra replicas")]
 public sealed class RemoveExtraReplicas : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        foreach (var extra in await scope.Service<DrainRecords>().ReplicasAsync(scope.Cluster, scope.CancellationToken))
+        var extras = await scope.Service<DrainRecords>().ReplicasAsync(scope.Cluster, scope.CancellationToken);
+        foreach (var extra in extras)
             await ExtraReplicas.RestoreAsync(scope, await scope.AnyApiServerAsync(), extra);
+
         return Progress.Done;
     }
 

@@ -34,7 +34,8 @@ internal sealed class StrayMarkers(ClusterScope scope, KubernetesApi api, Func<s
     /// <summary>The records know nothing of these, because they ended after the backup.</summary>
     public async Task RemoveRestoredAsync()
     {
-        var recorded = (await _records.ReplicasAsync(scope.Cluster, _token)).Select(extra => extra.Workload).ToList();
+        var extras = await _records.ReplicasAsync(scope.Cluster, _token);
+        var recorded = extras.Select(extra => extra.Workload).ToList();
         foreach (var deployment in await api.ItemsAsync("/apis/apps/v1/deployments", _token))
         {
             var metadata = deployment["metadata"]!;
@@ -43,8 +44,9 @@ internal sealed class StrayMarkers(ClusterScope scope, KubernetesApi api, Func<s
                 await scope.ChangeAsync([ExtraReplicas.Removing(workload)], () => raised.RestoreAsync(api, _token));
         }
 
-        var rebooting = (await scope.NodesAsync()).Where(node => node.RebootRun is not null);
-        await scope.Service<RebootLock>().KeepOnlyAsync(scope.Cluster, [.. rebooting.Select(node => node.MachineId!)], _token);
+        var rows = await scope.NodesAsync();
+        var rebooting = rows.Where(node => node.RebootRun is not null).Select(node => node.MachineId!);
+        await scope.Service<RebootLock>().KeepOnlyAsync(scope.Cluster, [.. rebooting], _token);
     }
 
     /// <summary>A node that is not Ready keeps its cordon, because its volumes may depend on the taint beside it.</summary>

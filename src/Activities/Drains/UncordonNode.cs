@@ -2,22 +2,28 @@ using k8s.Models;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-[Activity("Masterplan", "Kubernetes", "Allows new pods on a node again. A cordon that a person set stays.", DisplayName = "Uncordon node")]
+[Activity("Masterplan", "Kubernetes", "Allows new pods on a node again. A cordon that a person set stays.",
+    DisplayName = "Uncordon node")]
 public sealed class UncordonNode : NodeActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         var api = await scope.AnyApiServerAsync();
-        if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Uncordoning node '{name}'")],
-                () => Cordon.RemoveAsync(api, node, scope.CancellationToken), isMade => isMade);
+        if (await api.NodeAsync(name, scope.CancellationToken) is not { } node)
+            return Progress.Done;
+
+        await scope.ChangeAsync(
+            [new(ChangeKind.Api, $"Uncordoning node '{name}'")],
+            () => Cordon.RemoveAsync(api, node, scope.CancellationToken),
+            isMade => isMade);
         return Progress.Done;
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var name = NodeOf(scope);
-        var node = await (await scope.AnyApiServerAsync()).NodeAsync(name, scope.CancellationToken);
+        var api = await scope.AnyApiServerAsync();
+        var node = await api.NodeAsync(name, scope.CancellationToken);
         if (DrainPreview.Of(scope).HasCordoned(name) || node?.GetAnnotation(Cordon.Annotation) is not null)
             await AttemptAsync(scope);
     }

@@ -2,7 +2,8 @@ using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Clusters", "Waits until no other run of the cluster works or is at a node. Backups do not count.",
+[Activity("Masterplan", "Clusters",
+    "Waits until no other run of the cluster works or is at a node. Backups do not count.",
     DisplayName = "Wait for other runs")]
 public sealed class WaitForOtherRuns : ClusterActivity, IUnplanned
 {

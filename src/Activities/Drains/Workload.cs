@@ -19,12 +19,14 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
     public Budget? Budget => Budgets is [var only] ? only : null;
 
     /// <summary>Reads one namespace, or all.</summary>
-    public static async Task<IReadOnlyList<Workload>> ReadAsync(KubernetesApi api, string? space, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<Workload>> ReadAsync(
+        KubernetesApi api, string? space, CancellationToken cancellationToken)
     {
         var within = space is null ? "" : $"/namespaces/{space}";
         var pods = DrainPlan.Leaving(await api.PodsAtAsync($"/api/v1{within}/pods", cancellationToken));
         if (pods.Count == 0)
             return [];
+
         var lists = await Task.WhenAll(
             api.ItemsAsync($"/apis/apps/v1{within}/deployments", cancellationToken),
             api.ItemsAsync($"/apis/policy/v1{within}/poddisruptionbudgets", cancellationToken),
@@ -33,13 +35,18 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
         return Of(pods, lists[0], lists[1], lists[2], lists[3]);
     }
 
-    public static IReadOnlyList<Workload> Of(IEnumerable<V1Pod> pods, IEnumerable<JsonObject> deployments, IEnumerable<JsonObject> budgets,
-        IEnumerable<JsonObject> autoscalers, IEnumerable<JsonObject> claims)
+    public static IReadOnlyList<Workload> Of(
+        IEnumerable<V1Pod> pods,
+        IEnumerable<JsonObject> deployments,
+        IEnumerable<JsonObject> budgets,
+        IEnumerable<JsonObject> autoscalers,
+        IEnumerable<JsonObject> claims)
     {
-        var deploymentsById = deployments.ToLookup(found => new WorkloadId(WorkloadId.Deployment, NamespaceOf(found), NameOf(found)));
+        var deploymentsById = deployments.ToLookup(IdOfDeployment);
         var budgetsByNamespace = budgets.ToLookup(NamespaceOf, found => new Budget(found));
         var autoscalersByTarget = autoscalers.ToLookup(TargetOf);
         var shared = claims.Where(IsShared).Select(claim => (NamespaceOf(claim), NameOf(claim))).ToHashSet();
+
         var owned = pods.Where(pod => pod.Metadata.DeletionTimestamp is null).GroupBy(WorkloadId.Of);
         return
         [
@@ -48,7 +55,9 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
                 Deployment = deploymentsById[group.Key].FirstOrDefault(),
                 Budgets = [.. budgetsByNamespace[group.Key.Namespace].Where(budget => group.Any(budget.Selects))],
                 Autoscalers = [.. autoscalersByTarget[group.Key]],
-                ExclusiveClaim = group.SelectMany(ClaimsOf).FirstOrDefault(claim => !shared.Contains((group.Key.Namespace, claim))),
+                ExclusiveClaim = group
+                    .SelectMany(ClaimsOf)
+                    .FirstOrDefault(claim => !shared.Contains((group.Key.Namespace, claim))),
             }),
         ];
     }
@@ -60,14 +69,20 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
 
     private static string NamespaceOf(JsonObject found) => $"{found["metadata"]?["namespace"]}";
 
+    private static WorkloadId IdOfDeployment(JsonObject deployment) =>
+        new(WorkloadId.Deployment, NamespaceOf(deployment), NameOf(deployment));
+
     private static WorkloadId TargetOf(JsonObject autoscaler)
     {
         var target = autoscaler["spec"]?["scaleTargetRef"];
         return new($"{target?["kind"]}", NamespaceOf(autoscaler), $"{target?["name"]}");
     }
 
-    private static bool IsShared(JsonObject claim) =>
-        (claim["spec"]?["accessModes"] as JsonArray ?? []).Any(mode => $"{mode}" is "ReadWriteMany" or "ReadOnlyMany");
+    private static bool IsShared(JsonObject claim)
+    {
+        var modes = claim["spec"]?["accessModes"] as JsonArray ?? [];
+        return modes.Any(mode => $"{mode}" is "ReadWriteMany" or "ReadOnlyMany");
+    }
 
     private static IEnumerable<string> ClaimsOf(V1Pod pod) =>
         (pod.Spec?.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>();
@@ -81,12 +96,15 @@ internal sealed record WorkloadId(string Kind, string Namespace, string Name)
     /// <summary>A Deployment names its ReplicaSets after itself and the hash of their template.</summary>
     public static WorkloadId Of(V1Pod pod)
     {
-        if (pod.Metadata.OwnerReferences?.FirstOrDefault(owner => owner.Controller == true) is not { } controller)
+        var controller = pod.Metadata.OwnerReferences?.FirstOrDefault(owner => owner.Controller == true);
+        if (controller is null)
             return new(Pod, pod.Namespace(), pod.Name());
+
         var suffix = $"-{pod.GetLabel("pod-template-hash")}";
-        return controller.Kind == "ReplicaSet" && controller.Name.EndsWith(suffix, StringComparison.Ordinal)
-            ? new(Deployment, pod.Namespace(), controller.Name[..^suffix.Length])
-            : new(controller.Kind, pod.Namespace(), controller.Name);
+        if (controller.Kind == "ReplicaSet" && controller.Name.EndsWith(suffix, StringComparison.Ordinal))
+            return new(Deployment, pod.Namespace(), controller.Name[..^suffix.Length]);
+
+        return new(controller.Kind, pod.Namespace(), controller.Name);
     }
 
     public override string ToString() => $"{Kind} '{Namespace}/{Name}'";
@@ -111,14 +129,31 @@ internal sealed class Budget(JsonObject budget)
     /// <summary>Whether one of so many replicas stays. The budget may cover other workloads too.</summary>
     public bool KeepsOneOf(int replicas) => Expected > 0 && Expected - Desired(Expected) < replicas;
 
-    public bool Selects(V1Pod pod) => budget["spec"]?["selector"] is { } selector
-        && LabelRules.HaveAll(pod.Metadata.Labels, selector["matchLabels"])
-        && (selector["matchExpressions"] as JsonArray ?? []).All(rule => LabelRules.Holds(
-            pod.GetLabel($"{rule!["key"]}"), $"{rule["operator"]}", [.. (rule["values"] as JsonArray ?? []).Select(value => $"{value}")]));
+    public bool Selects(V1Pod pod)
+    {
+        if (budget["spec"]?["selector"] is not { } selector)
+            return false;
+        if (!LabelRules.HaveAll(pod.Metadata.Labels, selector["matchLabels"]))
+            return false;
 
-    private int Desired(int expected) => budget["spec"]?["maxUnavailable"] is { } unavailable
-        ? expected - Share(unavailable, expected)
-        : Share(budget["spec"]?["minAvailable"], expected);
+        var rules = selector["matchExpressions"] as JsonArray ?? [];
+        return rules.All(rule => Satisfies(pod, rule!));
+    }
+
+    private static bool Satisfies(V1Pod pod, JsonNode rule)
+    {
+        var label = pod.GetLabel($"{rule["key"]}");
+        var values = (rule["values"] as JsonArray ?? []).Select(value => $"{value}");
+        return LabelRules.Holds(label, $"{rule["operator"]}", [.. values]);
+    }
+
+    private int Desired(int expected)
+    {
+        if (budget["spec"]?["maxUnavailable"] is { } unavailable)
+            return expected - Share(unavailable, expected);
+
+        return Share(budget["spec"]?["minAvailable"], expected);
+    }
 
     private int Status(string field) => (int?)budget["status"]?[field] ?? 0;
 
@@ -127,6 +162,7 @@ internal sealed class Budget(JsonObject budget)
         var text = $"{amount}";
         if (!int.TryParse(text.TrimEnd('%'), CultureInfo.InvariantCulture, out var number))
             return 0;
+
         return text.EndsWith('%') ? ((total * number) + 99) / 100 : number;
     }
 }
@@ -134,7 +170,8 @@ internal sealed class Budget(JsonObject budget)
 internal static class LabelRules
 {
     public static bool HaveAll(IDictionary<string, string>? labels, JsonNode? wanted) =>
-        (wanted as JsonObject ?? []).All(label => labels?.TryGetValue(label.Key, out var value) == true && value == $"{label.Value}");
+        (wanted as JsonObject ?? [])
+            .All(label => labels?.TryGetValue(label.Key, out var value) == true && value == $"{label.Value}");
 
     /// <summary>The value is null if the label is missing.</summary>
     public static bool Holds(string? value, string operation, IList<string> values) => operation switch
