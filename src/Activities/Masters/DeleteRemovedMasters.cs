@@ -14,6 +14,7 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
         {
             if (await CloudResources.InstancesAsync(scope, master.Name) is [var instance, ..])
                 return await ObstacleAsync(scope) ?? await DeleteInstance.AdvanceAsync(scope, instance);
+
             await scope.DeleteNodeObjectAsync(await scope.AnyApiServerAsync(), master.Name);
             await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, master.Name, scope.CancellationToken);
             await ForgetAsync(scope, master.Name);
@@ -35,21 +36,28 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
         }
     }
 
-    private static IEnumerable<PlannedNode> Removed(ClusterPlan plan) =>
-        new ClusterPlan(plan.Spec with { Masters = plan.Spec.Masters with { Count = 5 } }).Masters.Skip(plan.Masters.Count);
+    private static IEnumerable<PlannedNode> Removed(ClusterPlan plan)
+    {
+        var largest = plan.Spec with { Masters = plan.Spec.Masters with { Count = 5 } };
+        return new ClusterPlan(largest).Masters.Skip(plan.Masters.Count);
+    }
 
     /// <summary>The others still list the master as a founding member, so its row must say that a later one joins etcd.</summary>
     private static async Task ForgetAsync(ClusterScope scope, string master)
     {
         var rows = await scope.NodesAsync();
-        if (!rows.Any(row => row.Name == master || row.ReadFirstMasters()?.Any(first => first.Key == master) == true))
+        if (!rows.Any(row => Mentions(row, master)))
             return;
+
         await scope.RememberAsync(master, row =>
         {
             row.ForgetMachine(isMember: true);
             (row.FirstMasters, row.EtcdJoins, row.Version, row.MachineId) = (null, "{}", null, null);
         });
     }
+
+    private static bool Mentions(NodeRow row, string master) =>
+        row.Name == master || row.ReadFirstMasters()?.Any(first => first.Key == master) == true;
 
     /// <summary>With records from an old export, the spec may lack masters that etcd still needs.</summary>
     private static async Task<CloudStep?> ObstacleAsync(ClusterScope scope)
@@ -58,7 +66,8 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
         await using var node = await scope.OpenAsync(masters.Staying[0]);
         foreach (var cluster in EtcdCluster.All)
         {
-            if ((await EtcdShrink.ObserveAsync(scope, node, cluster, masters)).Next is EtcdShrink.Wait wait)
+            var (next, _) = await EtcdShrink.ObserveAsync(scope, node, cluster, masters);
+            if (next is EtcdShrink.Wait wait)
                 return CloudStep.Waiting($"{cluster.Id}-etcd: {wait.Why}");
         }
 

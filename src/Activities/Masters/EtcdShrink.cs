@@ -26,19 +26,23 @@ internal abstract record EtcdShrink
             return new MoveLeader(leader, staying[0]);
 
         // A member that is down still counts for the majority, so it goes first.
-        return new Remove(others.OrderBy(member => member.Status is { Errors: [], Leader: not ("0" or "") }).First());
+        return new Remove(others.OrderBy(IsUp).First());
     }
 
     public static async Task<(EtcdShrink Next, EtcdCtl Etcd)> ObserveAsync(
         ClusterScope scope, INode node, EtcdCluster cluster, MasterRemoval masters)
     {
         // A master that leaves may never have been launched.
-        var addresses = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).MasterAddresses(scope.Plan);
+        var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
+        var addresses = held.MasterAddresses(scope.Plan);
         var seen = await new EtcdCtl(node, cluster, addresses).ObserveAsync(scope.CancellationToken);
         var next = Next(seen, masters);
+
         IReadOnlyList<string> asked = next is MoveLeader move ? [move.From.Name] : masters.Staying;
         return (next, new(node, cluster, [.. addresses.Where(master => asked.Contains(master.Key))]));
     }
+
+    private static bool IsUp(EtcdMember member) => member.Status is { Errors: [], Leader: not ("0" or "") };
 
     public sealed record Wait(string Why) : EtcdShrink;
 

@@ -1,7 +1,9 @@
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Cloud", "Finds the masters for which a changed spec asks for another type or disk. "
-    + "Warns of masters that somebody changed in the portal.", DisplayName = "Find changed masters")]
+[Activity("Masterplan", "Cloud",
+    "Finds the masters for which a changed spec asks for another type or disk. "
+        + "Warns of masters that somebody changed in the portal.",
+    DisplayName = "Find changed masters")]
 public sealed class FindChangedMasters : ClusterActivity, IPreviewed
 {
     [Output(DisplayName = "Changed", Description = "The masters' names.")]
@@ -9,7 +11,8 @@ public sealed class FindChangedMasters : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        scope.Context.Set(Changed, (await ChangedMachines.FindAsync(scope, scope.Plan.Masters)).Select(node => node.Name).ToList());
+        var changed = await ChangedMachines.FindAsync(scope, scope.Plan.Masters);
+        scope.Context.Set(Changed, changed.Select(node => node.Name).ToList());
         return Progress.Done;
     }
 

@@ -9,8 +9,13 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
     {
         var row = await scope.NodeAsync(name);
         var members = await InServiceAsync(scope, name);
-        if (members.Count == 0 && row is { FirstMasters: not null, ConfiguredAt: null } && !await LostMasters.HasDataAsync(scope, name))
-            throw LostMasters.Refusal(scope.Cluster, $"Master '{name}' is a new machine, and no other master is in service.");
+        var isAloneAndUnconfigured = members.Count == 0 && row is { FirstMasters: not null, ConfiguredAt: null };
+        if (isAloneAndUnconfigured && !await LostMasters.HasDataAsync(scope, name))
+        {
+            var reason = $"Master '{name}' is a new machine, and no other master is in service.";
+            throw LostMasters.Refusal(scope.Cluster, reason);
+        }
+
         if (!Joins(row, members))
             return Progress.Done;
         if (members.Count == 0)
@@ -19,15 +24,27 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
             return Progress.Done;
         }
 
+        return await JoinAsync(scope, name, row, members);
+    }
+
+    private static async Task<Progress> JoinAsync(
+        ClusterScope scope, string name, NodeRow row, Dictionary<string, NodeRow> members)
+    {
         var joined = new Dictionary<string, string>(row.ReadEtcdJoins(), StringComparer.Ordinal);
         foreach (var cluster in EtcdCluster.All.Where(cluster => !joined.ContainsKey(cluster.Id)))
         {
             var next = await AdvanceAsync(scope, cluster, name, members);
             if (next is not EtcdJoin.Start start)
-                return Progress.NotYet(
-                    $"Master '{name}' joins {cluster.Id}-etcd: {(next as EtcdJoin.Wait)?.Why ?? "a member is being changed"}");
+            {
+                var why = (next as EtcdJoin.Wait)?.Why ?? "a member is being changed";
+                return Progress.NotYet($"Master '{name}' joins {cluster.Id}-etcd: {why}");
+            }
+
             joined[cluster.Id] = start.InitialCluster;
-            await scope.Registry.RememberAsync(scope.Cluster, name, known => known.EtcdJoins = JsonSerializer.Serialize(joined),
+            await scope.Registry.RememberAsync(
+                scope.Cluster,
+                name,
+                known => known.EtcdJoins = JsonSerializer.Serialize(joined),
                 scope.CancellationToken);
         }
 
@@ -38,19 +55,28 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var name = NodeOf(scope);
-        var (row, members) = (await scope.NodeAsync(name), await InServiceAsync(scope, name));
+        var row = await scope.NodeAsync(name);
+        var members = await InServiceAsync(scope, name);
         if (members.Count == 0)
+        {
             await scope.RememberAsync(name, alone => alone.EtcdJoins = null);
-        if (members.Count == 0 || row.ConfiguredAt is not null || !Joins(row, members))
             return;
+        }
+
+        if (row.ConfiguredAt is not null || !Joins(row, members))
+            return;
+
         if (scope.Preview!.FindDeleted(name)?.NodeAddress(scope.Plan) is { } address)
         {
             await PreviewSuccessionAsync(scope, name, address);
             return;
         }
 
-        var masters = (await scope.PresentMastersAsync()).Where(master => members.ContainsKey(master.Key)).ToList();
-        await using var node = await scope.OpenAsync(masters.Count > 0 ? masters[0].Key : members.Keys.First());
+        var present = await scope.PresentMastersAsync();
+        var masters = present.Where(master => members.ContainsKey(master.Key)).ToList();
+        var asked = masters.Count > 0 ? masters[0].Key : members.Keys.First();
+
+        await using var node = await scope.OpenAsync(asked);
         foreach (var cluster in EtcdCluster.All.Where(cluster => !row.ReadEtcdJoins().ContainsKey(cluster.Id)))
         {
             var seen = await new EtcdCtl(node, cluster, masters).ObserveAsync(scope.CancellationToken);
@@ -64,7 +90,8 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
     {
         var changes = EtcdCluster.All.SelectMany(cluster => new[]
         {
-            Removal(new(name, IsLearner: false, Status: null, PeerUrl: cluster.PeerUrl(address)), cluster), Addition(name, cluster),
+            Removal(new(name, IsLearner: false, Status: null, PeerUrl: cluster.PeerUrl(address)), cluster),
+            Addition(name, cluster),
         });
         await scope.ChangeAsync([.. changes], () => Task.CompletedTask);
     }
@@ -77,28 +104,37 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
     private static Change Removal(EtcdMember lost, EtcdCluster cluster) =>
         new(ChangeKind.Api, $"Removing member '{lost.Name}' at {lost.PeerUrl} from {cluster.Id}-etcd");
 
-    private static Change Addition(string name, EtcdCluster cluster) => new(ChangeKind.Api, $"Adding member '{name}' to {cluster.Id}-etcd");
+    private static Change Addition(string name, EtcdCluster cluster) =>
+        new(ChangeKind.Api, $"Adding member '{name}' to {cluster.Id}-etcd");
 
     private static async Task<EtcdJoin> AdvanceAsync(
         ClusterScope scope, EtcdCluster cluster, string name, Dictionary<string, NodeRow> members)
     {
         var masters = await scope.MasterAddressesAsync();
-        var peerUrls = masters.ToDictionary(master => master.Key, master => cluster.PeerUrl(master.Value), StringComparer.Ordinal);
+        var peerUrls = masters.ToDictionary(
+            master => master.Key, master => cluster.PeerUrl(master.Value), StringComparer.Ordinal);
+
         var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
-        var targets = NodeTarget.MastersOf(scope.Plan, held, scope.Secrets).Where(master => members.ContainsKey(master.Name));
-        await using var node = await scope.Context.GetRequiredService<INodeConnector>().OpenAnyAsync([.. targets], scope.CancellationToken);
+        var targets = NodeTarget.MastersOf(scope.Plan, held, scope.Secrets)
+            .Where(master => members.ContainsKey(master.Name));
+        var connector = scope.Context.GetRequiredService<INodeConnector>();
+        await using var node = await connector.OpenAnyAsync([.. targets], scope.CancellationToken);
+
         var etcd = new EtcdCtl(node, cluster, [.. masters.Where(master => members.ContainsKey(master.Key))]);
         while (true)
         {
-            var next = EtcdJoin.Next(await etcd.ObserveAsync(scope.CancellationToken), name, peerUrls);
+            var seen = await etcd.ObserveAsync(scope.CancellationToken);
+            var next = EtcdJoin.Next(seen, name, peerUrls);
             switch (next)
             {
                 case EtcdJoin.Remove remove:
-                    await scope.ChangeAsync([Removal(remove.Lost, cluster)],
+                    await scope.ChangeAsync(
+                        [Removal(remove.Lost, cluster)],
                         () => etcd.RemoveMemberAsync(remove.Lost.Id, scope.CancellationToken));
                     break;
                 case EtcdJoin.Add:
-                    await scope.ChangeAsync([Addition(name, cluster)],
+                    await scope.ChangeAsync(
+                        [Addition(name, cluster)],
                         () => etcd.AddMemberAsync(name, peerUrls[name], scope.CancellationToken));
                     break;
                 default:
@@ -111,12 +147,14 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
     internal static async Task<Progress?> PromoteAsync(ClusterScope scope, INode node)
     {
         var members = await InServiceAsync(scope, node.Name);
-        var masters = (await scope.MasterAddressesAsync()).Where(master => members.ContainsKey(master.Key)).ToList();
+        var addresses = await scope.MasterAddressesAsync();
+        var masters = addresses.Where(master => members.ContainsKey(master.Key)).ToList();
         foreach (var cluster in EtcdCluster.All)
         {
             var seen = await new EtcdCtl(node, cluster, masters).ObserveAsync(scope.CancellationToken);
-            var leader = masters.Where(master => master.Key == EtcdVerdict.Judge(seen, expectedMembers: 0).Leader).ToList();
+            var leader = masters.FindAll(master => master.Key == EtcdVerdict.Judge(seen, expectedMembers: 0).Leader);
             var member = seen.Members.FirstOrDefault(member => member.Name == node.Name);
+
             // A member with a vote may itself be the leader.
             if (member is { IsLearner: false })
                 continue;
@@ -132,9 +170,15 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
     /// <summary>The other masters that are configured.</summary>
     internal static async Task<Dictionary<string, NodeRow>> InServiceAsync(ClusterScope scope, string except)
     {
-        var others = scope.Plan.Masters.Select(master => master.Name).Where(name => name != except).ToHashSet(StringComparer.Ordinal);
+        var others = scope.Plan.Masters
+            .Select(master => master.Name)
+            .Where(name => name != except)
+            .ToHashSet(StringComparer.Ordinal);
+
         var rows = await scope.NodesAsync();
-        return rows.Where(row => row.ConfiguredAt is not null && others.Contains(row.Name)).ToDictionary(row => row.Name);
+        return rows
+            .Where(row => row.ConfiguredAt is not null && others.Contains(row.Name))
+            .ToDictionary(row => row.Name);
     }
 }
 
@@ -148,14 +192,26 @@ public abstract record EtcdJoin
     {
         var added = seen.Members.FirstOrDefault(member => !member.HasStarted);
         if (added?.PeerUrl == peerUrls[name])
-            return new Start(string.Join(',', seen.Members.Select(member => $"{(member == added ? name : member.Name)}={member.PeerUrl}")));
+        {
+            var peers =
+                from member in seen.Members
+                let memberName = member == added ? name : member.Name
+                select $"{memberName}={member.PeerUrl}";
+            return new Start(string.Join(',', peers));
+        }
+
         if (added is not null && peerUrls.Values.Contains(added.PeerUrl))
             return new Wait($"the member at {added.PeerUrl}, which was added before, has not started yet");
+
         var lost = added ?? seen.Members.FirstOrDefault(member => member.Name == name);
         if (lost is null && seen.Members.FirstOrDefault(member => member.IsLearner) is { } learner)
             return new Wait($"'{learner.Name}', which was added before, has no vote yet");
+
         var health = EtcdVerdict.Judge(seen, expectedMembers: 0);
-        return !health.HasQuorum ? new Wait(health.Summary) : lost is null ? new Add() : new Remove(lost);
+        if (!health.HasQuorum)
+            return new Wait(health.Summary);
+
+        return lost is null ? new Add() : new Remove(lost);
     }
 
     public sealed record Remove(EtcdMember Lost) : EtcdJoin;

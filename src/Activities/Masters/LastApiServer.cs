@@ -9,19 +9,25 @@ internal static class LastApiServer
         var masters = scope.Plan.Masters;
         if (scope.Preview is not null || masters.Count == 1 || masters.All(master => master.Name != node))
             return null;
+
         var clients = scope.Context.GetRequiredService<IKubernetesClients>();
-        var addresses = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).AddressesOf(masters);
+        var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
         var isReady = false;
-        foreach (var (master, address) in addresses)
+        foreach (var (master, address) in held.AddressesOf(masters))
         {
-            if (!await clients.At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort).IsReadyAsync(scope.CancellationToken))
+            var api = clients.At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort);
+            if (!await api.IsReadyAsync(scope.CancellationToken))
                 continue;
             if (master != node)
                 return null;
+
             isReady = true;
         }
 
-        return isReady ? Progress.NotYet($"Node '{node}' has the only ready API server, and waits until another one is ready") : null;
+        if (!isReady)
+            return null;
+
+        return Progress.NotYet($"Node '{node}' has the only ready API server, and waits until another one is ready");
     }
 
     /// <summary>Null also if a change to these pods leaves the API server as it is.</summary>
@@ -29,7 +35,12 @@ internal static class LastApiServer
     {
         if (desired.FirstOrDefault(pod => pod.Name == StaticPods.ApiServer)?.Manifest is not { } manifest)
             return null;
+
         var found = await node.InspectAsync([manifest.Path], scope.CancellationToken);
-        return found.TryGetValue(manifest.Path, out var fact) && fact != manifest.Fact ? await ObstacleAsync(scope, node.Name) : null;
+        var isChanged = found.TryGetValue(manifest.Path, out var fact) && fact != manifest.Fact;
+        if (!isChanged)
+            return null;
+
+        return await ObstacleAsync(scope, node.Name);
     }
 }

@@ -18,9 +18,11 @@ internal sealed class MasterChange(ClusterScope scope, string name)
     public async Task<Progress?> TakeTurnAsync(string purpose)
     {
         var holding = await scope.TakeLockAsync(Turn, purpose);
-        return holding.Owner == Turn
-            ? null
-            : Progress.NotYet($"Node '{name}' waits for the disruption lock, which run '{holding.Owner}' holds for {holding.Purpose}");
+        if (holding.Owner == Turn)
+            return null;
+
+        return Progress.NotYet(
+            $"Node '{name}' waits for the disruption lock, which run '{holding.Owner}' holds for {holding.Purpose}");
     }
 
     public Task EndTurnAsync() => scope.DisruptionLock.ReleaseAsync(scope.Cluster, Turn, scope.CancellationToken);
@@ -29,13 +31,17 @@ internal sealed class MasterChange(ClusterScope scope, string name)
     public async Task<Progress?> WaitForEtcdAsync(INode? node = null)
     {
         var faults = await EtcdObserver.FaultsAsync(scope, node);
+        if (faults.Count == 0)
+            return null;
+
         var text = string.Join("; ", faults);
-        return faults.Count == 0 ? null : Progress.NotYet($"Node '{name}' waits to be changed until every etcd member is healthy: {text}");
+        return Progress.NotYet($"Node '{name}' waits to be changed until every etcd member is healthy: {text}");
     }
 
     /// <summary>Null once the node has the new manifest of every pod.</summary>
     public async Task<Progress?> ReplaceAsync(INode node, IReadOnlyList<StaticPod> pods) =>
-        await LastApiServer.ObstacleAsync(scope, node, pods) ?? await StaticPodChange.ReplaceAsync(scope, node, pods);
+        await LastApiServer.ObstacleAsync(scope, node, pods)
+        ?? await StaticPodChange.ReplaceAsync(scope, node, pods);
 
     /// <summary>Null once all pods run.</summary>
     public async Task<Progress?> AdvanceAsync(INode node, IReadOnlyList<StaticPod> pods) =>

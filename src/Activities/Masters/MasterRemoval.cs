@@ -14,8 +14,10 @@ public sealed record MasterRemoval(IReadOnlyList<string> Staying, IReadOnlyList<
             not (1 or 3) => $"{masters} masters cannot stay. Use 1 or 3, because etcd needs an odd number for its majority.",
             _ => null,
         };
+
         if (fault is not null)
             throw new ConfigurationException($"The masters of cluster '{plan.Name}'", "masters", fault);
+
         return new(names[..masters!.Value], names[masters.Value..]);
     }
 }

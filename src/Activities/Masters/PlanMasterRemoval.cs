@@ -12,7 +12,8 @@ public abstract class MasterRemovalActivity : ClusterActivity
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters);
 }
 
-[Activity("Masterplan", "Clusters", "Lists the masters that stay, and those with the highest numbers, which leave. Changes nothing.",
+[Activity("Masterplan", "Clusters",
+    "Lists the masters that stay, and those with the highest numbers, which leave. Changes nothing.",
     DisplayName = "Plan master removal")]
 public sealed class PlanMasterRemoval : MasterRemovalActivity, IPreviewed
 {

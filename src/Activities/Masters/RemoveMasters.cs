@@ -4,7 +4,8 @@ using Masterplan.Activities.Records.Claims;
 namespace Masterplan.Activities.Lifecycle.Masters;
 
 /// <summary>One step changes both etcd and the spec, so that a cancelled run hardly ever leaves them with different masters.</summary>
-[Activity("Masterplan", "etcd", "Removes the masters that leave from both etcd clusters, one member at a time, and then from the spec.",
+[Activity("Masterplan", "etcd",
+    "Removes the masters that leave from both etcd clusters, one member at a time, and then from the spec.",
     DisplayName = "Remove masters")]
 public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed
 {
@@ -12,9 +13,11 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed
     {
         if (masters.Leaving.Count == 0)
             return Progress.Done;
+
         var holding = await scope.TakeLockAsync(scope.Run, "the removal of masters");
         if (holding.Owner != scope.Run)
             return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
+
         var lowered = await LoweredAsync(scope, masters);
 
         await using var node = await scope.OpenAsync(masters.Staying[0]);
@@ -31,7 +34,12 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var masters = MasterRemoval.Of(scope.Plan, scope.Context.Get(Masters));
-        await scope.ListAsync([.. EtcdCluster.All.SelectMany(cluster => masters.Leaving.Select(master => Removal(master, cluster)))]);
+        var removals =
+            from cluster in EtcdCluster.All
+            from master in masters.Leaving
+            select Removal(master, cluster);
+
+        await scope.ListAsync([.. removals]);
         await scope.AcceptAsync(await LoweredAsync(scope, masters));
     }
 
@@ -44,7 +52,8 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed
         return SpecEditor.WithMasters(known.ReadSpec().EditableYaml(), masters.Staying.Count);
     }
 
-    private static async Task<Progress?> ShrinkAsync(ClusterScope scope, INode node, EtcdCluster cluster, MasterRemoval masters)
+    private static async Task<Progress?> ShrinkAsync(
+        ClusterScope scope, INode node, EtcdCluster cluster, MasterRemoval masters)
     {
         while (true)
         {
@@ -52,12 +61,14 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed
             switch (next)
             {
                 case EtcdShrink.Remove { Member: var member }:
-                    await scope.ChangeAsync([Removal(member.Name, cluster)],
+                    await scope.ChangeAsync(
+                        [Removal(member.Name, cluster)],
                         () => etcd.RemoveMemberAsync(member.Id, scope.CancellationToken));
                     break;
                 case EtcdShrink.MoveLeader { To: var heir }:
                     await etcd.MoveLeaderAsync(heir.Id, scope.CancellationToken);
-                    return Progress.NotYet($"'{heir.Name}' becomes the leader of {cluster.Id}-etcd", TimeSpan.FromSeconds(1));
+                    var news = $"'{heir.Name}' becomes the leader of {cluster.Id}-etcd";
+                    return Progress.NotYet(news, TimeSpan.FromSeconds(1));
                 case EtcdShrink.Wait wait:
                     return Progress.NotYet($"{cluster.Id}-etcd: {wait.Why}");
                 default:

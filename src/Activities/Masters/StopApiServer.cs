@@ -2,11 +2,14 @@ using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 
-[Activity("Masterplan", "Nodes", "Stops the API server, controller manager and scheduler of a master. Clients get time to change to "
-    + "another master. A bootstrap starts them again.", DisplayName = "Stop API server")]
+[Activity("Masterplan", "Nodes",
+    "Stops the API server, controller manager and scheduler of a master. "
+        + "Clients get time to change to another master. A bootstrap starts them again.",
+    DisplayName = "Stop API server")]
 public sealed class StopApiServer : NodeActivity, IPreviewed
 {
-    private static readonly string[] Pods = [StaticPods.ApiServer, StaticPods.ControllerManager, StaticPods.Scheduler];
+    private static readonly string[] Pods =
+        [StaticPods.ApiServer, StaticPods.ControllerManager, StaticPods.Scheduler];
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -14,6 +17,7 @@ public sealed class StopApiServer : NodeActivity, IPreviewed
             return Progress.Done;
         if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
             return needed;
+
         var api = scope.Service<IKubernetesClients>().At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort);
         try
         {
@@ -37,13 +41,19 @@ public sealed class StopApiServer : NodeActivity, IPreviewed
     private static async Task<Progress> StopAsync(ClusterScope scope, string name)
     {
         await using var node = await scope.OpenAsync(name);
-        var manifests = await node.InspectAsync([.. Pods.Select(pod => $"{NodePaths.Manifests}/{pod}.yaml")], scope.CancellationToken);
+        var paths = Pods.Select(pod => $"{NodePaths.Manifests}/{pod}.yaml");
+        var manifests = await node.InspectAsync([.. paths], scope.CancellationToken);
         await scope.RemoveAsync(node, [.. manifests.Keys]);
+
         var listening = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
         if (ListeningPort.Find(listening, [scope.Plan.Spec.Kubernetes.ApiPort]) is null)
             return Progress.Done;
+
         // Only the kubelet stops a pod whose manifest is gone.
         var inactive = await node.InactiveAsync([NodeUnits.Kubelet], scope.CancellationToken);
-        return inactive.Count > 0 ? Progress.Done : Progress.NotYet($"The API server of '{name}' is stopping");
+        if (inactive.Count > 0)
+            return Progress.Done;
+
+        return Progress.NotYet($"The API server of '{name}' is stopping");
     }
 }

@@ -3,7 +3,8 @@ using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 
-[Activity("Masterplan", "etcd", "Waits until the masters that stay have healthy etcd members and ready API servers.",
+[Activity("Masterplan", "etcd",
+    "Waits until the masters that stay have healthy etcd members and ready API servers.",
     DisplayName = "Wait for staying masters")]
 public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed
 {
@@ -12,15 +13,17 @@ public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed
         await using var node = await scope.OpenAsync(masters.Staying[0]);
         foreach (var cluster in EtcdCluster.All)
         {
-            if ((await EtcdShrink.ObserveAsync(scope, node, cluster, masters)).Next is EtcdShrink.Wait wait)
+            var (next, _) = await EtcdShrink.ObserveAsync(scope, node, cluster, masters);
+            if (next is EtcdShrink.Wait wait)
                 return Progress.NotYet($"{cluster.Id}-etcd: {wait.Why}");
         }
 
         var clients = scope.Service<IKubernetesClients>();
         foreach (var master in masters.Staying)
         {
-            var address = (await scope.InstanceAsync(master)).SshAddress!;
-            if (!await clients.At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort).IsReadyAsync(scope.CancellationToken))
+            var instance = await scope.InstanceAsync(master);
+            var api = clients.At(scope.Cluster, instance.SshAddress!, scope.Plan.Spec.Kubernetes.ApiPort);
+            if (!await api.IsReadyAsync(scope.CancellationToken))
                 return Progress.NotYet($"The API server of '{master}' is not ready");
         }
 
