@@ -1,14 +1,17 @@
 namespace Masterplan.Activities.Patches;
 
-[Activity("Masterplan", "Patches", "Chooses the newest patch version that has not failed before. Changes nothing in the cluster.",
+[Activity("Masterplan", "Patches",
+    "Chooses the newest patch version that has not failed before. Changes nothing in the cluster.",
     DisplayName = "Choose patch")]
 public sealed class ChoosePatch : ClusterActivity, IPreviewed
 {
-    [Input(DisplayName = "Version", Description = "Take this patch version, even if it has failed before. Empty: choose one.", Order = -9)]
+    [Input(DisplayName = "Version", Order = -9,
+        Description = "Take this patch version, even if it has failed before. Empty: choose one.")]
     public Input<string> TargetVersion { get; set; } = new("");
 
     [Input(DisplayName = "When due", DefaultValue = false, Order = -8,
-        Description = "Respect kubernetes.autoUpgrade, the age of the release and the calendar. Waits up to an hour for the window.")]
+        Description = "Respect kubernetes.autoUpgrade, the age of the release and the calendar. "
+            + "Waits up to an hour for the window.")]
     public Input<bool> WhenDue { get; set; } = new(false);
 
     [Output(DisplayName = "Version", Description = "The patch version; empty if there is none.")]
@@ -24,42 +27,59 @@ public sealed class ChoosePatch : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var (context, current) = (scope.Context, await scope.ClusterVersionAsync());
-        if (context.Get(TargetVersion) is { Length: > 0 } named)
-        {
-            return new PatchPolicy(scope.Plan.Spec, current, new()).IsPatch(named)
-                ? await EndAsync(scope, current, named)
-                : throw new ConfigurationException("The patch", "version", $"'{named}' is not a higher patch version of {current}.");
-        }
+        var current = await scope.ClusterVersionAsync();
+        if (scope.Context.Get(TargetVersion) is { Length: > 0 } named)
+            return await ChooseNamedAsync(scope, current, named);
 
         var record = await PatchReleases.RefreshAsync(scope);
         if (record.LookProblem is { } problem)
             return await EndAsync(scope, current, "", $"The releases are unknown: {problem}");
-        var (policy, now) = (new PatchPolicy(scope.Plan.Spec, current, record), scope.Clock.GetUtcNow());
-        if (!context.Get(WhenDue))
-        {
-            var floor = policy.Rejected is { } rejected ? $"{rejected.Version}, which has failed" : $"{current}";
-            return policy.Candidates is [.., var newest]
-                ? await EndAsync(scope, current, newest.Version)
-                : await EndAsync(scope, current, "", $"No patch version is newer than {floor}.");
-        }
+
+        var policy = new PatchPolicy(scope.Plan.Spec, current, record);
+        var now = scope.Clock.GetUtcNow();
+        if (!scope.Context.Get(WhenDue))
+            return await ChooseNewestAsync(scope, current, policy);
 
         if (policy.Next(now) is not var (version, at) || at > now + PatchPolicy.Lead)
             return await EndAsync(scope, current, "", "No automatic patch is due within the next hour.");
-        return at > now
-            ? Progress.NotYet($"The patch to {version} begins at {at.UtcDateTime:HH:mm} UTC", scope.Tempo.ToCloud(at - now))
-            : await EndAsync(scope, current, version);
+        if (at <= now)
+            return await EndAsync(scope, current, version);
+
+        var delay = scope.Tempo.ToCloud(at - now);
+        return Progress.NotYet($"The patch to {version} begins at {at.UtcDateTime:HH:mm} UTC", delay);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    private async Task<Progress> EndAsync(ClusterScope scope, KubernetesVersion current, string version, string? warning = null)
+    private async Task<Progress> ChooseNamedAsync(ClusterScope scope, KubernetesVersion current, string named)
+    {
+        var policy = new PatchPolicy(scope.Plan.Spec, current, new());
+        if (policy.IsPatch(named))
+            return await EndAsync(scope, current, named);
+
+        var fault = $"'{named}' is not a higher patch version of {current}.";
+        throw new ConfigurationException("The patch", "version", fault);
+    }
+
+    private async Task<Progress> ChooseNewestAsync(ClusterScope scope, KubernetesVersion current, PatchPolicy policy)
+    {
+        if (policy.Candidates is [.., var newest])
+            return await EndAsync(scope, current, newest.Version);
+
+        var floor = policy.Rejected is { } rejected ? $"{rejected.Version}, which has failed" : $"{current}";
+        return await EndAsync(scope, current, "", $"No patch version is newer than {floor}.");
+    }
+
+    private async Task<Progress> EndAsync(
+        ClusterScope scope, KubernetesVersion current, string version, string? warning = null)
     {
         if (warning is not null)
             scope.Warn(warning);
+
         if (version.Length > 0)
         {
-            var attempt = new PatchAttempt(scope.Run, $"{current}", version, PatchOutcome.Begun, scope.Clock.GetUtcNow());
+            var now = scope.Clock.GetUtcNow();
+            var attempt = new PatchAttempt(scope.Run, $"{current}", version, PatchOutcome.Begun, now);
             await scope.ChangePatchesAsync(record => record with { Last = attempt });
         }
 
@@ -83,9 +103,12 @@ public abstract class PatchActivity : ClusterActivity
 
     private protected PatchAttempt Attempt(ClusterScope scope, PatchOutcome outcome, string reason = "")
     {
-        var (from, to) = (scope.Context.Get(Previous) ?? "", scope.Context.Get(TargetVersion) ?? "");
-        return KubernetesVersion.TryParse(from, out _) && KubernetesVersion.TryParse(to, out _)
-            ? new(scope.Run, from, to, outcome, scope.Clock.GetUtcNow(), reason)
-            : throw new ConfigurationException("The step", "version", $"'{from}' and '{to}' are not both versions, such as v1.36.5.");
+        var from = scope.Context.Get(Previous) ?? "";
+        var to = scope.Context.Get(TargetVersion) ?? "";
+        if (KubernetesVersion.TryParse(from, out _) && KubernetesVersion.TryParse(to, out _))
+            return new(scope.Run, from, to, outcome, scope.Clock.GetUtcNow(), reason);
+
+        var fault = $"'{from}' and '{to}' are not both versions, such as v1.36.5.";
+        throw new ConfigurationException("The step", "version", fault);
     }
 }

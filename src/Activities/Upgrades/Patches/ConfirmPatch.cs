@@ -5,18 +5,22 @@ using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Patches;
 
-[Activity("Masterplan", "Patches", "Decides whether a patch may continue now. Otherwise, it records and reports why it is postponed.",
+[Activity("Masterplan", "Patches",
+    "Decides whether a patch may continue now. Otherwise, it records and reports why it is postponed.",
     DisplayName = "Confirm patch")]
 public sealed class ConfirmPatch : PatchActivity, IPreviewed
 {
     [Input(DisplayName = "Health", Order = -7,
-        Description = "The output Health of 'Check health'. Every problem but an unavailable workload postpones the patch.")]
+        Description = "The output Health of 'Check health'. "
+            + "Every problem but an unavailable workload postpones the patch.")]
     public Input<string> Health { get; set; } = new("");
 
-    [Input(DisplayName = "Rehearsal's problem", Description = "What the rehearsal has found. It postpones the patch.", Order = -6)]
+    [Input(DisplayName = "Rehearsal's problem", Order = -6,
+        Description = "What the rehearsal has found. It postpones the patch.")]
     public Input<string> Problem { get; set; } = new("");
 
-    [Input(DisplayName = "When due", Description = "Respect kubernetes.autoUpgrade and the calendar.", DefaultValue = false, Order = -5)]
+    [Input(DisplayName = "When due", DefaultValue = false, Order = -5,
+        Description = "Respect kubernetes.autoUpgrade and the calendar.")]
     public Input<bool> WhenDue { get; set; } = new(false);
 
     [Output(DisplayName = "May continue", Description = "False if the patch is postponed.")]
@@ -27,25 +31,29 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
     internal static string? UnfinishedUpgrade(ClusterScope scope) => scope.FindUpgrade() switch
     {
         { Phase: UpgradePhase.Soaking } soak => $"Its upgrade to {soak.To} is in its soak.",
-        { IsUnfinished: true } upgrade => $"It is between {upgrade.From} and {upgrade.To}. Finish that upgrade, or roll it back.",
+        { IsUnfinished: true } upgrade =>
+            $"It is between {upgrade.From} and {upgrade.To}. Finish that upgrade, or roll it back.",
         _ => null,
     };
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var attempt = Attempt(scope, PatchOutcome.Postponed);
-        var (passing, lasting) = (await BadTimeAsync(scope, attempt), (string?)null);
-        if (passing is null && await OtherRunAsync(scope) is { } other)
+        if (await BadTimeAsync(scope, attempt) is { } badTime)
+            return await EndAsync(scope, badTime, needsAttention: false);
+
+        if (await OtherRunAsync(scope) is { } other)
         {
             // A reboot in the same window, for example.
             if (other.Pace != RunPace.Halted)
                 return Progress.NotYet($"Run '{other.Id}' of '{other.Workflow}' is under way");
-            passing = $"Run '{other.Id}' of '{other.Workflow}' is suspended or paused.";
+
+            var halted = $"Run '{other.Id}' of '{other.Workflow}' is suspended or paused.";
+            return await EndAsync(scope, halted, needsAttention: false);
         }
 
-        if (passing is null)
-            lasting = await ObstacleAsync(scope, attempt);
-        return await EndAsync(scope, passing ?? lasting, needsAttention: lasting is not null);
+        var obstacle = await ObstacleAsync(scope, attempt);
+        return await EndAsync(scope, obstacle, needsAttention: obstacle is not null);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)
@@ -59,18 +67,30 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
     }
 
     protected override async Task<Progress> ExpireAsync(
-        ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause, CancellationToken cancellationToken)
+        ActivityExecutionContext context,
+        string last,
+        TimeSpan deadline,
+        Exception? cause,
+        CancellationToken cancellationToken)
     {
-        var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
-        return await EndAsync(new(context, plan, cancellationToken), $"{last.TrimEnd('.')}.", needsAttention: cause is not null);
+        var registry = context.GetRequiredService<ClusterRegistry>();
+        var plan = await registry.PlanAsync(ClusterOf(context), cancellationToken);
+        var scope = new ClusterScope(context, plan, cancellationToken);
+        return await EndAsync(scope, $"{last.TrimEnd('.')}.", needsAttention: cause is not null);
     }
 
-    private static async Task<ActiveRun?> OtherRunAsync(ClusterScope scope) =>
-        (await scope.AskAsync(new Request.Start(WorkflowIds.Upgrade, Footprint.Routine))).Obstacle;
+    private static async Task<ActiveRun?> OtherRunAsync(ClusterScope scope)
+    {
+        var verdict = await scope.AskAsync(new Request.Start(WorkflowIds.Upgrade, Footprint.Routine));
+        return verdict.Obstacle;
+    }
 
     private async Task<string?> BadTimeAsync(ClusterScope scope, PatchAttempt attempt)
     {
-        var (spec, current, now) = (scope.Plan.Spec, await scope.ClusterVersionAsync(), scope.Clock.GetUtcNow());
+        var spec = scope.Plan.Spec;
+        var current = await scope.ClusterVersionAsync();
+        var now = scope.Clock.GetUtcNow();
+
         if ($"{current}" != attempt.From)
             return $"The cluster's version has changed to {current}.";
         if (UnfinishedUpgrade(scope) is { } unfinished)
@@ -79,21 +99,29 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
             return null;
         if (spec.Kubernetes.AutoUpgrade != KubernetesSpec.Patch)
             return "kubernetes.autoUpgrade was switched off.";
-        return new PatchPolicy(spec, current, new()).Opening(now) > now ? "The maintenance window has closed." : null;
+
+        var opening = new PatchPolicy(spec, current, new()).Opening(now);
+        return opening > now ? "The maintenance window has closed." : null;
     }
 
     private async Task<string?> ObstacleAsync(ClusterScope scope, PatchAttempt attempt)
     {
-        var problems = HealthReport.Parse(scope.Context.Get(Health), "health")?.Problems.Where(one => one.Available is null).ToList();
+        var health = HealthReport.Parse(scope.Context.Get(Health), "health");
+        var problems = health?.Problems.Where(one => one.Available is null).ToList();
         if (problems is { Count: > 0 })
             return $"The cluster is not healthy: {HealthReport.Describe(problems)}";
         if (scope.Context.Get(Problem) is { Length: > 0 } problem)
             return $"The rehearsal did not succeed: {problem}";
 
         // The upgrade would wait for these, get stuck, and count against the version.
-        var report = await scope.Service<UpgradeReview>().ReadAsync(scope.Plan, attempt.To, scope.CancellationToken);
+        var review = scope.Service<UpgradeReview>();
+        var report = await review.ReadAsync(scope.Plan, attempt.To, scope.CancellationToken);
         List<string> obstacles = [.. report.VersionFaults.Select(fault => fault.Message), .. report.Obstacles];
-        return obstacles.Count == 0 ? null : $"The upgrade may not start: {string.Join(' ', obstacles)}";
+        if (obstacles.Count == 0)
+            return null;
+
+        var reasons = string.Join(' ', obstacles);
+        return $"The upgrade may not start: {reasons}";
     }
 
     private async Task<Progress> EndAsync(ClusterScope scope, string? reason, bool needsAttention)
@@ -105,7 +133,11 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
         var attempt = Attempt(scope, PatchOutcome.Postponed, reason);
         await scope.ChangePatchesAsync(record => record with { Last = attempt });
         scope.Warn(attempt.Describe());
-        return needsAttention && scope.Context.Get(WhenDue) ? await ReportAsync(scope, attempt) : Progress.Done;
+
+        if (needsAttention && scope.Context.Get(WhenDue))
+            return await ReportAsync(scope, attempt);
+
+        return Progress.Done;
     }
 
     internal static async Task<Progress> ReportAsync(ClusterScope scope, PatchAttempt attempt)
@@ -114,8 +146,11 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
             + $"Details: `masterplan runs show {scope.Run}`.";
         var notice = new Notice($"The patch of cluster '{scope.Cluster}' to {attempt.To} is postponed", message)
         {
-            Cause = CauseOf(scope.Cluster), Cluster = scope.Cluster, Run = scope.Run,
+            Cause = CauseOf(scope.Cluster),
+            Cluster = scope.Cluster,
+            Run = scope.Run,
         };
+
         await scope.Service<Notifier>().RaiseAsync(notice, scope.CancellationToken);
         return await SendNotifications.SendAsync(scope.Context, scope.CancellationToken);
     }

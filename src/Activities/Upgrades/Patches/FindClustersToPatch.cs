@@ -3,8 +3,9 @@ using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Patches;
 
-[Activity("Masterplan", "Patches", "Checks for new patch versions, and finds the clusters with kubernetes.autoUpgrade for which one is "
-    + "due within the next hour.", DisplayName = "Find clusters to patch")]
+[Activity("Masterplan", "Patches",
+    "Checks for new patch versions, and finds the clusters with kubernetes.autoUpgrade for which one is due within the next hour.",
+    DisplayName = "Find clusters to patch")]
 public sealed class FindClustersToPatch : DurableActivity
 {
     private const int ClustersAtOnce = 8;
@@ -12,46 +13,73 @@ public sealed class FindClustersToPatch : DurableActivity
     [Output(DisplayName = "Clusters", Description = "The clusters' names.")]
     public Output<ICollection<string>> Clusters { get; set; } = default!;
 
-    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    protected override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var findings = await CheckAllAsync(context, cancellationToken);
+        var warnings = findings.Values.Select(finding => finding.Warning).OfType<string>();
+        foreach (var warning in warnings.Order(StringComparer.Ordinal))
+            context.AddExecutionLogEntry("Warning", warning);
+
+        await context.GetRequiredService<Notifier>().ReconcileAsync([], HasNoPatchLeft, cancellationToken);
+
+        var due = findings.Where(pair => pair.Value.IsDue).Select(pair => pair.Key);
+        context.Set(Clusters, due.Order(StringComparer.Ordinal).ToList());
+        return Progress.Done;
+
+        bool HasNoPatchLeft(Notice problem) =>
+            problem.Cluster is { } cluster
+            && problem.Cause == ConfirmPatch.CauseOf(cluster)
+            && !findings.ContainsKey(cluster);
+    }
+
+    private static async Task<ConcurrentDictionary<string, Finding>> CheckAllAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
     {
         var registry = context.GetRequiredService<ClusterRegistry>();
+        var clusters = await registry.ListAsync(cancellationToken);
         var findings = new ConcurrentDictionary<string, Finding>(StringComparer.Ordinal);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = ClustersAtOnce, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(await registry.ListAsync(cancellationToken), options, async (cluster, token) =>
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = ClustersAtOnce,
+            CancellationToken = cancellationToken,
+        };
+
+        await Parallel.ForEachAsync(clusters, options, async (cluster, token) =>
         {
             try
             {
                 var plan = await registry.PlanAsync(cluster.Name, token);
-                if (plan.Spec.Kubernetes.AutoUpgrade == KubernetesSpec.Patch && await CheckAsync(new(context, plan, token)) is { } finding)
+                var wantsPatches = plan.Spec.Kubernetes.AutoUpgrade == KubernetesSpec.Patch;
+                if (wantsPatches && await CheckAsync(new(context, plan, token)) is { } finding)
                     findings[cluster.Name] = finding;
             }
             catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, token))
             {
-                findings[cluster.Name] = new(IsDue: false, $"Cluster '{cluster.Name}' is broken and was skipped: {exception.Message}");
+                var warning = $"Cluster '{cluster.Name}' is broken and was skipped: {exception.Message}";
+                findings[cluster.Name] = new(IsDue: false, warning);
             }
         });
 
-        foreach (var warning in findings.Values.Select(finding => finding.Warning).OfType<string>().Order(StringComparer.Ordinal))
-            context.AddExecutionLogEntry("Warning", warning);
-        await context.GetRequiredService<Notifier>().ReconcileAsync([], HasNoPatchLeft, cancellationToken);
-        context.Set(Clusters, findings.Where(pair => pair.Value.IsDue).Select(pair => pair.Key).Order(StringComparer.Ordinal).ToList());
-        return Progress.Done;
-
-        bool HasNoPatchLeft(Notice problem) =>
-            problem.Cluster is { } cluster && problem.Cause == ConfirmPatch.CauseOf(cluster) && !findings.ContainsKey(cluster);
+        return findings;
     }
 
     /// <summary>Null if no patch is waiting.</summary>
     private static async Task<Finding?> CheckAsync(ClusterScope scope)
     {
-        var (record, now) = (await PatchReleases.RefreshAsync(scope), scope.Clock.GetUtcNow());
+        var record = await PatchReleases.RefreshAsync(scope);
+        var now = scope.Clock.GetUtcNow();
         if (record.LookProblem is { } problem)
             return new(IsDue: false, $"The releases for cluster '{scope.Cluster}' are unknown: {problem}");
-        if (new PatchPolicy(scope.Plan.Spec, await scope.ClusterVersionAsync(), record).Next(now) is not var (_, at))
+
+        var policy = new PatchPolicy(scope.Plan.Spec, await scope.ClusterVersionAsync(), record);
+        if (policy.Next(now) is not var (_, at))
             return null;
         if (at > now + PatchPolicy.Lead)
             return new(IsDue: false);
-        if (!await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.Patch, scope.Cluster, scope.CancellationToken))
+
+        var runs = scope.Service<IClusterRuns>();
+        if (!await runs.MayStartAsync(WorkflowIds.Patch, scope.Cluster, scope.CancellationToken))
             return new(IsDue: false);
         if (ConfirmPatch.UnfinishedUpgrade(scope) is { } unfinished)
             return new(IsDue: false, $"Cluster '{scope.Cluster}' was skipped. {unfinished}");

@@ -16,6 +16,7 @@ internal static class PatchEvidence
             return $"{absent}";
         if (upgrade.Phase == UpgradePhase.Upgraded)
             return null;
+
         var health = await new HealthSurvey(scope).TakeAllAsync();
         return health.WorseThan(baseline).Count == 0 ? "The cluster is healthy with it." : null;
     }

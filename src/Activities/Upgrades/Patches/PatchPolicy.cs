@@ -7,21 +7,25 @@ public sealed class PatchPolicy(ClusterSpec spec, KubernetesVersion current, Pat
     public static readonly TimeSpan Lead = TimeSpan.FromHours(1);
 
     /// <summary>Null once the cluster has this version or a higher one.</summary>
-    public RejectedPatch? Rejected => record.Rejected is { } rejected && IsPatch(rejected.Version) ? rejected : null;
+    public RejectedPatch? Rejected =>
+        record.Rejected is { } rejected && IsPatch(rejected.Version) ? rejected : null;
 
     /// <summary>The releases that may be tried, lowest first.</summary>
     public IReadOnlyList<PatchRelease> Candidates =>
     [
         .. from release in record.Releases
            let version = KubernetesVersion.Parse(release.Version)
-           where IsPatch(release.Version) && (Rejected is null || version > KubernetesVersion.Parse(Rejected.Version))
+           where IsPatch(release.Version)
+           where Rejected is null || version > KubernetesVersion.Parse(Rejected.Version)
            orderby version
            select release,
     ];
 
     /// <summary>Whether it is a higher version of the cluster's minor version.</summary>
-    public bool IsPatch(string version) => KubernetesVersion.TryParse(version, out var other)
-        && (other.Major, other.Minor) == (current.Major, current.Minor) && other > current;
+    public bool IsPatch(string version) =>
+        KubernetesVersion.TryParse(version, out var other)
+        && (other.Major, other.Minor) == (current.Major, current.Minor)
+        && other > current;
 
     /// <summary>The next automatic patch: the highest release that is old enough at the first possible time, which may be now.</summary>
     public (string Version, DateTimeOffset At)? Next(DateTimeOffset now)
@@ -29,10 +33,12 @@ public sealed class PatchPolicy(ClusterSpec spec, KubernetesVersion current, Pat
         var candidates = Candidates;
         if (spec.Kubernetes.AutoUpgrade != KubernetesSpec.Patch || candidates.Count == 0)
             return null;
+
         var age = TimeSpan.FromDays(spec.Kubernetes.AutoUpgradeAfterDays);
         var ripe = candidates.Min(release => release.At) + age;
         var at = Opening(ripe > now ? ripe : now);
-        return (candidates.Last(release => release.At + age <= at).Version, at);
+        var highest = candidates.Last(release => release.At + age <= at);
+        return (highest.Version, at);
     }
 
     /// <summary>
@@ -42,11 +48,15 @@ public sealed class PatchPolicy(ClusterSpec spec, KubernetesVersion current, Pat
     public DateTimeOffset Opening(DateTimeOffset from)
     {
         var calendar = spec.Maintenance;
-        var shared = MaintenanceCalendar.Weekdays(calendar.Masters).Intersect(MaintenanceCalendar.Weekdays(calendar.Workers)).ToList();
+        var masterDays = MaintenanceCalendar.Weekdays(calendar.Masters);
+        var workerDays = MaintenanceCalendar.Weekdays(calendar.Workers);
+        var shared = masterDays.Intersect(workerDays).Select(day => $"{day}").ToList();
         if (shared.Count > 0)
-            calendar = calendar with { Masters = calendar.Masters with { Days = shared.ConvertAll(day => $"{day}") } };
-        return MaintenanceWindow.Open(calendar, NodeRole.Master, from) is null
-            ? MaintenanceWindow.Next(calendar, NodeRole.Master, from).Opens
-            : from;
+            calendar = calendar with { Masters = calendar.Masters with { Days = shared } };
+
+        if (MaintenanceWindow.Open(calendar, NodeRole.Master, from) is not null)
+            return from;
+
+        return MaintenanceWindow.Next(calendar, NodeRole.Master, from).Opens;
     }
 }

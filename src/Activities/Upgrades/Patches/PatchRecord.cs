@@ -23,16 +23,26 @@ public sealed record PatchRecord
     /// <summary>Keeps an earlier rejection of the same or a higher patch version.</summary>
     public PatchRecord Reject(RejectedPatch patch)
     {
-        var (known, next) = (KubernetesVersion.Parse(Rejected?.Version ?? "v0.0.0"), KubernetesVersion.Parse(patch.Version));
-        return known.Minor == next.Minor && known >= next ? this : this with { Rejected = patch };
+        var known = KubernetesVersion.Parse(Rejected?.Version ?? "v0.0.0");
+        var next = KubernetesVersion.Parse(patch.Version);
+        if (known.Minor == next.Minor && known >= next)
+            return this;
+
+        return this with { Rejected = patch };
     }
 
     /// <summary>A version that a person has taken back must not return by itself.</summary>
-    public PatchRecord With(UpgradeRecord? upgrade) => upgrade is { Phase: UpgradePhase.RolledBack or UpgradePhase.RollingBack }
-        && upgrade.Lower.Minor == upgrade.Higher.Minor
-        && Excused?.Covers(upgrade) != true
-            ? Reject(new(upgrade.To, "It was rolled back by hand.", upgrade.Since))
-            : this;
+    public PatchRecord With(UpgradeRecord? upgrade)
+    {
+        if (upgrade is not { Phase: UpgradePhase.RolledBack or UpgradePhase.RollingBack })
+            return this;
+
+        var isPatch = upgrade.Lower.Minor == upgrade.Higher.Minor;
+        if (!isPatch || Excused?.Covers(upgrade) == true)
+            return this;
+
+        return Reject(new(upgrade.To, "It was rolled back by hand.", upgrade.Since));
+    }
 }
 
 /// <summary>The time is the file's on the download server, or else that of the first look that found it.</summary>
@@ -47,7 +57,8 @@ internal sealed record ExcusedPatch(string Version, string Run, DateTimeOffset? 
 }
 
 /// <summary>The last run for a patch. The reason says why it was postponed, or has failed.</summary>
-public sealed record PatchAttempt(string Run, string From, string To, PatchOutcome Outcome, DateTimeOffset At, string Reason = "")
+public sealed record PatchAttempt(
+    string Run, string From, string To, PatchOutcome Outcome, DateTimeOffset At, string Reason = "")
 {
     /// <summary>One or more sentences.</summary>
     public string Describe() => Outcome switch
@@ -74,11 +85,19 @@ public enum PatchOutcome
 
 public sealed class PatchRecords(IDbContextFactory<ClusterDatabase> databases)
 {
-    public async Task<PatchRecord> ReadAsync(string cluster, CancellationToken cancellationToken) =>
-        await databases.FindDocumentAsync<PatchRecord>(ClusterRegistry.PatchesOf(cluster), cancellationToken) ?? new();
+    public async Task<PatchRecord> ReadAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var key = ClusterRegistry.PatchesOf(cluster);
+        return await databases.FindDocumentAsync<PatchRecord>(key, cancellationToken) ?? new();
+    }
 
-    internal async Task<PatchRecord> ChangeAsync(string cluster, Func<PatchRecord, PatchRecord> change, CancellationToken token) =>
-        (await databases.ChangeDocumentAsync<PatchRecord>(ClusterRegistry.PatchesOf(cluster), record => change(record ?? new()), token))!;
+    internal async Task<PatchRecord> ChangeAsync(
+        string cluster, Func<PatchRecord, PatchRecord> change, CancellationToken token)
+    {
+        var key = ClusterRegistry.PatchesOf(cluster);
+        var changed = await databases.ChangeDocumentAsync<PatchRecord>(key, record => change(record ?? new()), token);
+        return changed!;
+    }
 }
 
 internal static class ScopePatches
@@ -86,12 +105,19 @@ internal static class ScopePatches
     public static Task<PatchRecord> PatchesAsync(this ClusterScope scope) =>
         scope.Service<PatchRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
 
-    public static async Task<PatchRecord> ChangePatchesAsync(this ClusterScope scope, Func<PatchRecord, PatchRecord> change) =>
-        scope.Preview is null
-            ? await scope.Service<PatchRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken)
-            : change(await scope.PatchesAsync());
+    public static async Task<PatchRecord> ChangePatchesAsync(
+        this ClusterScope scope, Func<PatchRecord, PatchRecord> change)
+    {
+        if (scope.Preview is not null)
+            return change(await scope.PatchesAsync());
+
+        return await scope.Service<PatchRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
+    }
 
     /// <summary>The plan's own may be that of the spec's text.</summary>
-    public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope) =>
-        KubernetesVersion.Parse((await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version);
+    public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope)
+    {
+        var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
+        return KubernetesVersion.Parse(cluster!.Version);
+    }
 }

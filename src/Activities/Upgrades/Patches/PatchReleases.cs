@@ -13,11 +13,14 @@ internal static class PatchReleases
     /// <summary>Looks again, and stores the result. A server that cannot be asked leaves the known releases, and a problem.</summary>
     public static async Task<PatchRecord> RefreshAsync(ClusterScope scope)
     {
-        var (upgrade, now) = (scope.FindUpgrade(), scope.Clock.GetUtcNow());
+        var upgrade = scope.FindUpgrade();
+        var now = scope.Clock.GetUtcNow();
         try
         {
             var source = scope.Service<IArtifactSource>();
-            var found = await FindAsync(source, scope.Plan.Spec, await scope.ClusterVersionAsync(), now, scope.CancellationToken);
+            var current = await scope.ClusterVersionAsync();
+            var found = await FindAsync(source, scope.Plan.Spec, current, now, scope.CancellationToken);
+
             return await scope.ChangePatchesAsync(record => record.With(upgrade) with
             {
                 Releases = found.ConvertAll(release => Earlier(release, record)),
@@ -32,21 +35,34 @@ internal static class PatchReleases
 
     /// <summary>A spec that has checksums of kubelets allows only those versions, and upstream is not asked.</summary>
     internal static async Task<List<PatchRelease>> FindAsync(
-        IArtifactSource source, ClusterSpec spec, KubernetesVersion current, DateTimeOffset now, CancellationToken cancellationToken)
+        IArtifactSource source,
+        ClusterSpec spec,
+        KubernetesVersion current,
+        DateTimeOffset now,
+        CancellationToken cancellationToken)
     {
         var isPinned = PinsKubelets(spec);
-        var (found, gaps) = (new List<PatchRelease>(), 0);
+        var found = new List<PatchRelease>();
+        var gaps = 0;
         for (var patch = current.Patch + 1; patch <= HighestPatch && gaps <= MostGaps; patch++)
         {
             var version = current with { Patch = patch };
             var url = NodeArtifacts.KubeletUrl(version);
             if (isPinned && !spec.Artifacts.Checksums.ContainsKey(url))
                 continue;
+
             var download = NodeArtifacts.Download(spec, url);
             var file = await source.FindAsync(isPinned ? download : url, cancellationToken);
             gaps = file is null && !isPinned ? gaps + 1 : 0;
-            if (file is not null && (isPinned || download == url || await source.FindAsync(download, cancellationToken) is not null))
-                found.Add(new($"{version}", file.ModifiedAt is { } modified && modified < now ? modified : now));
+            if (file is null)
+                continue;
+
+            var isMirrorUnchecked = !isPinned && download != url;
+            if (isMirrorUnchecked && await source.FindAsync(download, cancellationToken) is null)
+                continue;
+
+            var at = file.ModifiedAt is { } modified && modified < now ? modified : now;
+            found.Add(new($"{version}", at));
         }
 
         return found;

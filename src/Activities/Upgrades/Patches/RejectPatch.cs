@@ -3,8 +3,9 @@ using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Patches;
 
-[Activity("Masterplan", "Patches", "Records that a patch has failed, and notifies the channels. "
-    + "If anything speaks against the version itself, it is not tried again.",
+[Activity("Masterplan", "Patches",
+    "Records that a patch has failed, and notifies the channels. "
+        + "If anything speaks against the version itself, it is not tried again.",
     DisplayName = "Reject patch")]
 public sealed class RejectPatch : PatchActivity
 {
@@ -15,40 +16,60 @@ public sealed class RejectPatch : PatchActivity
     [Input(DisplayName = "Baseline", Description = "The output Health of a check before the patch.", Order = -6)]
     public Input<string> Baseline { get; set; } = new("");
 
-    [Output(DisplayName = "Must roll back", Description = "False if the upgrade changed nothing, or a person has moved on since.")]
+    [Output(
+        DisplayName = "Must roll back",
+        Description = "False if the upgrade changed nothing, or a person has moved on since.")]
     public Output<bool> MustRollBack { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var attempt = Attempt(scope, PatchOutcome.Failed, scope.Context.Get(Reason) ?? "");
         var upgrade = scope.FindUpgrade();
-        var mustRollBack = upgrade is { Phase: not UpgradePhase.RolledBack } && (upgrade.From, upgrade.To) == (attempt.From, attempt.To);
+        var mustRollBack = upgrade is { Phase: not UpgradePhase.RolledBack }
+            && (upgrade.From, upgrade.To) == (attempt.From, attempt.To);
         scope.Context.Set(MustRollBack, mustRollBack);
+
         var known = await scope.PatchesAsync();
         if (!mustRollBack)
         {
             var hasBegun = known.Last is not { } begun || upgrade?.Since >= begun.At;
             var postponed = attempt with { Outcome = PatchOutcome.Postponed };
-            await scope.ChangePatchesAsync(record => hasBegun ? Rejecting(record, attempt) : record with { Last = postponed });
+            if (hasBegun)
+                await scope.ChangePatchesAsync(record => Rejecting(record, attempt));
+            else
+                await scope.ChangePatchesAsync(record => record with { Last = postponed });
+
             return Progress.Done;
         }
 
         if (await FindExcuseAsync(scope, known, upgrade!) is { } excuse)
         {
             attempt = attempt with { Reason = $"{attempt.Reason} {excuse}" };
-            await scope.ChangePatchesAsync(record => record with { Last = attempt, Excused = new(attempt.To, scope.Run) });
+            var excused = new ExcusedPatch(attempt.To, scope.Run);
+            await scope.ChangePatchesAsync(record => record with { Last = attempt, Excused = excused });
         }
         else
+        {
             await scope.ChangePatchesAsync(record => Rejecting(record, attempt));
+        }
 
-        // The schedule of notifications sends it if no later step does. A channel that is down must not delay the rollback.
-        var message = $"{attempt.Reason}\nIt goes back to {attempt.From}. Details: `masterplan runs show {scope.Run}`.";
+        await AnnounceAsync(scope, attempt);
+        return Progress.Done;
+    }
+
+    // The schedule of notifications sends it if no later step does. A channel that is down must not delay the rollback.
+    private static async Task AnnounceAsync(ClusterScope scope, PatchAttempt attempt)
+    {
+        var message = $"{attempt.Reason}\nIt goes back to {attempt.From}. "
+            + $"Details: `masterplan runs show {scope.Run}`.";
         var notice = new Notice($"The patch of cluster '{scope.Cluster}' to {attempt.To} has failed", message)
         {
-            Id = $"patch-{scope.Run}-failed", Cluster = scope.Cluster, Run = scope.Run,
+            Id = $"patch-{scope.Run}-failed",
+            Cluster = scope.Cluster,
+            Run = scope.Run,
         };
+
         await scope.Service<Notifier>().AnnounceAsync(notice, scope.CancellationToken);
-        return Progress.Done;
     }
 
     private static PatchRecord Rejecting(PatchRecord record, PatchAttempt attempt) =>
@@ -59,6 +80,7 @@ public sealed class RejectPatch : PatchActivity
     {
         if (known.Excused is { } earlier && earlier.Version == upgrade.To && earlier.Run != scope.Run)
             return null;
+
         var baseline = HealthReport.Parse(scope.Context.Get(Baseline), "baseline");
         return await PatchEvidence.FindExcuseAsync(scope, upgrade, baseline);
     }

@@ -2,18 +2,21 @@ using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Patches;
 
-[Activity("Masterplan", "Patches", "Records how a patch has ended, and notifies the channels.", DisplayName = "Report patch")]
+[Activity("Masterplan", "Patches", "Records how a patch has ended, and notifies the channels.",
+    DisplayName = "Report patch")]
 public sealed class ReportPatch : PatchActivity, IUnplanned
 {
     [Input(DisplayName = "Rollback's problem", Description = "Why the rollback has not succeeded.", Order = -7)]
     public Input<string> RollbackProblem { get; set; } = new("");
 
-    [Input(DisplayName = "Remaining problems", Description = "The problems of health that have outlasted the rollback.", Order = -6)]
+    [Input(DisplayName = "Remaining problems", Order = -6,
+        Description = "The problems of health that have outlasted the rollback.")]
     public Input<string> Remaining { get; set; } = new("");
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if ((await scope.PatchesAsync()).Last is { Outcome: PatchOutcome.Postponed } postponed && postponed.Run == scope.Run)
+        var patches = await scope.PatchesAsync();
+        if (patches.Last is { Outcome: PatchOutcome.Postponed } postponed && postponed.Run == scope.Run)
         {
             scope.Warn(postponed.Describe());
             return await ConfirmPatch.ReportAsync(scope, postponed);
@@ -25,12 +28,21 @@ public sealed class ReportPatch : PatchActivity, IUnplanned
             Last = attempt,
             Excused = known.Excused?.Run == scope.Run ? known.Excused with { End = attempt.At } : known.Excused,
         });
+
         var (subject, advice) = Describe(scope, attempt, isExcused: record.Excused?.Run == scope.Run);
-        if (attempt.Outcome != PatchOutcome.Installed)
-            scope.Warn(attempt.Outcome == PatchOutcome.RolledBack ? $"{subject}. {advice}" : $"{attempt.Describe()} {advice}");
+        if (attempt.Outcome == PatchOutcome.RolledBack)
+            scope.Warn($"{subject}. {advice}");
+        else if (attempt.Outcome != PatchOutcome.Installed)
+            scope.Warn($"{attempt.Describe()} {advice}");
 
         var message = $"{attempt.Reason}\n{advice}\nDetails: `masterplan runs show {scope.Run}`.".TrimStart();
-        var notice = new Notice(subject, message) { Id = $"patch-{scope.Run}", Cluster = scope.Cluster, Run = scope.Run };
+        var notice = new Notice(subject, message)
+        {
+            Id = $"patch-{scope.Run}",
+            Cluster = scope.Cluster,
+            Run = scope.Run,
+        };
+
         var notifier = scope.Service<Notifier>();
         await notifier.ResolveAsync(ConfirmPatch.CauseOf(scope.Cluster), scope.CancellationToken);
         await notifier.AnnounceAsync(notice, scope.CancellationToken);
@@ -41,15 +53,33 @@ public sealed class ReportPatch : PatchActivity, IUnplanned
     private async Task<PatchAttempt> ConcludeAsync(ClusterScope scope)
     {
         var attempt = Attempt(scope, PatchOutcome.Installed);
-        var failure = (await scope.PatchesAsync()).Last is { Outcome: PatchOutcome.Failed or PatchOutcome.RolledBack } last
-            && last.Run == scope.Run ? last.Reason : null;
-        var hasOldVersion = $"{await scope.ClusterVersionAsync()}" == attempt.From;
+        var failure = await FailureAsync(scope);
+        var current = await scope.ClusterVersionAsync();
+        var hasOldVersion = $"{current}" == attempt.From;
         var upgrade = scope.FindUpgrade();
+
         if (hasOldVersion && upgrade is { Phase: UpgradePhase.RolledBack } && upgrade.To == attempt.To)
-            return attempt with { Outcome = PatchOutcome.RolledBack, Reason = failure ?? "It was rolled back by hand." };
+        {
+            var reason = failure ?? "It was rolled back by hand.";
+            return attempt with { Outcome = PatchOutcome.RolledBack, Reason = reason };
+        }
+
         if (failure is not null || hasOldVersion)
-            return attempt with { Outcome = PatchOutcome.Failed, Reason = failure ?? $"The cluster does not have {attempt.To}." };
+        {
+            var reason = failure ?? $"The cluster does not have {attempt.To}.";
+            return attempt with { Outcome = PatchOutcome.Failed, Reason = reason };
+        }
+
         return attempt;
+    }
+
+    private static async Task<string?> FailureAsync(ClusterScope scope)
+    {
+        var patches = await scope.PatchesAsync();
+        if (patches.Last is { Outcome: PatchOutcome.Failed or PatchOutcome.RolledBack } last && last.Run == scope.Run)
+            return last.Reason;
+
+        return null;
     }
 
     private (string Subject, string Advice) Describe(ClusterScope scope, PatchAttempt attempt, bool isExcused)
@@ -58,6 +88,7 @@ public sealed class ReportPatch : PatchActivity, IUnplanned
         var rejected = isExcused
             ? $"Nothing speaks against {attempt.To} itself, so it is tried once more."
             : $"{attempt.To} is not tried again. `masterplan upgrade {cluster} --to {attempt.To}` installs it by hand.";
+
         if (attempt.Outcome == PatchOutcome.Installed)
         {
             return ($"Cluster '{cluster}' was patched to {attempt.To}",
@@ -72,8 +103,13 @@ public sealed class ReportPatch : PatchActivity, IUnplanned
             return ($"Cluster '{cluster}' was rolled back to {attempt.From}", $"{health} {rejected}");
         }
 
-        return scope.Context.Get(RollbackProblem) is { Length: > 0 } problem
-            ? ($"Cluster '{cluster}' could not be rolled back", $"{problem} Repair that, and run `masterplan rollback {cluster}`.")
-            : ($"The patch of cluster '{cluster}' to {attempt.To} has failed", $"Nothing was rolled back. {rejected}");
+        if (scope.Context.Get(RollbackProblem) is { Length: > 0 } problem)
+        {
+            return ($"Cluster '{cluster}' could not be rolled back",
+                $"{problem} Repair that, and run `masterplan rollback {cluster}`.");
+        }
+
+        return ($"The patch of cluster '{cluster}' to {attempt.To} has failed",
+            $"Nothing was rolled back. {rejected}");
     }
 }
