@@ -2,8 +2,10 @@ using k8s.Models;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-[Activity("Masterplan", "Kubernetes", "Drains a node without breaking a PodDisruptionBudget, replaces its "
-    + "static pods except etcd meanwhile, and upgrades its kubelet. The node stays cordoned.", DisplayName = "Drain and upgrade node")]
+[Activity("Masterplan", "Kubernetes",
+    "Drains a node without breaking a PodDisruptionBudget, replaces its static pods except etcd meanwhile, and upgrades its kubelet. "
+        + "The node stays cordoned.",
+    DisplayName = "Drain and upgrade node")]
 public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
 {
     [Required]
@@ -21,16 +23,20 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
         {
             if (!await IsNotReadyAsync(scope, name) || await AnswersAsync(scope, name))
                 throw;
-            scope.Warn($"Worker '{name}' does not answer, and was skipped. Its repair gives it {version}, "
-                + $"and so does another `masterplan rollback {scope.Cluster}`.");
+
+            scope.Warn($"Worker '{name}' does not answer, and was skipped. "
+                + $"Its repair gives it {version}, and so does another `masterplan rollback {scope.Cluster}`.");
             return Progress.Done;
         }
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        var (name, version) = (NodeOf(scope), KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? ""));
-        var isDue = (await scope.NodeAsync(name)).Version != version.ToString();
+        var name = NodeOf(scope);
+        var version = KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "");
+        var memory = await scope.NodeAsync(name);
+        var isDue = memory.Version != version.ToString();
+
         await UpgradeJournal.NoteChangeAsync(scope, name, version);
         if (isDue)
         {
@@ -45,7 +51,8 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
             await UpgradeKubeletAsync(scope, machine, desired, version);
     }
 
-    private static async Task<NodeConfiguration> DesiredAsync(ClusterScope scope, string name, KubernetesVersion version)
+    private static async Task<NodeConfiguration> DesiredAsync(
+        ClusterScope scope, string name, KubernetesVersion version)
     {
         var desired = await scope.ConfigurationAsync(name, version);
         return desired with { StaticPods = [.. desired.StaticPods.Where(pod => pod.Name != StaticPods.Etcd)] };
@@ -76,10 +83,12 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
         var isDue = memory.Version != version.ToString();
         await using var machine = await scope.OpenAsync(name);
         await OutdatedRecords.AdoptKeysAsync(scope, machine);
+
         var isBack = await UpgradeJournal.NoteChangeAsync(scope, name, version);
         var desired = await DesiredAsync(scope, name, version);
         if (await LastApiServer.ObstacleAsync(scope, machine, desired.StaticPods) is { } needed)
             return needed;
+
         // A broken kubelet ends neither pods nor static pods, so a rollback replaces it first.
         if (isBack && isDue && await IsNotReadyAsync(scope, name))
         {
@@ -92,17 +101,16 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
 
         // An only master has no API server meanwhile, so nothing before this may need one.
         var stopping = isDue ? await new MasterChange(scope, name).ReplaceAsync(machine, desired.StaticPods) : null;
-        if (stopping?.Delay == TimeSpan.Zero || await scope.FindApiServerAsync() is not { } api)
+        if (stopping?.Delay == TimeSpan.Zero)
+            return stopping;
+        if (await scope.FindApiServerAsync() is not { } api)
             return stopping ?? Progress.NotYet("No API server is ready");
+
         if (isDue)
         {
-            var draining = await NodeDrain.AdvanceAsync(scope, api, await NodeDrain.RegisteredAsync(scope, api, name));
-            if ((draining ?? stopping) is { } waiting)
+            if (await DrainAsync(scope, api, name, stopping) is { } waiting)
                 return waiting;
-            // A kubelet that starts without its API server reports late.
-            if (scope.Plan.Node(name).Role == NodeRole.Master
-                && !await (await scope.ApiServerAsync(name)).IsReadyAsync(scope.CancellationToken))
-                return Progress.NotYet($"The API server of '{name}' is starting");
+
             await UpgradeKubeletAsync(scope, machine, desired, version);
         }
 
@@ -110,24 +118,54 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
             ?? Reached(await api.NodeAsync(name, scope.CancellationToken), name, version);
     }
 
+    /// <summary>Null once the kubelet may be replaced.</summary>
+    private static async Task<Progress?> DrainAsync(
+        ClusterScope scope, KubernetesApi api, string name, Progress? stopping)
+    {
+        var node = await NodeDrain.RegisteredAsync(scope, api, name);
+        var draining = await NodeDrain.AdvanceAsync(scope, api, node);
+        if ((draining ?? stopping) is { } waiting)
+            return waiting;
+        if (scope.Plan.Node(name).Role != NodeRole.Master)
+            return null;
+
+        // A kubelet that starts without its API server reports late.
+        var own = await scope.ApiServerAsync(name);
+        if (!await own.IsReadyAsync(scope.CancellationToken))
+            return Progress.NotYet($"The API server of '{name}' is starting");
+
+        return null;
+    }
+
     private static async Task<bool> IsNotReadyAsync(ClusterScope scope, string name) =>
-        await scope.FindApiServerAsync() is { } api && await api.NodeAsync(name, scope.CancellationToken) is { } node && !node.IsReady();
+        await scope.FindApiServerAsync() is { } api
+        && await api.NodeAsync(name, scope.CancellationToken) is { } node
+        && !node.IsReady();
 
-    private static Progress Reached(V1Node? node, string name, KubernetesVersion version) =>
-        node is not null && node.KubeletVersion() == version.ToString() && node.IsReady()
-            ? Progress.Done
-            : Progress.NotYet($"The kubelet of '{name}' reports {node?.KubeletVersion() ?? "nothing"}, not yet {version} and Ready");
+    private static Progress Reached(V1Node? node, string name, KubernetesVersion version)
+    {
+        if (node is not null && node.KubeletVersion() == version.ToString() && node.IsReady())
+            return Progress.Done;
 
-    private static async Task UpgradeKubeletAsync(ClusterScope scope, INode node, NodeConfiguration desired, KubernetesVersion version)
+        var reported = node?.KubeletVersion() ?? "nothing";
+        return Progress.NotYet($"The kubelet of '{name}' reports {reported}, not yet {version} and Ready");
+    }
+
+    private static async Task UpgradeKubeletAsync(
+        ClusterScope scope, INode node, NodeConfiguration desired, KubernetesVersion version)
     {
         await PrepareNodes.InstallKubeletAsync(scope, node, version);
+
         var kubelet = desired.Units.Single(unit => unit.Name == NodeUnits.Kubelet);
-        var changes = NodeChanges.Compare(desired with { Units = [kubelet] },
-            await node.InspectAsync([.. desired.AllFiles.Select(file => file.Path)], scope.CancellationToken));
+        var paths = desired.AllFiles.Select(file => file.Path);
+        var found = await node.InspectAsync([.. paths], scope.CancellationToken);
+        var changes = NodeChanges.Compare(desired with { Units = [kubelet] }, found);
         await scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);
         await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
+
         var restart = new NodeCommand("systemctl", "restart", NodeUnits.Kubelet) { Limit = NodeLimits.Restart };
-        await scope.ChangeAsync([new(ChangeKind.Restart, $"{node.Name}: {NodeUnits.Kubelet}")],
+        await scope.ChangeAsync(
+            [new(ChangeKind.Restart, $"{node.Name}: {NodeUnits.Kubelet}")],
             () => node.MustRunAsync(restart, scope.CancellationToken));
         await scope.RememberAsync(node.Name, row => row.Version = version.ToString());
     }

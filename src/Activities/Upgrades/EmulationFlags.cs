@@ -26,16 +26,19 @@ internal static class EmulationFlags
         where flag.Path.EndsWith(Names[0], StringComparison.Ordinal) && flag.Value != $"1.{target.Minor}"
         where target.Minor > KubernetesVersion.Parse(spec.Kubernetes.Version).Minor
         select new ConfigurationFault(
-            flag.Path, $"The control plane would stay at {flag.Value}, behind kubelets of {target}. Remove the flag first.");
+            flag.Path,
+            $"The control plane would stay at {flag.Value}, behind kubelets of {target}. Remove the flag first.");
 
     /// <summary>Refuses a spec that changes them before the upgrade is completed or rolled back.</summary>
     public static void Check(ClusterSpec next, ClusterRow? known, UpgradeClaims upgrades)
     {
         if (!Of(next).Any() || known?.ReadSpec().LastKnown is not { } current)
             return;
+
         var changed = Of(next).Except(Of(current)).ToList();
         if (changed.Count == 0 || upgrades.Find(next.Name) is not { IsUnfinished: true } upgrade)
             return;
+
         var message = $"With this flag, the upgrade to {upgrade.To} has no safe way back. "
             + "Complete the upgrade or roll it back first.";
         var faults = changed.ConvertAll(flag => new ConfigurationFault(flag.Path, message));

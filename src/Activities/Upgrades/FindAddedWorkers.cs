@@ -1,6 +1,7 @@
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Clusters", "Lists the workers that other runs have added meanwhile. Waits while a run is still adding some.",
+[Activity("Masterplan", "Clusters",
+    "Lists the workers that other runs have added meanwhile. Waits while a run is still adding some.",
     DisplayName = "Find added workers")]
 public sealed class FindAddedWorkers : ClusterActivity, IPreviewed
 {
@@ -12,9 +13,12 @@ public sealed class FindAddedWorkers : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if ((await scope.OtherRunsAsync()).FirstOrDefault(run => MayAdd(run, scope)) is { } adding)
+        var others = await scope.OtherRunsAsync();
+        if (others.FirstOrDefault(run => MayAdd(run, scope)) is { } adding)
             return Progress.NotYet($"Run '{adding.Id}' is adding workers");
-        var workers = (await NodeSurvey.BuiltAsync(scope)).Where(node => node.Role == NodeRole.Worker).Select(node => node.Name);
+
+        var built = await NodeSurvey.BuiltAsync(scope);
+        var workers = built.Where(node => node.Role == NodeRole.Worker).Select(node => node.Name);
         var known = (scope.Context.Get(Known) ?? []).Except(await ReplacedAsync(scope));
         scope.Context.Set(Added, workers.Except(known).ToList());
         return Progress.Done;
@@ -36,7 +40,10 @@ public sealed class FindAddedWorkers : ClusterActivity, IPreviewed
     {
         if (scope.FindUpgrade() is not { Phase: UpgradePhase.Upgrading } upgrade)
             return [];
+
         var rows = await scope.NodesAsync();
-        return rows.Where(row => row.ConfiguredAt > upgrade.Since && row.Version != upgrade.To).Select(row => row.Name);
+        return rows
+            .Where(row => row.ConfiguredAt > upgrade.Since && row.Version != upgrade.To)
+            .Select(row => row.Name);
     }
 }

@@ -1,6 +1,7 @@
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Clusters", "Records the version that the whole cluster runs now.", DisplayName = "Record new version")]
+[Activity("Masterplan", "Clusters", "Records the version that the whole cluster runs now.",
+    DisplayName = "Record new version")]
 public sealed class FinishUpgrade : ClusterActivity, IUnplanned
 {
     [Required]

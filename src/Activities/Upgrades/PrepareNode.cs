@@ -3,7 +3,8 @@ using System.ComponentModel;
 namespace Masterplan.Activities.Nodes;
 
 [Browsable(false)]
-[Activity("Masterplan", "Nodes", "Downloads the images and the kubelet of a version to one node. Retired: use 'Prepare nodes'.",
+[Activity("Masterplan", "Nodes",
+    "Downloads the images and the kubelet of a version to one node. Retired: use 'Prepare nodes'.",
     DisplayName = "Prepare node")]
 public sealed class PrepareNode : NodeActivity, IPreviewed
 {

@@ -2,7 +2,8 @@ using Masterplan.Activities.Nodes.Artifacts;
 
 namespace Masterplan.Activities.Nodes;
 
-[Activity("Masterplan", "Nodes", "Downloads the images and the kubelet of a version to all nodes while everything still runs.",
+[Activity("Masterplan", "Nodes",
+    "Downloads the images and the kubelet of a version to all nodes while everything still runs.",
     DisplayName = "Prepare nodes")]
 public sealed class PrepareNodes : ClusterActivity, IPreviewed
 {
@@ -15,16 +16,19 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    internal static async Task<Progress> PrepareAsync(ClusterScope scope, IEnumerable<PlannedNode> nodes, string targetVersion)
+    internal static async Task<Progress> PrepareAsync(
+        ClusterScope scope, IEnumerable<PlannedNode> nodes, string targetVersion)
     {
         var version = KubernetesVersion.Parse(targetVersion);
         var kubelet = await KubeletAsync(scope, version);
         return await scope.OnEachAsync(nodes, async node =>
         {
-            foreach (var pod in (await scope.ConfigurationAsync(node.Name, version)).StaticPods)
+            var configuration = await scope.ConfigurationAsync(node.Name, version);
+            foreach (var pod in configuration.StaticPods)
             {
                 // During a soak, the control plane does not follow the node's version.
-                var image = StaticPods.ControlPlane.Contains(pod.Name) ? Images.Component(pod.Name, version) : pod.Image;
+                var isControlPlane = StaticPods.ControlPlane.Contains(pod.Name);
+                var image = isControlPlane ? Images.Component(pod.Name, version) : pod.Image;
                 await node.PullAsync(image, scope.CancellationToken);
             }
 
@@ -37,8 +41,12 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
     internal static async Task FetchAsync(ClusterScope scope, INode node, NodeArtifact artifact)
     {
         // A preview knows no checksum, and trusts an earlier download.
-        if (scope.Preview is not null && (await node.RunAsync(new("test", "-e", artifact.Path), scope.CancellationToken)).Succeeded)
-            return;
+        if (scope.Preview is not null)
+        {
+            var test = await node.RunAsync(new("test", "-e", artifact.Path), scope.CancellationToken);
+            if (test.Succeeded)
+                return;
+        }
 
         var download = new Change(ChangeKind.File, $"{node.Name}: {artifact.Path}");
         await scope.ChangeAsync([download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
@@ -47,9 +55,12 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
     /// <summary>A missing or damaged download is repeated before it replaces the working kubelet.</summary>
     internal static async Task InstallKubeletAsync(ClusterScope scope, INode node, KubernetesVersion version)
     {
-        var (prepared, installed) = (await KubeletAsync(scope, version), $"{NodePaths.Binaries}/kubelet");
+        var prepared = await KubeletAsync(scope, version);
         await FetchAsync(scope, node, prepared);
-        await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {installed}")],
+
+        var installed = $"{NodePaths.Binaries}/kubelet";
+        await scope.ChangeAsync(
+            [new(ChangeKind.File, $"{node.Name}: {installed}")],
             () => node.MustRunAsync(scope.CancellationToken, "mv", "-T", prepared.Path, installed));
     }
 
@@ -61,8 +72,10 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
     internal static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
     {
         // Pinning downloads the file.
-        var checksum = scope.Preview is null
-            ? await scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, url, scope.CancellationToken) : "";
+        var checksum = "";
+        if (scope.Preview is null)
+            checksum = await scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, url, scope.CancellationToken);
+
         return new(NodeArtifacts.Download(scope.Plan.Spec, url), checksum, path) { Login = scope.MirrorLogin() };
     }
 }

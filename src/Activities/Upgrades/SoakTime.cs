@@ -14,7 +14,11 @@ public static partial class SoakTime
         var time = TimeSpan.FromDays(Part(1), Part(2), Part(3), Part(4));
         return time > TimeSpan.Zero && time <= Longest ? time : null;
 
-        int Part(int group) => match.Groups[group].Success ? int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture) : 0;
+        int Part(int group)
+        {
+            var digits = match.Groups[group];
+            return digits.Success ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : 0;
+        }
     }
 
     [GeneratedRegex(@"^(?:([0-9]{1,4})d)?(?:([0-9]{1,5})h)?(?:([0-9]{1,6})m)?(?:([0-9]{1,8})s)?\z")]

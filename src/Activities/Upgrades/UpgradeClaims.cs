@@ -16,9 +16,14 @@ internal sealed class UpgradeClaims(ClaimBook claims, ISecretStore secrets)
         secrets.DeleteAll(SecretOf(cluster));
     }
 
-    public static UpgradeRecord? FindInFormat3(ISecretStore secrets, string cluster) => secrets.Read(SecretOf(cluster)) is { } content
-        ? JsonSerializer.Deserialize<UpgradeRecord>(JsonSerializer.Deserialize<string>(content)!)
-        : null;
+    public static UpgradeRecord? FindInFormat3(ISecretStore secrets, string cluster)
+    {
+        if (secrets.Read(SecretOf(cluster)) is not { } content)
+            return null;
+
+        var json = JsonSerializer.Deserialize<string>(content)!;
+        return JsonSerializer.Deserialize<UpgradeRecord>(json);
+    }
 
     private static string SecretOf(string cluster) => $"clusters/{cluster}/upgrade";
 }

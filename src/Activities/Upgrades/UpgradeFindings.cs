@@ -4,7 +4,9 @@ namespace Masterplan.Activities.Kubernetes;
 
 public static class UpgradeFindings
 {
-    private static readonly Regex RequestedApi = new(@"^apiserver_requested_deprecated_apis\{([^}]*)\} [1-9]", RegexOptions.Multiline);
+    private static readonly Regex RequestedApi =
+        new(@"^apiserver_requested_deprecated_apis\{([^}]*)\} [1-9]", RegexOptions.Multiline);
+
     private static readonly Regex Label = new(@"(\w+)=""([^""]*)""");
 
     /// <summary>Each API server counts only its own requests, so all are asked.</summary>
@@ -14,49 +16,96 @@ public static class UpgradeFindings
 
     /// <summary>Leaves out the budgets, each as namespace/name, that an extra replica satisfies.</summary>
     internal static async Task<IReadOnlyList<string>> ReadAsync(
-        KubernetesApi api, IEnumerable<KubernetesApi> all, int minor, HashSet<string> solved, CancellationToken cancellationToken)
+        KubernetesApi api,
+        IEnumerable<KubernetesApi> all,
+        int minor,
+        HashSet<string> solved,
+        CancellationToken cancellationToken)
     {
         var findings = new List<string>();
         foreach (var server in all)
-            findings.AddRange(await server.IsReadyAsync(cancellationToken)
-                ? RemovedApis(await server.MetricsAsync(cancellationToken), minor)
-                : [$"The API server '{server.Server}' is not ready, so its requests to removed APIs are unknown. Repair its master."]);
+            findings.AddRange(await RemovedApisAsync(server, minor, cancellationToken));
+
         var webhooks = await WebhooksAsync(api, cancellationToken);
-        return [.. findings.Distinct(), .. webhooks.Select(webhook => webhook.Text), .. await BudgetsAsync(api, solved, cancellationToken)];
+        var budgets = await BudgetsAsync(api, solved, cancellationToken);
+        return [.. findings.Distinct(), .. webhooks.Select(webhook => webhook.Text), .. budgets];
+    }
+
+    private static async Task<IEnumerable<string>> RemovedApisAsync(
+        KubernetesApi server, int minor, CancellationToken cancellationToken)
+    {
+        if (await server.IsReadyAsync(cancellationToken))
+            return RemovedApis(await server.MetricsAsync(cancellationToken), minor);
+
+        var finding = $"The API server '{server.Server}' is not ready, so its requests to removed APIs are unknown. "
+            + "Repair its master.";
+        return [finding];
     }
 
     /// <summary>API servers count requests to APIs that a later version removes.</summary>
     public static IEnumerable<string> RemovedApis(string metrics, int minor) =>
         from Match line in RequestedApi.Matches(metrics)
-        let labels = Label.Matches(line.Groups[1].Value).ToDictionary(label => label.Groups[1].Value, label => label.Groups[2].Value)
+        let labels = LabelsOf(line)
         let removed = labels.GetValueOrDefault("removed_release", "").Split('.')
         where removed.Length == 2 && int.TryParse(removed[1], out var release) && release <= minor
-        select $"Clients use {labels["resource"]} of {labels["group"]}/{labels["version"]}, which Kubernetes "
-            + $"1.{removed[1]} removes. The audit log names them (annotation k8s.io/deprecated). Update them first.";
+        let api = $"{labels["resource"]} of {labels["group"]}/{labels["version"]}"
+        select $"Clients use {api}, which Kubernetes 1.{removed[1]} removes. "
+            + "The audit log names them (annotation k8s.io/deprecated). Update them first.";
+
+    private static Dictionary<string, string> LabelsOf(Match line) =>
+        Label.Matches(line.Groups[1].Value)
+            .ToDictionary(label => label.Groups[1].Value, label => label.Groups[2].Value);
 
     internal static async Task<IReadOnlyList<(string Name, string Text)>> WebhooksAsync(
         KubernetesApi api, CancellationToken cancellationToken)
     {
         var findings = new List<(string, string)>();
         foreach (var kind in new[] { "validatingwebhookconfigurations", "mutatingwebhookconfigurations" })
-            foreach (var configuration in await api.ItemsAsync($"/apis/admissionregistration.k8s.io/v1/{kind}", cancellationToken))
-                foreach (var webhook in (configuration["webhooks"] as JsonArray ?? []).OfType<JsonObject>()
-                    .Where(webhook => (string?)webhook["failurePolicy"] != "Ignore"))
-                    if (webhook["clientConfig"]?["service"] is { } service
-                        && !await HasEndpointAsync(api, $"{service["namespace"]}", $"{service["name"]}", cancellationToken))
-                        findings.Add(($"{webhook["name"]}",
-                            $"The webhook '{webhook["name"]}' refuses every request that it should check, because its "
-                            + $"service '{service["namespace"]}/{service["name"]}' has no endpoint. Repair the service, or "
-                            + $"delete {Described(kind, configuration)}."));
+        {
+            var path = $"/apis/admissionregistration.k8s.io/v1/{kind}";
+            foreach (var configuration in await api.ItemsAsync(path, cancellationToken))
+                findings.AddRange(await UnservedWebhooksAsync(api, kind, configuration, cancellationToken));
+        }
+
         return findings;
     }
 
-    internal static async Task<bool> HasEndpointAsync(KubernetesApi api, string space, string name, CancellationToken cancellationToken) =>
-        (await api.ItemsAsync(
-            $"/apis/discovery.k8s.io/v1/namespaces/{space}/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D{name}",
-            cancellationToken))
+    private static async Task<List<(string Name, string Text)>> UnservedWebhooksAsync(
+        KubernetesApi api, string kind, JsonObject configuration, CancellationToken cancellationToken)
+    {
+        var findings = new List<(string, string)>();
+        var webhooks = (configuration["webhooks"] as JsonArray ?? []).OfType<JsonObject>();
+        foreach (var webhook in webhooks.Where(webhook => (string?)webhook["failurePolicy"] != "Ignore"))
+        {
+            if (webhook["clientConfig"]?["service"] is not { } target)
+                continue;
+
+            var space = $"{target["namespace"]}";
+            var service = $"{target["name"]}";
+            if (await HasEndpointAsync(api, space, service, cancellationToken))
+                continue;
+
+            var name = $"{webhook["name"]}";
+            var cause = $"its service '{space}/{service}' has no endpoint";
+            var text = $"The webhook '{name}' refuses every request that it should check, because {cause}. "
+                + $"Repair the service, or delete {Described(kind, configuration)}.";
+            findings.Add((name, text));
+        }
+
+        return findings;
+    }
+
+    internal static async Task<bool> HasEndpointAsync(
+        KubernetesApi api, string space, string name, CancellationToken cancellationToken)
+    {
+        var path = $"/apis/discovery.k8s.io/v1/namespaces/{space}/endpointslices"
+            + $"?labelSelector=kubernetes.io%2Fservice-name%3D{name}";
+        var slices = await api.ItemsAsync(path, cancellationToken);
+
+        return slices
             .SelectMany(slice => slice["endpoints"] as JsonArray ?? [])
             .Any(endpoint => endpoint?["conditions"]?["ready"]?.GetValue<bool>() != false);
+    }
 
     private static async Task<IEnumerable<string>> BudgetsAsync(
         KubernetesApi api, HashSet<string> solved, CancellationToken cancellationToken) =>
@@ -65,14 +114,19 @@ public static class UpgradeFindings
         let status = budget["status"]
         let expected = (int?)status?["expectedPods"] ?? 0
         where expected > 0 && ((int?)status?["desiredHealthy"] ?? 0) >= expected
-        select $"{Described("poddisruptionbudgets", budget)} never allows an eviction: it demands all of "
-            + $"its {expected} pods. Add a replica, or relax the budget.";
+        let subject = Described("poddisruptionbudgets", budget)
+        select $"{subject} never allows an eviction: it demands all of its {expected} pods. "
+            + "Add a replica, or relax the budget.";
 
     private static string Described(string kind, JsonObject item)
     {
-        var (metadata, space) = (item["metadata"]!, (string?)item["metadata"]!["namespace"]);
+        var metadata = item["metadata"]!;
+        var space = (string?)metadata["namespace"];
         var owner = (string?)metadata["annotations"]?["meta.helm.sh/release-name"]
             ?? (string?)metadata["labels"]?["app.kubernetes.io/managed-by"];
-        return $"{kind[..^1]} '{(space is null ? "" : $"{space}/")}{metadata["name"]}'{(owner is null ? "" : $" (of {owner})")}";
+
+        var prefix = space is null ? "" : $"{space}/";
+        var described = $"{kind[..^1]} '{prefix}{metadata["name"]}'";
+        return owner is null ? described : $"{described} (of {owner})";
     }
 }

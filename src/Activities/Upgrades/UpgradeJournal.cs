@@ -16,15 +16,27 @@ internal static class UpgradeJournal
             scope.Service<UpgradeClaims>().Save(scope.Cluster, record);
     }
 
-    public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope) =>
-        KubernetesVersion.Parse((await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version);
+    public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope)
+    {
+        var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
+        return KubernetesVersion.Parse(cluster!.Version);
+    }
 
     /// <summary>With those of the masters that have joined during a soak.</summary>
-    public static IReadOnlyDictionary<string, ProgramBuild> BuildsOf(this UpgradeRecord record, ClusterPlan plan) =>
-        record is not { Phase: UpgradePhase.Soaking, SoakEnds: not null } ? record.Builds
-            : plan.Masters.SelectMany(master => StaticPods.ControlPlane.Select(program => (master.Name, Program: program)))
-                .ToDictionary(
-                    one => UpgradeRecord.KeyOf(one.Name, one.Program), one => record.BuildOf(one.Name, one.Program, record.Lower));
+    public static IReadOnlyDictionary<string, ProgramBuild> BuildsOf(this UpgradeRecord record, ClusterPlan plan)
+    {
+        if (record is not { Phase: UpgradePhase.Soaking, SoakEnds: not null })
+            return record.Builds;
+
+        var programs =
+            from master in plan.Masters
+            from program in StaticPods.ControlPlane
+            select (Master: master.Name, Program: program);
+
+        return programs.ToDictionary(
+            one => UpgradeRecord.KeyOf(one.Master, one.Program),
+            one => record.BuildOf(one.Master, one.Program, record.Lower));
+    }
 
     /// <summary>Precedes each change of a node's version. Returns whether the change belongs to a rollback.</summary>
     public static async Task<bool> NoteChangeAsync(ClusterScope scope, string node, KubernetesVersion version)
@@ -32,18 +44,23 @@ internal static class UpgradeJournal
         var record = scope.FindUpgrade();
         if (record is { Phase: UpgradePhase.RollingBack or UpgradePhase.RolledBack } && record.Lower == version)
             return true;
+
         if (record is not { Phase: UpgradePhase.Upgrading } || record.Higher != version)
         {
             var current = await scope.ClusterVersionAsync();
             if (version <= current)
                 return false;
+
             await WaitingUpgrade.CancelSoakAsync(scope);
-            scope.Save(record = Begun(scope, record, current, version));
+            record = Begun(scope, record, current, version);
+            scope.Save(record);
         }
 
         var build = ProgramBuild.Of(version, version);
-        if (StaticPods.ControlPlane.Any(program => record.Builds.GetValueOrDefault(UpgradeRecord.KeyOf(node, program), build) != build))
+        var keys = StaticPods.ControlPlane.Select(program => UpgradeRecord.KeyOf(node, program));
+        if (keys.Any(key => record.Builds.GetValueOrDefault(key, build) != build))
             scope.Save(record.With(node, StaticPods.ControlPlane, build));
+
         return false;
     }
 
@@ -52,13 +69,21 @@ internal static class UpgradeJournal
         var current = await scope.ClusterVersionAsync();
         var from = scope.FindUpgrade() is { IsUnfinished: true } record ? record.Lower : current;
         if (from < version)
-            scope.Save(new(UpgradePhase.Upgraded, $"{from}", $"{version}", scope.Clock.GetUtcNow()) { HasLeftSoak = true });
+        {
+            var now = scope.Clock.GetUtcNow();
+            scope.Save(new(UpgradePhase.Upgraded, $"{from}", $"{version}", now) { HasLeftSoak = true });
+        }
     }
 
     /// <summary>The masters that come later keep the control plane that they have.</summary>
-    private static UpgradeRecord Begun(ClusterScope scope, UpgradeRecord? earlier, KubernetesVersion current, KubernetesVersion version)
+    private static UpgradeRecord Begun(
+        ClusterScope scope, UpgradeRecord? earlier, KubernetesVersion current, KubernetesVersion version)
     {
-        var record = new UpgradeRecord(UpgradePhase.Upgrading, $"{current}", $"{version}", scope.Clock.GetUtcNow()) { HasLeftSoak = true };
-        return earlier is { IsUnfinished: true } ? record with { Builds = earlier.BuildsOf(scope.Plan) } : record;
+        var now = scope.Clock.GetUtcNow();
+        var record = new UpgradeRecord(UpgradePhase.Upgrading, $"{current}", $"{version}", now) { HasLeftSoak = true };
+        if (earlier is not { IsUnfinished: true })
+            return record;
+
+        return record with { Builds = earlier.BuildsOf(scope.Plan) };
     }
 }

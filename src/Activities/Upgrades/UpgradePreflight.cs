@@ -3,8 +3,8 @@ using Masterplan.Activities.Lifecycle.Settings;
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
-    "Checks whether an upgrade may start: version skew, settings, Ready nodes, a healthy control plane, and pods that may "
-        + "leave their nodes.",
+    "Checks whether an upgrade may start: "
+        + "version skew, settings, Ready nodes, a healthy control plane, and pods that may leave their nodes.",
     DisplayName = "Check upgrade")]
 public sealed class UpgradePreflight : ClusterActivity, IPreviewed
 {
@@ -16,9 +16,14 @@ public sealed class UpgradePreflight : ClusterActivity, IPreviewed
     {
         var report = await ReadAsync(scope);
         if (report.Obstacles.Count > 0)
-            return Progress.NotYet($"The upgrade may not start: {string.Join(' ', report.Obstacles)}");
+        {
+            var obstacles = string.Join(' ', report.Obstacles);
+            return Progress.NotYet($"The upgrade may not start: {obstacles}");
+        }
+
         foreach (var warning in report.Warnings.Concat(report.Losses))
             scope.Context.AddExecutionLogEntry("Warning", warning);
+
         return Progress.Done;
     }
 
@@ -32,11 +37,17 @@ public sealed class UpgradePreflight : ClusterActivity, IPreviewed
     private async Task<UpgradeReport> ReadAsync(ClusterScope scope)
     {
         var target = scope.Context.Get(TargetVersion) ?? "";
-        var report = await scope.Context.GetRequiredService<UpgradeReview>().ReadAsync(scope.Plan, target, scope.CancellationToken);
+        var review = scope.Context.GetRequiredService<UpgradeReview>();
+        var report = await review.ReadAsync(scope.Plan, target, scope.CancellationToken);
         await scope.Service<SettingsReview>().AddToAsync(report, scope.Plan, target, scope.CancellationToken);
         report.VersionFaults.AddRange(UpgradeRules.Beside(scope.FindUpgrade(), target));
+
         if (report.VersionFaults.Count > 0)
-            throw new ConfigurationException($"The upgrade of cluster '{scope.Cluster}' to {target}", report.VersionFaults);
+        {
+            var subject = $"The upgrade of cluster '{scope.Cluster}' to {target}";
+            throw new ConfigurationException(subject, report.VersionFaults);
+        }
+
         return report;
     }
 }
@@ -62,15 +73,15 @@ public static class UpgradeRules
             yield return new("version", $"{wanted} is not supported; use {SupportedVersions.Range}.");
         if (wanted < current)
             yield return new("version", $"{wanted} is older than the cluster's {current}; `rollback` goes back.");
-        if (wanted.Minor > current.Minor + 1)
-            yield return new("version", $"{wanted} skips a minor version: go from {current} to a v1.{current.Minor + 1}.x first.");
+
+        var nextMinor = current.Minor + 1;
+        if (wanted.Minor > nextMinor)
+            yield return new("version", $"{wanted} skips a minor version: go from {current} to a v1.{nextMinor}.x first.");
+
         foreach (var (node, version) in kubelets)
         {
-            if (version > wanted)
-                yield return new($"nodes.{node}", $"Its kubelet {version} is newer than {wanted}.");
-            else if (wanted.Minor - version.Minor > KubeletSkew)
-                yield return new($"nodes.{node}",
-                    $"Its kubelet {version} is more than {KubeletSkew} minors older than {wanted}; bring it up first.");
+            if (KubeletFault(version, wanted) is { } fault)
+                yield return new($"nodes.{node}", fault);
         }
     }
 
@@ -79,7 +90,23 @@ public static class UpgradeRules
     {
         if (record is not { IsUnfinished: true } || !KubernetesVersion.TryParse(target, out var wanted))
             yield break;
-        if (wanted.Minor < record.Higher.Minor || (wanted == record.Lower && record.Phase != UpgradePhase.Upgrading))
-            yield return new("version", $"The control plane has {record.To}. Upgrade to that, or finish with `rollback` first.");
+
+        var goesBack = wanted.Minor < record.Higher.Minor
+            || (wanted == record.Lower && record.Phase != UpgradePhase.Upgrading);
+        if (!goesBack)
+            yield break;
+
+        var fault = $"The control plane has {record.To}. Upgrade to that, or finish with `rollback` first.";
+        yield return new("version", fault);
+    }
+
+    private static string? KubeletFault(KubernetesVersion version, KubernetesVersion wanted)
+    {
+        if (version > wanted)
+            return $"Its kubelet {version} is newer than {wanted}.";
+        if (wanted.Minor - version.Minor > KubeletSkew)
+            return $"Its kubelet {version} is more than {KubeletSkew} minors older than {wanted}; bring it up first.";
+
+        return null;
     }
 }

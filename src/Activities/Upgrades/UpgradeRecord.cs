@@ -39,9 +39,14 @@ public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, D
     /// <summary>Masters that join during a soak get its build. A control plane never serves an older minor version than its node.</summary>
     public ProgramBuild BuildOf(string master, string program, KubernetesVersion node)
     {
-        var build = Builds.GetValueOrDefault(KeyOf(master, program))
-            ?? (Phase == UpgradePhase.Soaking && SoakEnds is not null ? ProgramBuild.Of(Higher, serving: Lower) : null);
-        return build is not null && build.ServedMinor >= node.Minor ? build : ProgramBuild.Of(node, serving: node);
+        var build = Builds.GetValueOrDefault(KeyOf(master, program));
+        if (build is null && Phase == UpgradePhase.Soaking && SoakEnds is not null)
+            build = ProgramBuild.Of(Higher, serving: Lower);
+
+        if (build is not null && build.ServedMinor >= node.Minor)
+            return build;
+
+        return ProgramBuild.Of(node, serving: node);
     }
 
     public UpgradeRecord With(string master, IEnumerable<string> programs, ProgramBuild build)
@@ -49,6 +54,7 @@ public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, D
         var builds = new SortedDictionary<string, ProgramBuild>(Builds.ToDictionary(), StringComparer.Ordinal);
         foreach (var program in programs)
             builds[KeyOf(master, program)] = build;
+
         return this with { Builds = builds };
     }
 }

@@ -9,32 +9,44 @@ using k8s.Models;
 namespace Masterplan.Activities.Lifecycle;
 
 /// <summary>Looks at a cluster before an upgrade, for the run and for `upgrade --check`. Changes nothing.</summary>
-public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledger, ClusterSecrets secrets, IKubernetesClients kubernetes,
-    INodeConnector connector, IEnumerable<BucketKey> bucketKeys, IClouds? clouds)
+public sealed class UpgradeReview(
+    ClusterRegistry registry,
+    ResourceLedger ledger,
+    ClusterSecrets secrets,
+    IKubernetesClients kubernetes,
+    INodeConnector connector,
+    IEnumerable<BucketKey> bucketKeys,
+    IClouds? clouds)
 {
     private const int NodesAtOnce = 16;
 
     /// <summary>Without a cloud, the forecast counts on no spare workers.</summary>
-    public UpgradeReview(ClusterRegistry registry, ResourceLedger ledger, ClusterSecrets secrets, IKubernetesClients kubernetes,
-        INodeConnector connector, IEnumerable<BucketKey> bucketKeys)
+    public UpgradeReview(
+        ClusterRegistry registry,
+        ResourceLedger ledger,
+        ClusterSecrets secrets,
+        IKubernetesClients kubernetes,
+        INodeConnector connector,
+        IEnumerable<BucketKey> bucketKeys)
         : this(registry, ledger, secrets, kubernetes, connector, bucketKeys, null)
     {
     }
 
     public async Task<UpgradeReport> ReadAsync(ClusterPlan plan, string target, CancellationToken cancellationToken)
     {
-        var current = KubernetesVersion.Parse((await registry.FindAsync(plan.Name, cancellationToken))!.Version);
+        var cluster = await registry.FindAsync(plan.Name, cancellationToken);
+        var current = KubernetesVersion.Parse(cluster!.Version);
         var report = new UpgradeReport();
         report.VersionFaults.AddRange(UpgradeRules.Check(current, target, new Dictionary<string, KubernetesVersion>()));
         if (report.VersionFaults.Count > 0)
             return report;
+
         var held = await ledger.ListAsync(plan.Name, cancellationToken);
         var servers = await ApiServersAsync(plan, held, report, cancellationToken);
         var silent = await MachinesAsync(plan, held, report, cancellationToken);
         await EtcdAsync(plan, held, silent, report, cancellationToken);
-        if (plan.Spec.Backup.Bucket is { Length: > 0 } bucket && !bucketKeys.Any())
-            report.Warnings.Add($"The upgrade stops when it copies its backup to bucket '{bucket}', for which this host has no key. "
-                + $"Set {BucketKey.IdSetting} and {BucketKey.SecretSetting}.");
+        CheckBucketKey(plan, report);
+
         if (servers is not [var api, ..])
         {
             report.Obstacles.Add("No API server answers, so nodes, pods, budgets and webhooks were not checked. "
@@ -44,16 +56,28 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
 
         await TryAsync("The nodes", report, async () =>
             AddNodes(plan, await api.NodesAsync(cancellationToken), current, target, report));
+
         var solved = new HashSet<string>(StringComparer.Ordinal);
         await TryAsync("The pods", report, async () =>
         {
             solved = await ForecastAsync(plan, held, api, report, cancellationToken);
             await PodsAsync(plan, api, report, cancellationToken);
         });
+
         var minor = KubernetesVersion.Parse(target).Minor;
         await TryAsync("Removed APIs, webhooks and budgets", report, async () =>
             report.Warnings.AddRange(await UpgradeFindings.ReadAsync(api, servers, minor, solved, cancellationToken)));
         return report;
+    }
+
+    private void CheckBucketKey(ClusterPlan plan, UpgradeReport report)
+    {
+        if (plan.Spec.Backup.Bucket is not { Length: > 0 } bucket || bucketKeys.Any())
+            return;
+
+        report.Warnings.Add(
+            $"The upgrade stops when it copies its backup to bucket '{bucket}', for which this host has no key. "
+            + $"Set {BucketKey.IdSetting} and {BucketKey.SecretSetting}.");
     }
 
     private static async Task TryAsync(string subject, UpgradeReport report, Func<Task> look)
@@ -91,13 +115,19 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
     {
         var faults = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         var silent = new ConcurrentBag<string>();
-        var options = new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken };
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = NodesAtOnce,
+            CancellationToken = cancellationToken,
+        };
+
         await Parallel.ForEachAsync(plan.AllNodes.Select(node => node.Name), options, async (name, token) =>
         {
             try
             {
                 await using var node = await OpenAsync(plan, held, name, token);
-                if ((await node.InactiveAsync([NodeUnits.Containerd], token)).Count > 0)
+                var inactive = await node.InactiveAsync([NodeUnits.Containerd], token);
+                if (inactive.Count > 0)
                     faults[name] = $"Node '{name}' cannot pull images, because containerd is stopped.";
             }
             catch (NodeException exception)
@@ -106,11 +136,16 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
                 silent.Add(name);
             }
         });
+
         report.Obstacles.AddRange(faults.Values.Order(StringComparer.Ordinal));
         return [.. silent];
     }
 
-    private async Task EtcdAsync(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, IReadOnlyList<string> silent, UpgradeReport report,
+    private async Task EtcdAsync(
+        ClusterPlan plan,
+        IReadOnlyList<LedgerEntry> held,
+        IReadOnlyList<string> silent,
+        UpgradeReport report,
         CancellationToken cancellationToken)
     {
         // Masters that answer are asked first.
@@ -126,10 +161,20 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
             await TryAsync($"{etcd.Id}-etcd", report, async () =>
             {
                 var health = await EtcdObserver.ObserveAsync(
-                    etcd, masters, name => OpenAsync(plan, held, name, cancellationToken), held: null, except: null, cancellationToken);
+                    etcd,
+                    masters,
+                    name => OpenAsync(plan, held, name, cancellationToken),
+                    held: null,
+                    except: null,
+                    cancellationToken);
+
                 if (!health.AllHealthy)
-                    report.Obstacles.Add($"{etcd.Id}-etcd is not healthy: {health.Summary}. "
+                {
+                    report.Obstacles.Add(
+                        $"{etcd.Id}-etcd is not healthy: {health.Summary}. "
                         + $"Run `masterplan bootstrap {plan.Name}` to start stopped members, or `master-replace` for a lost master.");
+                }
+
                 if (health.IsNearlyFull)
                     report.Warnings.Add(EtcdHealth.NearlyFullText(etcd.Id));
             });
@@ -139,36 +184,54 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
     private static void AddNodes(
         ClusterPlan plan, IReadOnlyList<V1Node> nodes, KubernetesVersion current, string target, UpgradeReport report)
     {
-        var kubelets = nodes.Where(node => KubernetesVersion.TryParse(node.KubeletVersion(), out _))
-            .ToDictionary(node => node.Metadata.Name, node => KubernetesVersion.Parse(node.KubeletVersion()), StringComparer.Ordinal);
+        var kubelets = nodes
+            .Where(node => KubernetesVersion.TryParse(node.KubeletVersion(), out _))
+            .ToDictionary(
+                node => node.Metadata.Name,
+                node => KubernetesVersion.Parse(node.KubeletVersion()),
+                StringComparer.Ordinal);
         report.VersionFaults.AddRange(UpgradeRules.Check(current, target, kubelets));
+
         foreach (var (name, why) in nodes.Unready(plan.AllNodes.Select(node => node.Name)))
             report.Obstacles.Add($"Node '{name}' is not Ready ({why}).");
     }
 
     /// <summary>Returns the budgets, each as namespace/name, that extra replicas satisfy.</summary>
     private async Task<HashSet<string>> ForecastAsync(
-        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
+        ClusterPlan plan,
+        IReadOnlyList<LedgerEntry> held,
+        KubernetesApi api,
+        UpgradeReport report,
+        CancellationToken cancellationToken)
     {
         var drained = plan.AllNodes.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-        var spares = clouds is null ? new([])
-            : await SparePlan.ReadAsync(plan, drained, held, () => clouds.Zone(plan.Spec.Zone), cancellationToken);
+        var spares = new SparePlan([]);
+        if (clouds is not null)
+            spares = await SparePlan.ReadAsync(plan, drained, held, () => clouds.Zone(plan.Spec.Zone), cancellationToken);
         if (spares.Shortage is { } shortage)
             report.Warnings.Add(shortage);
+
         var workloads = await Workload.ReadAsync(api, null, cancellationToken);
         if (workloads.Count == 0)
             return [];
+
         var nodes = await api.NodesAsync(cancellationToken);
-        var forecast = DrainForecast.WithSpares(plan, nodes, drained, spares.Workers, plan.Spec.Maintenance.MaxUnavailable);
+        var atOnce = plan.Spec.Maintenance.MaxUnavailable;
+        var forecast = DrainForecast.WithSpares(plan, nodes, drained, spares.Workers, atOnce);
         report.Workloads.AddRange(forecast.Of(workloads));
-        var raised = report.Workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToHashSet();
-        return [.. workloads.Where(workload => workload.Budget is not null && raised.Contains(workload.Id))
-            .Select(workload => $"{workload.Id.Namespace}/{workload.Budget!.Name}")];
+
+        var raised = RaisedIn(report);
+        var solved = workloads.Where(workload => workload.Budget is not null && raised.Contains(workload.Id));
+        return [.. solved.Select(workload => $"{workload.Id.Namespace}/{workload.Budget!.Name}")];
     }
 
-    private static async Task PodsAsync(ClusterPlan plan, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
+    private static HashSet<WorkloadId> RaisedIn(UpgradeReport report) =>
+        [.. report.Workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id)];
+
+    private static async Task PodsAsync(
+        ClusterPlan plan, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
     {
-        var raised = report.Workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToHashSet();
+        var raised = RaisedIn(report);
         foreach (var node in plan.AllNodes)
         {
             var pods = await api.PodsOnAsync(node.Name, cancellationToken);
@@ -181,14 +244,23 @@ public sealed class UpgradeReview(ClusterRegistry registry, ResourceLedger ledge
         }
     }
 
-    private Task<INode> OpenAsync(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, string name, CancellationToken cancellationToken)
+    private Task<INode> OpenAsync(
+        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, string name, CancellationToken cancellationToken)
     {
         var entry = held.FirstOrDefault(entry => entry.Kind == ResourceKinds.Instance && entry.Name == name);
         if (entry?.SshAddress is null)
-            throw new NodeException($"It has no instance. Run `masterplan bootstrap {plan.Name}` to launch it.", isTransient: true);
+        {
+            var message = $"It has no instance. Run `masterplan bootstrap {plan.Name}` to launch it.";
+            throw new NodeException(message, isTransient: true);
+        }
+
         var target = new NodeTarget(plan.Name, name, entry.SshAddress, secrets.SshKey(plan.Name));
         if (entry.Address is null)
-            target = target with { Masters = NodeTarget.MastersOf(plan, held.Where(one => one.PrivateAddress is not null), secrets) };
+        {
+            var inPrivateNetwork = held.Where(one => one.PrivateAddress is not null);
+            target = target with { Masters = NodeTarget.MastersOf(plan, inPrivateNetwork, secrets) };
+        }
+
         return connector.OpenAsync(target, cancellationToken);
     }
 }
