@@ -1,7 +1,9 @@
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Cloud", "Finds the workers for which a changed spec asks for another type, disk or public address. "
-    + "Warns of workers that somebody changed in the portal.", DisplayName = "Find changed workers")]
+[Activity("Masterplan", "Cloud",
+    "Finds the workers for which a changed spec asks for another type, disk or public address. "
+        + "Warns of workers that somebody changed in the portal.",
+    DisplayName = "Find changed workers")]
 public sealed class FindChangedWorkers : ClusterActivity, IPreviewed
 {
     [Output(DisplayName = "Changed", Description = "The workers' names.")]
@@ -9,7 +11,8 @@ public sealed class FindChangedWorkers : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        scope.Context.Set(Changed, (await ChangedMachines.FindAsync(scope, scope.Plan.Workers)).Select(node => node.Name).ToList());
+        var changed = await ChangedMachines.FindAsync(scope, scope.Plan.Workers);
+        scope.Context.Set(Changed, changed.Select(node => node.Name).ToList());
         return Progress.Done;
     }
 
@@ -23,7 +26,10 @@ public static class ChangedWorkers
         IClouds clouds, ResourceLedger ledger, ClusterPlan plan, CancellationToken cancellationToken)
     {
         var held = await ledger.ListAsync(plan.Name, cancellationToken);
-        var differences = await ChangedMachines.DifferencesAsync(clouds.Zone(plan.Spec.Zone), held, plan.Workers, cancellationToken);
-        return [.. plan.Workers.Select(worker => worker.Name).Where(name => differences.GetValueOrDefault(name) is not null)];
+        var cloud = clouds.Zone(plan.Spec.Zone);
+        var differences = await ChangedMachines.DifferencesAsync(cloud, held, plan.Workers, cancellationToken);
+
+        var names = plan.Workers.Select(worker => worker.Name);
+        return [.. names.Where(name => differences.GetValueOrDefault(name) is not null)];
     }
 }

@@ -1,6 +1,7 @@
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Clusters", "Takes removed workers out of the cluster's spec: the number of workers falls, and gaps are skipped.",
+[Activity("Masterplan", "Clusters",
+    "Takes removed workers out of the cluster's spec: the number of workers falls, and gaps are skipped.",
     DisplayName = "Lower number of workers")]
 public sealed class LowerWorkers : ClusterActivity, IPreviewed
 {
@@ -12,10 +13,12 @@ public sealed class LowerWorkers : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var known = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.ReadSpec().EditableYaml();
+        var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
+        var known = cluster!.ReadSpec().EditableYaml();
         var next = WorkerRemoval.Without(scope.Plan, known, Removed(scope));
         if (next != known)
             await scope.AcceptAsync(next);
+
         return Progress.Done;
     }
 
@@ -27,6 +30,9 @@ public sealed class LowerWorkers : ClusterActivity, IPreviewed
             return named;
         if (Workers is not null)
             return WorkerRemoval.Surplus(scope.Plan, scope.Context.Get(Workers));
-        return Nodes is not null ? [] : throw new ConfigurationException($"The step '{scope.Step}'", "nodes", "Name the removed workers.");
+        if (Nodes is not null)
+            return [];
+
+        throw new ConfigurationException($"The step '{scope.Step}'", "nodes", "Name the removed workers.");
     }
 }

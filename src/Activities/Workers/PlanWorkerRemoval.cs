@@ -20,8 +20,12 @@ public sealed class PlanWorkerRemoval : ClusterActivity, IPreviewed
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        scope.Context.Set(Surplus,
-            WorkerRemoval.Surplus(scope.Plan, scope.Context.Get(Workers), scope.Context.Get(Pool), scope.Context.Get(Nodes)).ToList());
+        var workers = scope.Context.Get(Workers);
+        var pool = scope.Context.Get(Pool);
+        var nodes = scope.Context.Get(Nodes);
+
+        var surplus = WorkerRemoval.Surplus(scope.Plan, workers, pool, nodes);
+        scope.Context.Set(Surplus, surplus.ToList());
         return Task.FromResult(Progress.Done);
     }
 

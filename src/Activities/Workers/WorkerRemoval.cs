@@ -2,10 +2,18 @@ namespace Masterplan.Activities.Specs;
 
 public static class WorkerRemoval
 {
-    /// <summary>The named workers, or those with the highest numbers, until the total is reached. Workers that are gone already are left
-    /// out.</summary>
-    public static IReadOnlyList<string> Surplus(ClusterPlan plan, int? workers, string? pool = null, string? nodes = null) =>
-        Names(nodes) is { Length: > 0 } names ? Named(plan, workers, pool, names) : Highest(plan, workers, pool);
+    /// <summary>
+    /// The named workers, or those with the highest numbers, until the total is reached.
+    /// Workers that are gone already are left out.
+    /// </summary>
+    public static IReadOnlyList<string> Surplus(
+        ClusterPlan plan, int? workers, string? pool = null, string? nodes = null)
+    {
+        if (Names(nodes) is { Length: > 0 } names)
+            return Named(plan, workers, pool, names);
+
+        return Highest(plan, workers, pool);
+    }
 
     /// <summary>They are separated by commas.</summary>
     public static string[] Names(string? nodes) =>
@@ -17,8 +25,9 @@ public static class WorkerRemoval
         foreach (var (_, name, pool) in plan.Spec.PoolsOfWorkers())
         {
             var held = plan.WorkersOf(name).ToLookup(node => nodes.Contains(node.Name), node => node.Number);
-            var gaps = held[true].Where(number => number < held[false].LastOrDefault());
-            specYaml = SpecEditor.WithNumbers(specYaml, name, pool, held[false].Count(), [.. pool.Skip, .. gaps]);
+            var (leaving, staying) = (held[true], held[false]);
+            var gaps = leaving.Where(number => number < staying.LastOrDefault());
+            specYaml = SpecEditor.WithNumbers(specYaml, name, pool, staying.Count(), [.. pool.Skip, .. gaps]);
         }
 
         return specYaml;
@@ -26,11 +35,16 @@ public static class WorkerRemoval
 
     private static IReadOnlyList<string> Named(ClusterPlan plan, int? workers, string? pool, string[] names)
     {
-        var faults = names.Where(name => plan.WorkerCalled(name) is null).Select(
-            name => new ConfigurationFault("nodes", $"'{name}' is no worker. `masterplan status {plan.Name}` lists them.")).ToList();
+        var faults = new List<ConfigurationFault>();
+        foreach (var name in names.Where(name => plan.WorkerCalled(name) is null))
+            faults.Add(new("nodes", $"'{name}' is no worker. `masterplan status {plan.Name}` lists them."));
+
         if (workers is not null || pool is { Length: > 0 })
             faults.Add(new("nodes", "Name the workers to remove, or enter the total number and its pool, but not both."));
-        return faults.Count == 0 ? [.. plan.Workers.Select(node => node.Name).Intersect(names)] : throw Refused(plan, faults);
+        if (faults.Count > 0)
+            throw Refused(plan, faults);
+
+        return [.. plan.Workers.Select(node => node.Name).Intersect(names)];
     }
 
     private static IReadOnlyList<string> Highest(ClusterPlan plan, int? workers, string? pool)
@@ -41,11 +55,15 @@ public static class WorkerRemoval
         {
             null => "It is missing or not a whole number. Enter the total number, or name the workers to remove.",
             < 0 => $"There cannot be {workers}. Enter the total number, 0 or more.",
-            _ when workers > held.Count => $"The cluster has {held.Count}; "
-                + $"this command only removes. Run `masterplan worker-add {plan.Name} {option}--workers {workers}` to have {workers}.",
+            _ when workers > held.Count => $"The cluster has {held.Count}; this command only removes. "
+                + $"Run `masterplan worker-add {plan.Name} {option}--workers {workers}` to have {workers}.",
             _ => null,
         };
-        return fault is null ? [.. held.Skip(workers!.Value).Select(node => node.Name)] : throw Refused(plan, [new("workers", fault)]);
+
+        if (fault is not null)
+            throw Refused(plan, [new("workers", fault)]);
+
+        return [.. held.Skip(workers!.Value).Select(node => node.Name)];
     }
 
     private static ConfigurationException Refused(ClusterPlan plan, IReadOnlyList<ConfigurationFault> faults) =>
