@@ -27,12 +27,17 @@ internal static class StaticPodChange
             return opening;
         foreach (var pod in old)
             await node.PullAsync(pod.Image, scope.CancellationToken);
+        await ManifestTimer.StartAsync(scope, node, due);
         await scope.RemoveAsync(node, [.. old.Select(pod => pod.Manifest.Path)]);
         var obstacles = scope.Preview is null ? await ObstaclesAsync(scope, node, due) : [];
         var free = due.Except(obstacles.Select(obstacle => obstacle.Pod)).ToList();
         await StartAsync(scope, node, free);
         if (obstacles.Count == 0 && scope.Preview is null)
+        {
+            await ManifestTimer.StopAsync(scope, node);
             ServiceGap.Close(scope.Context);
+        }
+
         return Wait(node, obstacles);
     }
 
@@ -53,6 +58,7 @@ internal static class StaticPodChange
     public static async Task<Progress?> EndAsync(ClusterScope scope, INode node, params string[] names)
     {
         var pods = (await scope.ConfigurationAsync(node.Name)).StaticPods.Where(pod => names.Contains(pod.Name)).ToList();
+        await ManifestTimer.StopAsync(scope, node);
         await scope.RemoveAsync(node,
             [.. (await node.InspectAsync([.. pods.Select(pod => pod.Manifest.Path)], scope.CancellationToken)).Keys]);
         // Without containerd, there are no containers.

@@ -17,7 +17,7 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
         Add("test", Test);
         Add("rm", Remove);
         Add("mkdir", MakeFolders);
-        Add("mv", i => Pair(i, disk.Move));
+        Add("mv", i => i.Has("-n") ? MoveWithoutReplacing(i) : Pair(i, disk.Move));
         Add("cp", i => Pair(i, Copy));
         Add("touch", i => Do(i.Operands, p => disk.Write(p, disk.Read(p) ?? [], disk.Entry(p).Mode, disk.Entry(p).Owner)));
         Add("tar", Unpack);
@@ -46,6 +46,21 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
 
     private string? HashLine(string path) =>
         disk.Read(path) is { } bytes ? $"{disk.Entry(path).Sha512 ?? Convert.ToHexStringLower(SHA512.HashData(bytes))}  {path}\n" : null;
+
+    private CommandResult MoveWithoutReplacing(Invocation invocation)
+    {
+        if (invocation.Operands.ToArray() is not [.. var files, var folder] || !disk.IsFolder(folder))
+            return Fail(1, "mv: a simulated node knows -n only with a folder as the target");
+
+        foreach (var file in files)
+        {
+            var target = $"{folder}/{Path.GetFileName(file)}";
+            if (!disk.Exists(target))
+                disk.Move(file, target);
+        }
+
+        return Ok();
+    }
 
     private CommandResult Pair(Invocation invocation, Action<string, string> act)
     {

@@ -14,6 +14,7 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
         """.Split([' ', '\n']);
 
     private readonly ConcurrentDictionary<string, Transient> _units = new(StringComparer.Ordinal);
+    private readonly TransientTimers _timers = new(machine);
 
     public bool IsActive(string unit) => _units.ContainsKey(UnitManager.Full(unit));
 
@@ -35,6 +36,9 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
     {
         if (invocation.Arguments is not ["--quiet", "--collect", var named, .. var rest] || !rest.Contains("--"))
             return Fail(1, "systemd-run: a simulated node knows only 'systemd-run --quiet --collect --unit=NAME PROPERTIES -- COMMAND'");
+        if (rest is [var option, "--", .. var later] && option.StartsWith(TransientTimers.Option, StringComparison.Ordinal))
+            return _timers.Start(named["--unit=".Length..], option, later);
+
         var properties = rest.TakeWhile(word => word != "--").Select(word => word["--property=".Length..].Split('=', 2)).ToList();
         if (properties.Find(property => !Properties.Contains(property[0])) is { } unknown)
             return Fail(1, $"Unknown assignment: {unknown[0]}");
@@ -50,6 +54,7 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
 
     public async Task Stop(string name)
     {
+        _timers.Stop(name);
         if (Find(name) is not { } unit)
             return;
         foreach (var bound in _units.Values.Where(other => other["BindsTo"] == unit.Name))
