@@ -14,6 +14,7 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
     {
         var named = scope.Context.Get(Nodes) ?? [];
         var wanted = named.Count > 0 ? named : [.. scope.Plan.AllNodes.Select(node => node.Name)];
+        var restarted = await RestartedKubelets.FindAsync(scope);
         var nodes = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
         if (named.Count == 0 && nodes.Unready(wanted).Count > 0 && await GoesNodeByNodeAsync(scope))
             return Progress.Done;
@@ -22,7 +23,7 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
         var unready = nodes.Unready(wanted);
         return unready is [var (name, why), ..]
             ? Progress.NotYet($"{wanted.Count - unready.Count} of {wanted.Count} nodes are Ready; '{name}': {why}")
-            : Progress.Done;
+            : await RestartedKubelets.WaitAsync(scope, wanted.Intersect(restarted));
     }
 
     /// <summary>A rollback or a repair has seen its own node Ready. The others may be the ones that it is to bring back.</summary>

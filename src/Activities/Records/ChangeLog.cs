@@ -44,6 +44,19 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
         async database => await database.Changes.Where(row => row.Run == run).OrderBy(row => row.Id)
             .Select(row => row.Kind + ": " + row.What).ToListAsync(cancellationToken), cancellationToken);
 
+    /// <summary>By node: when the run has restarted the unit there.</summary>
+    internal async Task<ILookup<string, DateTimeOffset>> RestartsAsync(
+        string run, string unit, DateTimeOffset since, CancellationToken cancellationToken)
+    {
+        var ending = $": {unit}";
+        var rows = await databases.UseAsync(
+            database => database.Changes.AsNoTracking()
+                .Where(row => row.Run == run && row.At >= since && row.What.EndsWith(ending))
+                .ToListAsync(cancellationToken),
+            cancellationToken);
+        return rows.ToLookup(row => row.What[..^ending.Length], row => row.At, StringComparer.Ordinal);
+    }
+
     public Task DeleteAsync(string run, CancellationToken cancellationToken = default) => databases.UseAsync(
         database => database.Changes.Where(row => row.Run == run).ExecuteDeleteAsync(cancellationToken), cancellationToken);
 

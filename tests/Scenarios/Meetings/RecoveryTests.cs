@@ -36,6 +36,32 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    public async Task An_only_master_gets_its_API_server_back_without_the_host()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        using var upgrade = stage.Start("upgrade", "demo", "--to", Meeting.Patch);
+        await upgrade.NextAsync(line => line["message"].Contains("The old static pod 'kube-apiserver'"));
+
+        await upgrade.KillAsync();
+
+        await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "--raw", "/version")).Output.Contains(Meeting.Patch));
+    }
+
+    [Fact]
+    public async Task A_renewal_ends_only_when_the_kubelets_that_it_has_restarted_run()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+
+        (await stage.RunAsync("certificates", "demo", "--renew", "--all")).ShouldSucceed();
+
+        await using var worker = await stage.DoorAsync("demo-worker-1");
+        var state = await worker.RunAsync(new("systemctl", "is-active", "kubelet"), TestContext.Current.CancellationToken);
+        state.Output.ShouldBe("active\n");
+    }
+
+    [Fact]
     public async Task A_master_is_replaced_beside_the_run_that_its_loss_has_suspended()
     {
         await using var stage = new Stage();
