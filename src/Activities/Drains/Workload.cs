@@ -179,6 +179,11 @@ internal static class LabelRules
         "In" => value is not null && values.Contains(value),
         "NotIn" => value is null || !values.Contains(value),
         "DoesNotExist" => value is null,
+        "Gt" => Number(value) > Number(values.FirstOrDefault()),
+        "Lt" => Number(value) < Number(values.FirstOrDefault()),
         _ => value is not null,
     };
+
+    private static long? Number(string? text) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
 }
