@@ -46,6 +46,9 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned
             .Where(row => row.MachineId is not null)
             .ToDictionary(row => row.MachineId!, row => row.Name, StringComparer.Ordinal);
 
+        if (holders.Count == 0)
+            return $"The reboot lock of cluster '{scope.Cluster}' has no free place. Raise its maximum with `locksmithctl set-max 1`";
+
         var held = string.Join(", ", holders.Select(id => Describe(id, names)));
         return $"The reboot lock of cluster '{scope.Cluster}' is held by {held}. "
             + $"If nothing reboots there any more, free it with `masterplan maintenance {scope.Cluster} --unlock {holders[0]}`";
