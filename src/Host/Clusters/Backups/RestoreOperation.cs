@@ -55,6 +55,9 @@ internal sealed class RestoreOperation : Operation
         await scope.Get<EtcdBackups>().FindAsync(scope.Cluster, scope.Input.Text(Backup), scope.CancellationToken);
     }
 
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { Registered = [.. plan.Masters.Select(master => master.Name)] };
+
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {
         var token = scope.CancellationToken;
