@@ -51,11 +51,7 @@ public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    async Task IPreviewed.PreviewAsync(ClusterScope scope)
-    {
-        if (await AttemptAsync(scope) is { IsDone: false } waiting)
-            scope.Preview!.Obstacles.Enqueue(waiting.Waiting);
-    }
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.TryAsync(AttemptAsync);
 
     /// <summary>Runs by node. A reboot changes no files, whereas a renewal would take a half-upgraded node back.</summary>
     private static async Task<ILookup<string, string>> BusyAsync(ClusterScope scope)

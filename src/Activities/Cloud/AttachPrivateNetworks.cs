@@ -13,7 +13,7 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
+    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         await using var machine = await scope.OpenAsync(node.Name);
         // Somebody else may have attached other networks, which stay.

@@ -11,7 +11,7 @@ public sealed class EnsureTemplate : CloudActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
+    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
         var listed = await scope.Cloud.Templates.ListAsync(Visibility.Private, cancellationToken: scope.CancellationToken);
         var missing = new List<NewTemplate>();

@@ -28,7 +28,7 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
             await PreviewFirstStartAsync(scope, node);
     }
 
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
+    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         var entry = await scope.FindInstanceAsync(node.Name);
         var instances = await OursAsync(scope, node.Name, entry);

@@ -13,7 +13,7 @@ public sealed class PublishServices : CloudActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
+    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
         var services = await ExposedServices.ListAsync(api, scope.CancellationToken);

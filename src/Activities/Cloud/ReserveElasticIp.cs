@@ -9,7 +9,7 @@ public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
+    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
         var name = scope.Plan.ElasticIpDescription;
         var ours = (await CloudResources.ElasticIpsAsync(scope))
@@ -50,7 +50,7 @@ public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
+    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         var instance = await scope.FindInstanceAsync(node.Name);
         var ip = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription);

@@ -25,7 +25,13 @@ internal static class ScopePreviews
         if (mayFail || !preview.Changes.IsEmpty || !preview.Unreached.IsEmpty || !preview.Obstacles.IsEmpty)
             return;
 
+        await scope.TryAsync(attempt);
+    }
+
+    /// <summary>Previews a step that changes nothing, and whose results later steps need. A wait becomes an obstacle.</summary>
+    public static async Task TryAsync(this ClusterScope scope, Func<ClusterScope, Task<Progress>> attempt)
+    {
         if (await attempt(scope) is { IsDone: false } waiting)
-            preview.Obstacles.Enqueue(waiting.Waiting);
+            scope.Preview!.Obstacles.Enqueue(waiting.Waiting);
     }
 }

@@ -35,9 +35,5 @@ public sealed class PlanRollback : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    async Task IPreviewed.PreviewAsync(ClusterScope scope)
-    {
-        if (await AttemptAsync(scope) is { IsDone: false } waiting)
-            scope.Preview!.Obstacles.Enqueue(waiting.Waiting);
-    }
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.TryAsync(AttemptAsync);
 }

@@ -16,6 +16,7 @@ internal static class UpgradeJournal
             scope.Service<UpgradeClaims>().Save(scope.Cluster, record);
     }
 
+    /// <summary>The plan's own may be that of the spec's text.</summary>
     public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope)
     {
         var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);

@@ -113,11 +113,4 @@ internal static class ScopePatches
 
         return await scope.Service<PatchRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
     }
-
-    /// <summary>The plan's own may be that of the spec's text.</summary>
-    public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope)
-    {
-        var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
-        return KubernetesVersion.Parse(cluster!.Version);
-    }
 }
