@@ -11,16 +11,18 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
     private static readonly PasswordHasher<UserAccount> Hasher =
         new(Options.Create(new PasswordHasherOptions { IterationCount = 210_000 }));
-    private static readonly UserAccount Nobody = User("nobody", AccessRole.Viewer, RandomText());
+    private static readonly Lazy<UserAccount> Nobody = new(() => User("nobody", AccessRole.Viewer, RandomText()));
 
     public AccessList List => store.Read();
 
     /// <summary>An unknown name takes as long as a wrong password.</summary>
     public UserAccount? Verify(string name, string password)
     {
+        var nobody = Nobody.Value;
         var user = Find(name);
-        return Hasher.VerifyHashedPassword(user ?? Nobody, (user ?? Nobody).PasswordHash, password) == PasswordVerificationResult.Failed
-            ? null : user;
+        var checkedUser = user ?? nobody;
+        var result = Hasher.VerifyHashedPassword(checkedUser, checkedUser.PasswordHash, password);
+        return result == PasswordVerificationResult.Failed ? null : user;
     }
 
     public UserAccount? Find(string name) => List.Users.FirstOrDefault(user => IsNamed(user.Name, name));

@@ -14,6 +14,9 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
     /// <summary>For a database server that is down. A host that serves waits without a limit.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
+    /// <summary>A host whose workflows are published already knows that by then.</summary>
+    private static readonly TimeSpan Settled = TimeSpan.FromMilliseconds(100);
+
     /// <summary>In bytes. A definition of 1,000 activities has a tenth of it.</summary>
     private const long LargestBody = 8 * 1024 * 1024;
 
@@ -70,6 +73,13 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (VirtualProcess.Running is null)
+        {
+            await Task.WhenAny(definitions, Task.Delay(Settled, TimeProvider.System, cancellationToken));
+            if (!definitions.IsCompleted)
+                PrepareFirstRequest();
+        }
+
         await definitions;
         await app.StartAsync(cancellationToken);
     }
@@ -89,6 +99,13 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
     {
         using var context = new ClusterDatabase(new DbContextOptionsBuilder<ClusterDatabase>().UseSqlite("Data Source=:memory:").Options);
         _ = context.Clusters.AsNoTracking().OrderBy(row => row.Name).ToQueryString();
+    }
+
+    /// <summary>A new data folder publishes its workflows on one core. The other one compiles routes and specs.</summary>
+    private void PrepareFirstRequest()
+    {
+        _ = ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints).Count();
+        _ = ResolvedSpec.OfNewCluster("{}", "example");
     }
 
     private static WebApplication Build(HostSetup setup, Action<IServiceCollection>? replace)
