@@ -61,8 +61,11 @@ public sealed class ReleasedClusterTests
                     killed += (await first.KillAsync()).ExitCode == 0 ? 0 : 1;
                 }
 
-                (await stage.RunAsync("runs", "--all")).ShouldSucceed().Lines.Select(line => line["id"])
-                    .ShouldBe(File.ReadLines(set.PathOf("runs.json")).Select(line => new Line(line)["id"]));
+                // The list of format 3 leaves out checks that had nothing to do.
+                var recorded = File.ReadLines(set.PathOf("runs.json")).Select(line => new Line(line)["id"]).ToList();
+                (await stage.RunAsync("runs", "--all")).ShouldSucceed().Lines
+                    .Where(line => recorded.Contains(line["id"]) || line["definition"] != "repair-check")
+                    .Select(line => line["id"]).ShouldBe(recorded);
                 (await stage.RunAsync("audit", "--verify")).ShouldSucceed();
                 await using var records = stage.Records;
                 records.Secrets().Keys.ShouldContain("clusters/demo/encryption-keys");
