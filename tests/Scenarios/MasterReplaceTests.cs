@@ -56,6 +56,62 @@ public sealed class MasterReplaceTests
     }
 
     [Fact]
+    public async Task A_replacement_waits_for_a_second_silent_master_and_launches_both_once_it_is_deleted()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 5, workers: 1);
+        (await stage.KubectlAsync("apply", "-f", stage.Write(ConfigMap))).ShouldSucceed();
+        var second = await InstanceAsync(stage, "demo-master-4");
+        await stage.HangAsync("demo-master-1");
+        await stage.HangAsync("demo-master-4");
+
+        var waiting = (await stage.RunAsync("master-replace", "demo", "demo-master-1")).ShouldExitWith(3);
+
+        $"{waiting.Summary}".ShouldContain("two-masters-lost");
+        (await InstanceAsync(stage, "demo-master-4")).ShouldBe(second);
+        using var cloud = stage.Cloud();
+        await cloud.Instances.DeleteAsync(second);
+
+        (await stage.RunAsync("runs", "retry", waiting.Run)).ShouldSucceed();
+
+        await stage.ShouldHaveAllMembersAsync();
+        await stage.ShouldBeAsPlannedAsync();
+        (await stage.KubectlAsync("get", "configmap", "greeting")).ShouldSucceed();
+    }
+
+    [Fact]
+    public async Task A_master_that_is_lost_while_masters_are_added_is_replaced_and_they_join_with_it()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3, workers: 1);
+        using var growth = stage.Start("bootstrap", "demo", "--spec", stage.Spec(5, 1));
+        var run = (await growth.NextAsync(line => line.Event == "Completed" && line["activity"] == "LaunchMasters"))!["run"];
+        await stage.HangAsync("demo-master-2");
+        (await stage.RunAsync("runs", "cancel", run)).ShouldSucceed();
+        await growth.EndAsync();
+
+        (await stage.RunAsync("master-replace", "demo", "demo-master-2")).ShouldSucceed();
+
+        await stage.ShouldHaveAllMembersAsync();
+        await stage.ShouldBeAsPlannedAsync();
+    }
+
+    [Fact]
+    public async Task A_master_that_serves_is_not_replaced_while_another_is_deleted()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 5, workers: 1);
+        var serving = await InstanceAsync(stage, "demo-master-1");
+        using var cloud = stage.Cloud();
+        await cloud.Instances.DeleteAsync(await InstanceAsync(stage, "demo-master-4"));
+        await stage.UntilAsync(async () => (await cloud.Instances.ListAsync()).All(one => one.Name != "demo-master-4"));
+
+        (await stage.RunAsync("master-replace", "demo", "demo-master-1")).ShouldExitWith(3);
+
+        (await InstanceAsync(stage, "demo-master-1")).ShouldBe(serving);
+    }
+
+    [Fact]
     [Trait("Length", "long")]
     public async Task One_master_becomes_three_and_then_five_though_the_host_is_killed()
     {

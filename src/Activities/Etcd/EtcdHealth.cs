@@ -48,6 +48,9 @@ public sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary,
     /// <summary>Bytes: four fifths of the quota.</summary>
     public const long NearlyFull = EtcdCluster.Quota / 5 * 4;
 
+    /// <summary>The members with a vote and without a fault.</summary>
+    internal IReadOnlyList<string> Healthy { get; init; } = [];
+
     public bool IsNearlyFull => Size > NearlyFull;
 
     public static string NearlyFullText(string cluster) =>
@@ -78,7 +81,10 @@ public static class EtcdVerdict
             Summarize(healthy, total, faults, observation),
             Size: voters.Max(member => member.Status?.Size) ?? 0,
             Leader: reference is null ? null
-                : observation.Members.FirstOrDefault(member => member.Status?.MemberId == reference.Leader)?.Name);
+                : observation.Members.FirstOrDefault(member => member.Status?.MemberId == reference.Leader)?.Name)
+        {
+            Healthy = [.. faults.Where(member => member.Fault is null).Select(member => member.Name)],
+        };
     }
 
     private static string? Fault(EtcdMemberStatus? status, EtcdMemberStatus? reference) => status switch
@@ -140,8 +146,11 @@ public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var cluster = Nodes.Files.EtcdCluster.Parse(scope.Context.Get(EtcdCluster) ?? "");
-        var health = await EtcdObserver.ObserveAsync(scope, cluster,
-            except: scope.Context.Get(Except) is { Length: > 0 } except ? except : null);
+        var except = scope.Context.Get(Except) is { Length: > 0 } name ? name : null;
+        if (except is not null && await LostMasters.MayReplaceTogetherAsync(scope, cluster, except))
+            return Progress.Done;
+
+        var health = await EtcdObserver.ObserveAsync(scope, cluster, except: except);
         scope.Context.JournalData["Members"] = health.Summary;
         return (scope.Context.Get(AllMembers) ? health.AllHealthy : health.HasQuorum)
             ? Progress.Done

@@ -20,7 +20,7 @@ internal static class MachineFindings
         foreach (var machine in absent.Where(machine => !IsBeingChanged(machine.Node.Name)))
             yield return Absent(plan.Name, machine);
         foreach (var master in outage.HangingMasters.Where(master => !needsRestore && !IsBeingChanged(master)))
-            yield return Hanging(plan.Name, master);
+            yield return Hanging(plan.Name, master, isAlone: lost.Count == 1);
 
         bool IsBeingChanged(string node) => runs.Any(run => run.Pace != RunPace.Halted && run.IsAt(node) && !run.IsQuiet);
     }
@@ -51,12 +51,21 @@ internal static class MachineFindings
         return new("quorum", "Too many masters are away", text, remedies) { IsOfFailedNode = true };
     }
 
-    private static Finding Hanging(string cluster, string master)
+    private static Finding Hanging(string cluster, string master, bool isAlone)
     {
         var command = $"master-replace {cluster} {master}";
-        var text = $"The instance of '{master}' runs, but does not answer. Restart it in Exoscale's portal. "
-            + $"If it is lost, run `masterplan {command}`.";
-        Remedy[] remedies = [Remedy.RestartMachine, Remedy.Run(Remedy.MasterLost, command)];
+        var text = $"The instance of '{master}' runs, but does not answer. Restart it in Exoscale's portal. ";
+        List<Remedy> remedies = [Remedy.RestartMachine, Remedy.Run(Remedy.MasterLost, command)];
+        if (isAlone)
+        {
+            text += $"If it is lost, run `masterplan {command}`.";
+        }
+        else
+        {
+            text += $"If both masters that are away are lost, delete them there and run `masterplan {command}`.";
+            remedies.Insert(1, Remedy.DeleteLostMasters);
+        }
+
         return new($"machine/{master}", "A master does not answer", text, remedies) { IsOfFailedNode = true };
     }
 

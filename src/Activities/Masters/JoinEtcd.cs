@@ -31,9 +31,15 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
         ClusterScope scope, string name, NodeRow row, Dictionary<string, NodeRow> members)
     {
         var joined = new Dictionary<string, string>(row.ReadEtcdJoins(), StringComparer.Ordinal);
-        foreach (var cluster in EtcdCluster.All.Where(cluster => !joined.ContainsKey(cluster.Id)))
+        var open = EtcdCluster.All.Where(cluster => !joined.ContainsKey(cluster.Id)).ToList();
+
+        // etcd accepts no member while another is dead. A second new master must not wait for this one's predecessor.
+        foreach (var cluster in open)
+            await AdvanceAsync(scope, cluster, name, members, mayAdd: false);
+
+        foreach (var cluster in open)
         {
-            var next = await AdvanceAsync(scope, cluster, name, members);
+            var next = await AdvanceAsync(scope, cluster, name, members, mayAdd: true);
             if (next is not EtcdJoin.Start start)
             {
                 var why = (next as EtcdJoin.Wait)?.Why ?? "a member is being changed";
@@ -108,7 +114,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
         new(ChangeKind.Api, $"Adding member '{name}' to {cluster.Id}-etcd");
 
     private static async Task<EtcdJoin> AdvanceAsync(
-        ClusterScope scope, EtcdCluster cluster, string name, Dictionary<string, NodeRow> members)
+        ClusterScope scope, EtcdCluster cluster, string name, Dictionary<string, NodeRow> members, bool mayAdd)
     {
         var masters = await scope.MasterAddressesAsync();
         var peerUrls = masters.ToDictionary(
@@ -132,7 +138,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
                         [Removal(remove.Lost, cluster)],
                         () => etcd.RemoveMemberAsync(remove.Lost.Id, scope.CancellationToken));
                     break;
-                case EtcdJoin.Add:
+                case EtcdJoin.Add when mayAdd:
                     await scope.ChangeAsync(
                         [Addition(name, cluster)],
                         () => etcd.AddMemberAsync(name, peerUrls[name], scope.CancellationToken));

@@ -19,6 +19,35 @@ internal static class LostMasters
         return ([.. built.Select(row => row.Name)], lost);
     }
 
+    /// <summary>The masters that are lost, or have yet to join. No wait makes their members healthy.</summary>
+    public static async Task<IReadOnlyList<string>> OutOfServiceAsync(ClusterScope scope)
+    {
+        var absent = new List<string>();
+        foreach (var name in scope.Plan.Masters.Select(master => master.Name).Where(name => !scope.IsAssumed(name)))
+        {
+            var row = await scope.NodeAsync(name);
+            if (row.ConfiguredAt is null || !await ExistsAsync(scope, name))
+                absent.Add(name);
+        }
+
+        return absent;
+    }
+
+    /// <summary>A master that is away may be replaced beside others that are out of service, if all the rest are healthy.</summary>
+    public static async Task<bool> MayReplaceTogetherAsync(ClusterScope scope, EtcdCluster cluster, string replaced)
+    {
+        var absent = await OutOfServiceAsync(scope);
+        var held = await scope.HeldAsync();
+        var serving = held.MasterAddresses(scope.Plan).Where(master => !absent.Contains(master.Key)).ToList();
+        if (absent.All(name => name == replaced) || serving.Count == 0)
+            return false;
+
+        var health = await EtcdObserver.ObserveAsync(
+            cluster, serving, name => scope.OpenAsync(name), held: null, except: null, scope.CancellationToken);
+        var others = serving.Select(master => master.Key).Where(name => name != replaced);
+        return health.HasQuorum && !health.Healthy.Contains(replaced) && others.All(health.Healthy.Contains);
+    }
+
     public static async Task<bool> HasDataAsync(ClusterScope scope, string master)
     {
         await using var node = await scope.OpenAsync(master);

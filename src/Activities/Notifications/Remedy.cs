@@ -13,6 +13,7 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     public const string DiskFull = "disk-full";
     public const string WorkerLost = "worker-lost";
     public const string MasterLost = "master-lost";
+    public const string TwoMastersLost = "two-masters-lost";
     public const string MostMastersLost = "most-masters-lost";
     public const string EtcdFull = "etcd-full";
     public const string BudgetBlocks = "budget-blocks";
@@ -32,6 +33,9 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     /// <summary>Masterplan cannot know whether a silent machine is lost or only out of its reach.</summary>
     internal static Remedy DeleteMachine(string when) =>
         Work(when, "Stop the lost instance in Exoscale's portal, detach its volumes, and delete it.");
+
+    /// <summary>A replacement launches the masters that are deleted too, and waits for all others.</summary>
+    internal static Remedy DeleteLostMasters { get; } = DeleteMachine(TwoMastersLost);
 
     /// <summary>A restore launches masters in the place of deleted ones, and waits for all others.</summary>
     internal static IReadOnlyList<Remedy> OfLostMasters(string cluster, string when) =>

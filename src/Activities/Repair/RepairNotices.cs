@@ -94,11 +94,16 @@ internal sealed class RepairNotices(ClusterPlan plan)
             Reason: {master.Why}. Masters are never repaired automatically.
             Start it if it is stopped, and restart it if it hangs. If it is lost, {lost}.
             """;
+        List<Remedy> remedies = [Remedy.StartMachine, Remedy.RestartMachine, Remedy.Run(Remedy.MasterLost, command)];
+        if (plan.Masters.Count > 3)
+        {
+            message += " If two masters are lost, delete their instances first.";
+            remedies.Insert(2, Remedy.DeleteLostMasters);
+        }
+
         return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message) with
         {
-            Remedies = isOnly
-                ? Remedy.OfLostMasters(Cluster, Remedy.MostMastersLost)
-                : [Remedy.StartMachine, Remedy.RestartMachine, Remedy.Run(Remedy.MasterLost, command)],
+            Remedies = isOnly ? Remedy.OfLostMasters(Cluster, Remedy.MostMastersLost) : remedies,
         };
     }
 

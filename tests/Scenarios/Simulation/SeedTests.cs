@@ -7,7 +7,7 @@ public sealed class SeedTests
     private static readonly int[] SixDaySeeds =
     [
         207, 208, 215, 217, 226, 230, 234, 239, 240, 247, 250, 253, 254, 263, 271, 278, 279, 291, 299, 314, 317, 318, 348, 355, 371,
-        379, 381, 384, 391, 392, 393, 401, 500, 507, 518, 526, 538,
+        373, 379, 381, 384, 391, 392, 393, 401, 500, 507, 518, 526, 538,
     ];
 
     public static TheoryData<int, int> OfSixDays => [.. SixDaySeeds.Select(seed => (seed, 6))];
@@ -25,7 +25,10 @@ public sealed class SeedTests
     [InlineData(16, 400)]
     [InlineData(23, 400)]
     [InlineData(33, 400)]
+    [InlineData(46, 400)]
     [InlineData(52, 400)]
+    [InlineData(82, 400)]
+    [InlineData(92, 400)]
     [InlineData(18, 4)]
     [InlineData(103, 2)]
     [InlineData(925, 2)]

@@ -28,7 +28,7 @@ internal static class IncidentRemedy
         "Start a stopped instance, and restart one that hangs. "
         + $"Replace a lost master with `masterplan master-replace {Name} MASTER`. If no repair replaces a lost worker, "
         + $"delete its instance, cancel this run and run `masterplan bootstrap {Name}`.",
-        Remedy.StartMachine, Remedy.RestartMachine, ReplaceMaster,
+        Remedy.StartMachine, Remedy.RestartMachine, Remedy.DeleteLostMasters, ReplaceMaster,
         Remedy.DeleteMachine(Remedy.WorkerLost), Remedy.Run(Remedy.WorkerLost, Cancel, $"bootstrap {Name}"));
 
     private static readonly Advice Machines = new(
@@ -46,8 +46,8 @@ internal static class IncidentRemedy
     private static readonly Advice Members = new(
         $"`masterplan status {Name}` shows the etcd members. Start a stopped master, and restart one that hangs. "
         + $"For a lost one, run `masterplan master-replace {Name} MASTER`, or `masterplan restore {Name}` "
-        + $"if most are lost. If etcd is full, run `masterplan compact {Name}`.",
-        Remedy.StartMachine, Remedy.RestartMachine, Compact, ReplaceMaster,
+        + $"if most are lost. If two of five are, delete their instances first. If etcd is full, run `masterplan compact {Name}`.",
+        Remedy.StartMachine, Remedy.RestartMachine, Remedy.DeleteLostMasters, Compact, ReplaceMaster,
         Remedy.Run(Remedy.MostMastersLost, $"restore {Name}"));
 
     private static readonly Advice Api = new(

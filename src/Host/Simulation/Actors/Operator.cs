@@ -105,6 +105,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         Remedy.DiskFull => Nodes(node => node.Machine.IsDiskFull).Any(),
         Remedy.WorkerLost => Lost(scene.Plan.Workers).Count > 0,
         Remedy.MasterLost => Lost(scene.Plan.Masters).Count > 0 && !HasLostMostMasters(),
+        Remedy.TwoMastersLost => Lost(scene.Plan.Masters).Count > 1 && !HasLostMostMasters(),
         Remedy.MostMastersLost => HasLostMostMasters(),
         Remedy.EtcdFull => scene.World.IsEtcdFull,
         Remedy.BudgetBlocks => scene.Workloads.HasStrictBudget || IsShortOfReplicas(),
@@ -133,7 +134,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                 foreach (var node in Nodes(Hangs))
                     await scene.Portal.TryAsync(api => api.Instances.RebootAsync(node.Id));
                 break;
-            case Remedy.WorkerLost or Remedy.MasterLost or Remedy.MostMastersLost:
+            case Remedy.WorkerLost or Remedy.MasterLost or Remedy.TwoMastersLost or Remedy.MostMastersLost:
                 foreach (var node in Nodes(node => Hangs(node) && scene.IsMaster(node) == (when != Remedy.WorkerLost)))
                     await DeleteAsync(node);
                 break;

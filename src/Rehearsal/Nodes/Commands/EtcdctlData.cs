@@ -115,6 +115,9 @@ public sealed class EtcdctlMembers(EtcdMember member, Dictionary<string, string>
             return Fail(1, "Error: etcdserver: Peer URLs already exists");
         if (Cluster.Register.Members.Any(m => m.IsLearner))
             return Fail(1, "Error: etcdserver: too many learner members in cluster");
+        // Also a learner needs every member with a vote (etcd, mayAddMember in server/etcdserver/server.go).
+        if (Cluster.Register.Voters.Any(voter => Cluster.Running.All(running => running.Id != voter.Id)))
+            return Fail(1, "Error: etcdserver: unhealthy cluster");
         var id = EtcdNetwork.IdOf(url, Surroundings.Current.NewId().ToString());
         var slot = new EtcdCluster.Slot { Id = id, PeerUrl = url, IsLearner = true };
         Cluster.Save(r => r.Members.Add(slot));
