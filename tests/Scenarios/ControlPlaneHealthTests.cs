@@ -47,4 +47,18 @@ public sealed class ControlPlaneHealthTests
         (await stage.KubectlAsync("apply", "-f", map)).ShouldSucceed();
         (await stage.RunAsync("runs", "retry", suspended.Run)).ShouldSucceed();
     }
+
+    [Fact]
+    public async Task A_full_etcd_is_compacted_while_new_masters_wait_to_join_it()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 1);
+        var growth = await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(masters: 3), "--faults", FaultNames.EtcdFull);
+        growth.ShouldExitWith(3);
+
+        (await stage.RunAsync("compact", "demo")).ShouldSucceed();
+
+        (await stage.RunAsync("runs", "retry", growth.Run)).ShouldSucceed();
+        await stage.ShouldHaveAllMembersAsync();
+    }
 }

@@ -114,11 +114,13 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
             () => _all.DisarmAsync(scope.CancellationToken));
     }
 
-    /// <summary>The health leaves out the alarm that this step is to end.</summary>
+    /// <summary>
+    /// The health leaves out the alarm that this step is to end, and new masters, which cannot join a full cluster.
+    /// </summary>
     private async Task<(EtcdObservation Seen, EtcdHealth Health)> ObserveAsync()
     {
         var seen = await _all.ObserveAsync(scope.CancellationToken);
-        return (seen, EtcdVerdict.Judge(Defragmentation.WithoutSpaceAlarms(seen), scope.Plan.Masters.Count));
+        return (seen, EtcdVerdict.Judge(Defragmentation.WithoutSpaceAlarms(seen), expectedMembers: 0));
     }
 
     private EtcdCtl At(string member) => new(node, cluster, [.. masters.Where(master => master.Key == member)]);
