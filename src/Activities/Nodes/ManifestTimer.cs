@@ -1,28 +1,33 @@
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>
-/// An only master has no API between the removal of a manifest and its return.
-/// If this host is gone by then, a timer on the node puts the new manifests in place.
+/// An only master has no API between the removal of a manifest and its successor.
+/// If this host is gone by then, or cannot write, a timer on the node puts the old manifests back.
 /// </summary>
 internal static class ManifestTimer
 {
     private const string Unit = "masterplan-manifests";
-    private const string Folder = $"{NodePaths.Kubernetes}/next-manifests";
+    private const string Folder = $"{NodePaths.Kubernetes}/old-manifests";
 
     /// <summary>Every attempt starts this time again. It is longer than an old pod may take to stop.</summary>
     private const int Seconds = 300;
 
-    public static async Task StartAsync(ClusterScope scope, INode node, IEnumerable<StaticPod> pods)
+    /// <summary>Of the pods that are due, the old ones still have their manifests.</summary>
+    public static async Task StartAsync(
+        ClusterScope scope, INode node, IEnumerable<StaticPod> due, IEnumerable<StaticPod> old)
     {
         if (!IsNeeded(scope, node))
             return;
 
-        var copies = pods.Select(CopyOf).ToList();
-        await StopAsync(scope, node);
-        await node.UploadAsync(copies, scope.CancellationToken);
+        foreach (var pod in old)
+        {
+            await node.MustRunAsync(scope.CancellationToken, "mkdir", "-p", Folder);
+            await node.MustRunAsync(scope.CancellationToken, "cp", "-p", pod.Manifest.Path, CopyOf(pod));
+        }
 
+        await DisarmAsync(scope, node);
         string[] timer = ["systemd-run", "--quiet", "--collect", $"--unit={Unit}", $"--on-active={Seconds}"];
-        string[] move = ["mv", "-n", .. copies.Select(copy => copy.Path), NodePaths.Manifests];
+        string[] move = ["mv", "-n", .. due.Select(CopyOf), NodePaths.Manifests];
         await node.MustRunAsync(scope.CancellationToken, [.. timer, "--", .. move]);
     }
 
@@ -31,14 +36,16 @@ internal static class ManifestTimer
         if (!IsNeeded(scope, node))
             return;
 
-        // The command fails if there is no timer.
-        await node.RunAsync(new("systemctl", "stop", $"{Unit}.timer"), scope.CancellationToken);
+        await DisarmAsync(scope, node);
         await node.DeleteAsync([$"{Folder}/"], scope.CancellationToken);
     }
+
+    /// <summary>The command fails if there is no timer.</summary>
+    private static async Task DisarmAsync(ClusterScope scope, INode node) =>
+        await node.RunAsync(new("systemctl", "stop", $"{Unit}.timer"), scope.CancellationToken);
 
     private static bool IsNeeded(ClusterScope scope, INode node) =>
         scope.Preview is null && scope.Plan.Masters is [var only] && only.Name == node.Name;
 
-    private static NodeFile CopyOf(StaticPod pod) =>
-        pod.Manifest with { Path = $"{Folder}/{Path.GetFileName(pod.Manifest.Path)}" };
+    private static string CopyOf(StaticPod pod) => $"{Folder}/{Path.GetFileName(pod.Manifest.Path)}";
 }

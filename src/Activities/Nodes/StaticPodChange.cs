@@ -27,7 +27,7 @@ internal static class StaticPodChange
             return opening;
         foreach (var pod in old)
             await node.PullAsync(pod.Image, scope.CancellationToken);
-        await ManifestTimer.StartAsync(scope, node, due);
+        await ManifestTimer.StartAsync(scope, node, due, old);
         await scope.RemoveAsync(node, [.. old.Select(pod => pod.Manifest.Path)]);
         var obstacles = scope.Preview is null ? await ObstaclesAsync(scope, node, due) : [];
         var free = due.Except(obstacles.Select(obstacle => obstacle.Pod)).ToList();

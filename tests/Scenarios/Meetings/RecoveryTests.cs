@@ -45,7 +45,10 @@ public sealed class RecoveryTests
 
         await upgrade.KillAsync();
 
-        await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "--raw", "/version")).Output.Contains(Meeting.Patch));
+        await Task.Delay(TimeSpan.FromMinutes(6), stage.Clock, TestContext.Current.CancellationToken);
+        (await stage.KubectlAsync("get", "--raw", "/version")).ShouldSucceed().Output.ShouldContain(Meeting.Old);
+        (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch)).ShouldSucceed();
+        await stage.ShouldHaveVersionsAsync(Meeting.Patch, Meeting.Patch);
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
         foreach (var file in files)
         {
             var target = $"{folder}/{Path.GetFileName(file)}";
-            if (!disk.Exists(target))
+            if (disk.Exists(file) && !disk.Exists(target))
                 disk.Move(file, target);
         }
 
