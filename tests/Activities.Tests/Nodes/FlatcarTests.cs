@@ -25,7 +25,7 @@ public sealed partial class FlatcarTests
         "sysctl", // sys-process/procps
         "tar", // app-arch/tar
         "busctl", "journalctl", "networkctl", "systemctl", "systemd-run", // sys-apps/systemd
-        "cat", "df", "ls", "mkdir", "mv", "rm", "tail", "test", "touch", // sys-apps/coreutils
+        "cat", "cp", "df", "ls", "mkdir", "mv", "rm", "tail", "test", "touch", // sys-apps/coreutils
     ];
 
     /// <summary>From flatcar/baselayout (Makefile, tmpfiles.d/baselayout.conf), the kernel's package, and systemd's mounts.</summary>
