@@ -45,8 +45,7 @@ internal sealed class Pacer(Scene scene, Action look)
     /// </summary>
     public async Task SleepAsync(DateTimeOffset until, bool finishes = true)
     {
-        var isUnwell = scene.World.Nodes().Any(node => !scene.IsWell(node));
-        var alertUntil = scene.Story.LastChange + (isUnwell ? Alert : Waking);
+        var alertUntil = AlertUntil();
         if (scene.Now < alertUntil)
         {
             await StayAsync(Earlier(alertUntil, until) - scene.Now);
@@ -63,6 +62,16 @@ internal sealed class Pacer(Scene scene, Action look)
     }
 
     public static DateTimeOffset Earlier(DateTimeOffset one, DateTimeOffset other) => one < other ? one : other;
+
+    /// <summary>A run that stops may have kept a repair waiting, so that counts as a change too.</summary>
+    private DateTimeOffset AlertUntil()
+    {
+        var (changed, stopped) = (scene.Story.LastChange, scene.Runs.LastStop);
+        if (scene.World.Nodes().All(scene.IsWell))
+            return changed + Waking;
+
+        return (changed > stopped ? changed : stopped) + Alert;
+    }
 }
 
 internal sealed class EndOfHistoryException : Exception;

@@ -32,6 +32,9 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     /// <summary>The completed steps of all runs of the cluster.</summary>
     public int Steps { get; private set; }
 
+    /// <summary>When a run last ended or was suspended, other than a scheduled backup or a drill.</summary>
+    public DateTimeOffset LastStop { get; private set; }
+
     public bool IsAnyWorking => _active.Exists(IsWorking);
 
     /// <summary>Whether an active upgrade has begun its soak.</summary>
@@ -69,8 +72,15 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
             _active.Remove(run);
             if (outcome == "succeeded")
                 _succeeded.Add(run.Id);
-            Stopped?.Invoke(run, outcome);
+            Stop(run, outcome);
         }
+    }
+
+    private void Stop(WatchedRun run, string outcome)
+    {
+        if (run.Workflow is not (WorkflowIds.ScheduledBackup or WorkflowIds.Drill))
+            LastStop = clock.GetUtcNow();
+        Stopped?.Invoke(run, outcome);
     }
 
     private static string? OutcomeOf(string eventName) => eventName switch
@@ -89,7 +99,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
         if (happened.EventName == "Faulted")
         {
             run.Incidents.Add(happened);
-            Stopped?.Invoke(run, "suspended");
+            Stop(run, "suspended");
         }
 
         // Scheduled backups follow each other while etcd is away, and would keep the world awake for days.

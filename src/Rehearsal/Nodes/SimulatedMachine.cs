@@ -79,6 +79,9 @@ public sealed class SimulatedMachine : IDisposable
     /// <summary>The versions of the kubelet, as v1.36.5, that crash at their start.</summary>
     public HashSet<string> CrashingKubelets { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Whether the kubelet that started last has one of these versions.</summary>
+    internal bool HasCrashingKubelet { get; set; }
+
     public static string FolderOf(World world, Guid id) => Path.Combine(world.StateFolder, "machines", id.ToString());
 
     public int NextPid() => Interlocked.Increment(ref _lastPid);

@@ -101,6 +101,7 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
             IsUp = machine.IsUp,
             IsRegistered = node is not null,
             IsReady = isReported && machine.IsUp && Cluster!.IsKubeletAlive(machine.Name),
+            HasCrashingKubelet = machine.HasCrashingKubelet,
             IsCordoned = node.Flag("spec", "unschedulable"),
             HasOurCordon = node.Flag("spec", "unschedulable") && node.Text("metadata", "annotations", Cordon.Annotation) is not null,
             Taints = [.. node.Items("spec", "taints").Select(taint => taint.Text("key") ?? "")],
@@ -128,6 +129,8 @@ public sealed record NodeState(SimulatedMachine Machine)
     public bool IsRegistered { get; init; }
 
     public bool IsReady { get; init; }
+
+    public bool HasCrashingKubelet { get; init; }
 
     public bool IsCordoned { get; init; }
 

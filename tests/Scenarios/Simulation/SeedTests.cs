@@ -20,17 +20,6 @@ public sealed class SeedTests
 
     [Theory]
     [Trait("Length", "long")]
-    [InlineData(9, 400)]
-    [InlineData(14, 400)]
-    [InlineData(16, 400)]
-    [InlineData(23, 400)]
-    [InlineData(33, 400)]
-    [InlineData(46, 400)]
-    [InlineData(52, 400)]
-    [InlineData(71, 400)]
-    [InlineData(82, 400)]
-    [InlineData(92, 400)]
-    [InlineData(98, 400)]
     [InlineData(18, 4)]
     [InlineData(103, 2)]
     [InlineData(925, 2)]
@@ -43,7 +32,7 @@ public sealed class SeedTests
     [MemberData(nameof(OfSixDays))]
     public Task History_that_once_broke_a_promise_keeps_it(int seed, int days) => PlayAsync(seed, days);
 
-    private static async Task PlayAsync(int seed, int days)
+    internal static async Task PlayAsync(int seed, int days)
     {
         var outcome = await Simulating.PlayAsync(History.Of(seed, days, null));
 

@@ -47,6 +47,7 @@ internal sealed class Safety
             _scene.Injuries.Excuse(node);
         if (_scene.IsEnding)
             return;
+        NoticeRelapses();
         var changes = before
             .Select(old => new NodeChange(old, _nodes.FirstOrDefault(node => node.Id == old.Id)))
             .ToList();
@@ -78,6 +79,18 @@ internal sealed class Safety
         if (_removal?.ValueOf("--masters") is not { } staying || !_scene.Runs.Has(WorkflowIds.MasterRemove))
             return false;
         return _scene.IsMaster(node) && int.Parse(node.Name.Split('-')[^1]) > int.Parse(staying);
+    }
+
+    /// <summary>A machine on which a version has crashed before fails at once when it gets that version again.</summary>
+    private void NoticeRelapses()
+    {
+        var relapsed = _nodes.Where(node =>
+            node is { HasCrashingKubelet: true, IsReady: false } && !_scene.Injuries.Excuses(node));
+        foreach (var node in relapsed)
+        {
+            _scene.Injuries.Add(node);
+            _scene.Story.Add("crash", $"The kubelet of '{node.Name}' crashes again.");
+        }
     }
 
     private void CrashBadKubelets()
