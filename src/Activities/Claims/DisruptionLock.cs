@@ -81,6 +81,10 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
             .AnyAsync(row => row.Owner == run || row.Owner!.StartsWith(run + "/"), cancellationToken);
     }
 
+    /// <summary>Whether the owner is this run, or its turn at a node.</summary>
+    internal static bool IsOf(string run, string owner) =>
+        owner == run || owner.StartsWith($"{run}/", StringComparison.Ordinal);
+
     private static LockHolding Holding(DisruptionLockRow row) =>
         new(row.Owner!, row.Purpose ?? "", row.Fence, row.ExpiresAt!.Value);
 }

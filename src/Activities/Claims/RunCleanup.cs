@@ -58,15 +58,12 @@ public sealed class RunCleanup(
     private async Task ReleaseDisruptionLockAsync(string cluster, string run, CancellationToken cancellationToken)
     {
         var holding = await disruptionLock.FindAsync(cluster, cancellationToken);
-        if (holding is not null && IsOf(run, holding.Owner))
+        if (holding is not null && DisruptionLock.IsOf(run, holding.Owner))
             await disruptionLock.ReleaseAsync(cluster, holding.Owner, cancellationToken);
     }
 
     public Task EndTurnAsync(string cluster, string run, string node) =>
         disruptionLock.ReleaseAsync(cluster, DisruptionLock.Turn(run, node));
-
-    private static bool IsOf(string run, string owner) =>
-        owner == run || owner.StartsWith(run + '/', StringComparison.Ordinal);
 
     private async Task ReleaseRebootLockAsync(string cluster, string run, CancellationToken cancellationToken)
     {

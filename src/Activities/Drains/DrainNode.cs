@@ -95,7 +95,8 @@ internal static class NodeDrain
         if (refusal is not null)
             return Progress.NotYet($"Draining '{name}': {refusal}", delay);
 
-        return Progress.NotYet($"{leaving.Count} pods are leaving '{name}': {FirstNames(leaving)}", delay);
+        var count = leaving.Count == 1 ? "1 pod is" : $"{leaving.Count} pods are";
+        return Progress.NotYet($"{count} leaving '{name}': {FirstNames(leaving)}", delay);
     }
 
     private static List<V1Pod> FoundAtStart(ActivityExecutionContext context, IEnumerable<V1Pod> pods)

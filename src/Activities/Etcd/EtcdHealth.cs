@@ -53,6 +53,13 @@ public sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary,
 
     public bool IsNearlyFull => Size > NearlyFull;
 
+    private (bool, bool, string, long, string?) Verdict => (HasQuorum, AllHealthy, Summary, Size, Leader);
+
+    /// <summary>Leaves out the list of members, which would be compared by reference.</summary>
+    public bool Equals(EtcdHealth? other) => other is not null && Verdict == other.Verdict;
+
+    public override int GetHashCode() => Verdict.GetHashCode();
+
     public static string NearlyFullText(string cluster) =>
         $"{cluster}-etcd is nearly full and will refuse changes. Delete objects that nobody needs. "
             + "Then run `masterplan compact NAME`, which returns the space.";

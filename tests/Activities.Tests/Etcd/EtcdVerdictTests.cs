@@ -4,6 +4,15 @@ namespace Masterplan.Activities.Tests.Etcd;
 
 public sealed class EtcdVerdictTests
 {
+    [Fact]
+    public void Equal_verdicts_compare_as_equal()
+    {
+        var verdict = new EtcdHealth(HasQuorum: true, AllHealthy: true, "summary", 1, "one") { Healthy = ["one"] };
+
+        (verdict with { Healthy = ["one"] }).ShouldBe(verdict);
+        (verdict with { Leader = "two" }).ShouldNotBe(verdict);
+    }
+
     [Theory]
     [InlineData("one two three", true, true, "3 of 3 members are healthy")]
     [InlineData("one two -three", true, false, "2 of 3 members are healthy; 'three' does not answer")]

@@ -11,7 +11,7 @@ internal sealed class ClusterLocks(
     public async Task ReleaseAsync(string cluster, string holder, CancellationToken cancellationToken)
     {
         var holding = await disruptionLock.FindAsync(cluster, cancellationToken);
-        if (holding?.Owner is not { } owner || !IsOf(holder, owner))
+        if (holding?.Owner is not { } owner || !DisruptionLock.IsOf(holder, owner))
         {
             await ReleaseRebootLockAsync(cluster, holder, cancellationToken);
             return;
@@ -33,7 +33,4 @@ internal sealed class ClusterLocks(
     /// </summary>
     public Task ReleaseRebootLockAsync(string cluster, string machine, CancellationToken cancellationToken) =>
         services.GetRequiredService<RebootLock>().ReleaseAsync(cluster, machine, cancellationToken);
-
-    private static bool IsOf(string holder, string owner) =>
-        owner == holder || owner.StartsWith($"{holder}/", StringComparison.Ordinal);
 }
