@@ -8,6 +8,9 @@ namespace Masterplan.Activities.Kubernetes.Drain;
     DisplayName = "Drain and upgrade node")]
 public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
 {
+    private const string NotReadySinceProperty = "NotReadySince";
+    private static readonly TimeSpan UntilSkipped = TimeSpan.FromMinutes(10);
+
     [Required]
     [Input(DisplayName = "Version", Description = "The Kubernetes version to reach, as v1.37.1.")]
     public Input<string> TargetVersion { get; set; } = default!;
@@ -89,11 +92,15 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
         if (await LastApiServer.ObstacleAsync(scope, machine, desired.StaticPods) is { } needed)
             return needed;
 
-        // A broken kubelet ends neither pods nor static pods, so a rollback replaces it first.
-        if (isBack && isDue && await IsNotReadyAsync(scope, name))
+        // A broken kubelet ends neither pods nor static pods, so a rollback sees to it first.
+        var mayBeBroken = isDue ? isBack : IsRollbackOfWorker(scope, name, version);
+        if (mayBeBroken && await IsNotReadyAsync(scope, name))
         {
+            if (!isDue)
+                return await ReviveAsync(scope, machine, desired, version);
+
             await UpgradeKubeletAsync(scope, machine, desired, version);
-            return Progress.NotYet($"The kubelet {version} of '{name}' is starting");
+            return Starting(name, version);
         }
 
         if (isDue && await DrainAdmission.WaitAsync(scope, name) is { } limited)
@@ -106,17 +113,42 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
         if (await scope.FindApiServerAsync() is not { } api)
             return stopping ?? Progress.NotYet("No API server is ready");
 
+        if (isDue && await DrainAsync(scope, api, name, stopping) is { } waiting)
+            return waiting;
         if (isDue)
-        {
-            if (await DrainAsync(scope, api, name, stopping) is { } waiting)
-                return waiting;
-
             await UpgradeKubeletAsync(scope, machine, desired, version);
-        }
 
         return await new MasterChange(scope, name).AdvanceAsync(machine, desired.StaticPods)
             ?? Reached(await api.NodeAsync(name, scope.CancellationToken), name, version);
     }
+
+    /// <summary>
+    /// A worker may be down for a reason that the old version does not fix, and its repair waits for the rollback.
+    /// </summary>
+    private static async Task<Progress> ReviveAsync(
+        ClusterScope scope, INode worker, NodeConfiguration desired, KubernetesVersion version)
+    {
+        await scope.RestartAsync(worker, await worker.StoppedAsync([NodeUnits.Kubelet], scope.CancellationToken));
+
+        var spent = Spent(scope.Context);
+        var stored = scope.Context.GetProperty<string>(NotReadySinceProperty);
+        var since = stored is null ? spent : TimeSpan.Parse(stored, CultureInfo.InvariantCulture);
+        scope.Context.SetProperty(NotReadySinceProperty, $"{since}");
+        if (spent - since < UntilSkipped)
+            return Starting(worker.Name, version);
+
+        // The kubelet replaces its static pods when it returns.
+        var manifests = desired.StaticPods.Select(pod => pod.Manifest.Path);
+        var found = await worker.InspectAsync([.. manifests], scope.CancellationToken);
+        var outdated = NodeChanges.Compare(desired, found).StaticPods;
+        await scope.UploadAsync(worker, [.. outdated.Select(pod => pod.Manifest)]);
+
+        scope.Warn($"Worker '{worker.Name}' has {version} again, but is not Ready. It is left to its repair.");
+        return Progress.Done;
+    }
+
+    private static Progress Starting(string name, KubernetesVersion version) =>
+        Progress.NotYet($"The kubelet {version} of '{name}' is starting");
 
     /// <summary>Null once the kubelet may be replaced.</summary>
     private static async Task<Progress?> DrainAsync(

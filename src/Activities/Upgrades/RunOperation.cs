@@ -7,6 +7,11 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
     private const string RunProperty = "Started";
     private const string ProblemProperty = "Problem";
 
+    /// <summary>A suspended run that has taken this long may wait for a person for days.</summary>
+    private static readonly TimeSpan LongRun = TimeSpan.FromMinutes(30);
+
+    private static readonly TimeSpan SlowPause = TimeSpan.FromMinutes(2);
+
     [Required]
     [Input(DisplayName = "Operation", Description = "The id of the operation's workflow, as cluster-upgrade.")]
     public Input<string> Operation { get; set; } = default!;
@@ -73,7 +78,11 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
         if (!result.IsSuspended)
             return Progress.NotYet(Working(run));
         if (!context.Get(CancelIfSuspended))
-            return Progress.NotYet($"Run '{run}' is suspended: {result.Problem}");
+        {
+            var pause = Spent(context) > LongRun ? SlowPause : (TimeSpan?)null;
+            return Progress.NotYet($"Run '{run}' is suspended: {result.Problem}", pause);
+        }
+
         if (problem is null)
             context.SetProperty(ProblemProperty, result.Problem);
         else

@@ -1,4 +1,5 @@
 using Masterplan.Rehearsal;
+using Masterplan.Rehearsal.Nodes;
 using Masterplan.Rehearsal.Processes;
 using Masterplan.Rehearsal.Virtual;
 using Microsoft.AspNetCore.Http;
@@ -104,11 +105,13 @@ public sealed partial class Stage
         }
     }
 
-    /// <summary>The next command starts it again, from the state in its folder.</summary>
-    /// <summary>The cloud still calls the machine running.</summary>
-    public async Task HangAsync(string node) =>
-        await new SimulatedWorld(await StartRehearsalAsync()).Nodes().Single(one => one.Name == node).Machine.Hang();
+    public async Task<SimulatedMachine> MachineAsync(string node) =>
+        new SimulatedWorld(await StartRehearsalAsync()).Nodes().Single(one => one.Name == node).Machine;
 
+    /// <summary>The cloud still calls the machine running.</summary>
+    public async Task HangAsync(string node) => await (await MachineAsync(node)).Hang();
+
+    /// <summary>The next command starts it again, from the state in its folder.</summary>
     public Task KillRehearsalAsync() => StopRehearsalAsync();
 
     public async ValueTask DisposeAsync()

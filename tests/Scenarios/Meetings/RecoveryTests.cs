@@ -19,6 +19,45 @@ public sealed class RecoveryTests
         await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
     }
 
+    [Fact]
+    public async Task A_rollback_starts_the_kubelet_of_a_worker_that_stops_after_it_got_the_old_version()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch)).ShouldSucceed();
+        using var drill = new RepairDrill(stage);
+        await drill.StopKubeletAsync("demo-worker-1");
+        using var rollback = stage.Start("rollback", "demo");
+        var run = (await rollback.NextAsync(line => line["message"].Contains("of 'demo-worker-1' is starting")))!["run"];
+        (await stage.RunAsync("runs", "pause", run)).ShouldExitWith(3);
+        await rollback.EndAsync();
+        await drill.StopKubeletAsync("demo-worker-1");
+
+        var resumed = (await stage.RunAsync("runs", "resume", run)).ShouldSucceed();
+
+        resumed.Summary["warnings"].ShouldNotContain("left to its repair");
+        await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
+    }
+
+    [Fact]
+    public async Task A_rollback_leaves_a_worker_to_its_repair_that_the_old_version_does_not_bring_back()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch)).ShouldSucceed();
+        (await stage.MachineAsync("demo-worker-1")).CrashingKubelets.Add(Meeting.Old);
+        using var drill = new RepairDrill(stage);
+        await drill.StopKubeletAsync("demo-worker-1");
+
+        var rollback = (await stage.RunAsync("rollback", "demo")).ShouldSucceed();
+
+        rollback.Summary["warnings"].ShouldContain("left to its repair");
+        await using var worker = await stage.DoorAsync("demo-worker-1");
+        var proxy = await worker.ReadAsync("/etc/kubernetes/manifests/kube-proxy.yaml", 0, 100_000, TestContext.Current.CancellationToken);
+        System.Text.Encoding.UTF8.GetString(proxy).ShouldContain($"kube-proxy:{Meeting.Old}");
+        (await stage.KubectlAsync("get", "--raw", "/version")).ShouldSucceed().Output.ShouldContain(Meeting.Old);
+    }
+
     [Theory]
     [InlineData("pause", 3)]
     [InlineData("cancel", 0)]
