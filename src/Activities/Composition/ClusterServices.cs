@@ -23,10 +23,11 @@ namespace Masterplan.Activities.Composition;
 public static class ClusterServices
 {
     public static IServiceCollection AddClusters(this IServiceCollection services) => services
-        .AddSingleton<ClusterRegistry>()
+        .AddSingleton<RecordWriter>()
+        .AddSingleton(provider => new ClusterRegistry(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
         .AddSingleton<ResourceLedger>()
         .AddSingleton<DisruptionLock>()
-        .AddSingleton<ChangeLog>()
+        .AddSingleton(provider => new ChangeLog(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
         .AddSingleton<ArtifactPins>()
         .AddSingleton(_ => new PinnedDownloads(new SocketsHttpHandler()))
         .AddSingleton<PlanChecks>()
@@ -67,6 +68,13 @@ public static class ClusterServices
     public static IServiceCollection AddNodes(this IServiceCollection services, HttpMessageHandler mirrors) => services
         .AddSingleton<INodeConnector, SshConnector>()
         .AddSingleton<IArtifactSource>(new UpstreamArtifacts(AnswerDeadline.Client("The download server", mirrors)));
+
+    private static IDbContextFactory<ClusterDatabase> Databases(IServiceProvider provider) =>
+        provider.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
+
+    private static TimeProvider Clock(IServiceProvider provider) => provider.GetRequiredService<TimeProvider>();
+
+    private static RecordWriter Writer(IServiceProvider provider) => provider.GetRequiredService<RecordWriter>();
 }
 
 /// <summary>Without an address, each zone's own is used. Speed is cloud seconds per real second.</summary>

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Masterplan.Activities.Records;
 
 /// <summary>Changes are recorded before they are made, so that a killed host leaves no gap.</summary>
@@ -7,6 +5,8 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
 {
     private const string Begun = "Run = {0} AND IsMade = FALSE";
     private const string Given = "(Kind, What) IN (SELECT column1, column2 FROM given)";
+
+    internal RecordWriter Writer { get; init; } = new(databases);
 
     /// <summary>Records a repeated change once, and forgets changes that were not made.</summary>
     public async Task<T> MakeAsync<T>(string run, string cluster, IReadOnlyCollection<Change> changes, Func<Task<T>> make,
@@ -29,9 +29,7 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
 
         Task<int> ExecuteAsync(string statement) => changes.Count == 0
             ? Task.FromResult(0)
-            : databases.UseAsync(database => database.Database.ExecuteSqlAsync(
-                FormattableStringFactory.Create($"WITH given AS (VALUES {rows}) {statement}", values), cancellationToken),
-                cancellationToken);
+            : Writer.ExecuteAsync($"WITH given AS (VALUES {rows}) {statement}", values, cancellationToken);
     }
 
     public Task<int> CountAsync(string run, CancellationToken cancellationToken = default) => CountAsync(run, null, cancellationToken);

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 
 namespace Masterplan.Activities.Records;
 
@@ -8,6 +7,8 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 {
     private static readonly List<PropertyInfo> NodeColumns = [.. typeof(NodeRow).GetProperties()];
     private readonly ConcurrentDictionary<string, (ClusterRow Row, ClusterPlan Plan)> _plans = new(StringComparer.Ordinal);
+
+    internal RecordWriter Writer { get; init; } = new(databases);
 
     public async Task<ClusterPlan> PlanAsync(string cluster, CancellationToken cancellationToken = default)
     {
@@ -94,7 +95,7 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
             INSERT INTO Nodes ({string.Join(", ", names)}) VALUES ({string.Join(", ", names.Select((_, i) => $"{{{i}}}"))})
             ON CONFLICT (Cluster, Name) DO UPDATE SET {string.Join(", ", names.Select(name => $"{name} = excluded.{name}"))}
             """;
-        await database.Database.ExecuteSqlAsync(FormattableStringFactory.Create(statement, values), cancellationToken);
+        await Writer.ExecuteAsync(statement, values, cancellationToken);
     }
 
     public Task ForgetMachineAsync(ClusterPlan plan, PlannedNode node, CancellationToken cancellationToken = default) =>

@@ -23,6 +23,7 @@ internal static class HostServices
             setup.Cloud is null ? null : CloudChoice.FromEnvironment()))
         .AddStores(setup.Folder, setup.Store, setup.FiresSchedules, setup.Begin)
         .AddClusters()
+        .AddRecordWriter(setup.Store)
         .AddRuns()
         .AddCloud(setup.Cloud)
         .AddBucketKey()
@@ -63,6 +64,10 @@ internal static class HostServices
         .AddSingleton<AuditLog>()
         .AddSingleton<AccessStore>()
         .AddSingleton<Accounts>();
+
+    /// <summary>PostgreSQL writes side by side.</summary>
+    private static IServiceCollection AddRecordWriter(this IServiceCollection services, StoreSettings settings) =>
+        settings.IsShared ? services : services.AddSingleton<RecordWriter, SharedRecordWriter>();
 
     private static IServiceCollection AddBucketKey(this IServiceCollection services) =>
         Settings.BucketKey() is { } key ? services.AddSingleton(key) : services;

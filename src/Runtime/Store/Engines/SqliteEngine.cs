@@ -208,7 +208,12 @@ internal sealed class SqliteStatements(SqliteConnection connection) : IDisposabl
         if (!_prepared.TryGetValue(sql, out var prepared))
             _prepared[sql] = prepared = Prepare(sql, arguments.Length);
         for (var i = 0; i < arguments.Length; i++)
-            Bind(prepared.Statement, prepared.Places[i], arguments[i]);
+        {
+            // Place 0 is that of an argument which the statement does not use.
+            if (prepared.Places[i] > 0)
+                Bind(prepared.Statement, prepared.Places[i], arguments[i]);
+        }
+
         raw.sqlite3_step(prepared.Statement);
         // It returns the error of the step.
         SqliteException.ThrowExceptionForRC(raw.sqlite3_reset(prepared.Statement), _database);
