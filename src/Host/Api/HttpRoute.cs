@@ -1,3 +1,4 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Runtime.Execution.Triggers;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.AspNetCore.Routing.Template;
@@ -23,17 +24,23 @@ internal sealed class HttpRoute(HttpEndpointStimulus endpoint)
     }
 }
 
-internal sealed class HttpRoutes(IWorkflowDefinitions definitions, IHttpWaits waits)
+internal sealed class HttpRoutes(IWorkflowDefinitions definitions, IHttpWaits waits, ShippedWorkflows shipped)
 {
     private (long Changes, IReadOnlyList<(HttpStart Start, HttpRoute Route)> Routes)? _known;
 
     public async Task<(HttpStart Start, HttpRoute Route, RouteValueDictionary Values)?> FindAsync(
         PathString path, string method, CancellationToken cancellationToken)
     {
+        var providing = shipped.Providing;
+        var mayCome = !providing.IsCompleted;
         foreach (var (start, route) in await RoutesAsync(cancellationToken))
             if (route.Match(path, method) is { } values)
                 return (start, route, values);
-        return null;
+        if (!mayCome)
+            return null;
+
+        await providing.WaitAsync(cancellationToken);
+        return await FindAsync(path, method, cancellationToken);
     }
 
     private async Task<IReadOnlyList<(HttpStart Start, HttpRoute Route)>> RoutesAsync(CancellationToken cancellationToken)

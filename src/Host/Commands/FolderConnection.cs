@@ -141,6 +141,7 @@ internal sealed class FolderConnection(
             var setup = new HostSetup(folder, role, $"http://unix:{taken.Socket}")
             {
                 Cloud = cloud, Begin = _begin.Task, NeedsKeyRing = role == HostRole.Works && !EndsSomething,
+                FirstWorkflow = command.Split(' ') is ["bootstrap", ..] ? WorkflowIds.Bootstrap : null,
             };
             _own = await MasterplanHost.CreateAsync(setup, cancellationToken);
             await _own.StartAsync(cancellationToken);

@@ -56,16 +56,14 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
                 KeyRingSetup.CreateFolder(KeyRing.Folder(setup.Folder));
             // Without a cloud, they could not run.
             if (setup is { Role: not HostRole.Answers, Cloud: not null })
-                definitions = Task.Run(
-                    () => app.Services.GetRequiredService<ShippedWorkflows>().ProvideAsync(cancellationToken), cancellationToken);
+                definitions = Task.Run(() => ProvideAsync(app, setup.FirstWorkflow, cancellationToken), cancellationToken);
             if (setup.Cloud is { } cloud)
                 await cloud.Endpoint;
             return new(app, definitions);
         }
         catch
         {
-            // Definitions are written completely.
-            await definitions.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await FinishProvidingAsync(app, definitions);
             await app.DisposeAsync();
             throw;
         }
@@ -88,9 +86,22 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
 
     public async ValueTask DisposeAsync()
     {
-        await definitions.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await FinishProvidingAsync(app, definitions);
         await app.StopAsync();
         await app.DisposeAsync();
+    }
+
+    private static Task ProvideAsync(WebApplication app, string? first, CancellationToken cancellationToken)
+    {
+        var shipped = app.Services.GetRequiredService<ShippedWorkflows>();
+        return first is null ? shipped.ProvideAsync(cancellationToken) : shipped.ProvideForAsync(first, cancellationToken);
+    }
+
+    /// <summary>Definitions are written completely.</summary>
+    private static async Task FinishProvidingAsync(WebApplication app, Task definitions)
+    {
+        await definitions.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await app.Services.GetRequiredService<ShippedWorkflows>().Providing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>The first query of EF Core takes a third of a second. Much of that work needs no database, and runs while the host is

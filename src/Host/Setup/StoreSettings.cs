@@ -78,6 +78,9 @@ internal sealed record HostSetup(DataFolder Folder, HostRole Role, string Urls)
     /// <summary>If set, the host does not start with a key ring that is not the database's.</summary>
     public bool NeedsKeyRing { get; init; } = Role == HostRole.Serves;
 
+    /// <summary>In a new data folder, the host starts as soon as this workflow is published.</summary>
+    public string? FirstWorkflow { get; init; }
+
     /// <summary>Runs are executed once it completes.</summary>
     public Task Begin { get; init; } = Task.CompletedTask;
 

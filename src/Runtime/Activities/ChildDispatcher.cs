@@ -3,12 +3,8 @@ namespace Masterplan.Runtime.Activities;
 /// <summary>The ids of dispatched runs derive from the activity execution, so that repeating the step creates no duplicates.</summary>
 internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, RuntimeOptions options)
 {
-    public virtual async Task<DefinitionRow> PublishedAsync(string definitionId)
-    {
-        await using var context = store.Read();
-        return await store.Queries.Definition(context, definitionId, null, CancellationToken.None)
-            ?? throw new DefinitionNotFoundException(definitionId, "published");
-    }
+    public virtual Task<DefinitionRow> PublishedAsync(string definitionId) =>
+        graphs.RowAsync(definitionId, versionId: null, CancellationToken.None);
 
     public virtual Task<WorkflowGraph> GraphAsync(string versionId) => graphs.GetAsync(versionId);
 

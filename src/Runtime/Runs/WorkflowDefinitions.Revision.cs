@@ -5,8 +5,16 @@ internal sealed partial class WorkflowDefinitions
     public Task ReviseAsync(Func<IDefinitionRevision, Task> revise, CancellationToken cancellationToken = default) =>
         ChangeAsync(async () =>
         {
-            await revise(new Revision(this, cancellationToken));
-            return true;
+            changes.SetRevising(true);
+            try
+            {
+                await revise(new Revision(this, cancellationToken));
+                return true;
+            }
+            finally
+            {
+                changes.SetRevising(false);
+            }
         });
 
     private async Task PublishAsNewestAsync(JsonObject document, CancellationToken cancellationToken)

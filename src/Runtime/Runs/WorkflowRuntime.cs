@@ -146,13 +146,8 @@ internal sealed partial class WorkflowRuntime(
         }
     }
 
-    private async Task<DefinitionRow> DefinitionAsync(StartRequest request, CancellationToken cancellationToken)
-    {
-        await using var context = store.Read();
-        return await store.Queries.Definition(context, request.DefinitionId, request.DefinitionVersionId, cancellationToken)
-            ?? throw new DefinitionNotFoundException(
-                request.DefinitionId, request.DefinitionVersionId is null ? "published" : $"'{request.DefinitionVersionId}'");
-    }
+    private Task<DefinitionRow> DefinitionAsync(StartRequest request, CancellationToken cancellationToken) =>
+        graphs.RowAsync(request.DefinitionId, request.DefinitionVersionId, cancellationToken);
 
     private async Task<WorkflowInstance?> SettledAsync(string instanceId, CancellationToken cancellationToken)
     {

@@ -10,6 +10,9 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
     /// <summary>Resolved on use, because `masterplan status` needs none of its parts.</summary>
     private IWorkflowDefinitions Definitions => services.GetRequiredService<IWorkflowDefinitions>();
 
+    /// <summary>Completes when a new data folder has all its workflows.</summary>
+    public Task Providing { get; private set; } = Task.CompletedTask;
+
     public bool Has(string id) => release.Find(id) is not null;
 
     /// <summary>By id: what <see cref="ProvideAsync(CancellationToken)"/> would publish. Changes nothing.</summary>
@@ -20,7 +23,27 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
     public async Task ProvideAsync(CancellationToken cancellationToken)
     {
         if ((await DecideAsync(release.Workflows)).Count > 0)
-            await Definitions.ReviseAsync(ProvideAsync, cancellationToken);
+            await Definitions.ReviseAsync(revision => ProvideAsync(revision, first: null), cancellationToken);
+    }
+
+    /// <summary>
+    /// In a new data folder, returns as soon as this workflow is published. Its run waits for a child that is still missing.
+    /// Other folders get all workflows first, so that no run mixes two releases.
+    /// </summary>
+    public async Task ProvideForAsync(string first, CancellationToken cancellationToken)
+    {
+        if ((await _states.ReadAsync()).Stored.Count > 0)
+        {
+            await ProvideAsync(cancellationToken);
+            return;
+        }
+
+        // Not cancelled, because a run that has begun would then fail for a missing child.
+        var awaited = new FirstWorkflow(first, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        Providing = Task.Run(
+            () => Definitions.ReviseAsync(revision => ProvideAsync(revision, awaited), CancellationToken.None),
+            CancellationToken.None);
+        await await Task.WhenAny(awaited.Published.Task, Providing);
     }
 
     /// <summary>The workflows whose new version waits for a choice. Changes nothing, and works before the release is provided.</summary>
@@ -71,16 +94,17 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
         return new(shipped, edit, action == ShippedAction.Offer, edit == WorkflowEdit.None ? null : yours, basis);
     }
 
-    private async Task ProvideAsync(IDefinitionRevision revision)
+    private async Task ProvideAsync(IDefinitionRevision revision, FirstWorkflow? first)
     {
         var decisions = await DecideAsync(release.Workflows);
         var settled = new List<(string, ShippedState)>();
-        foreach (var decision in decisions)
+        foreach (var decision in decisions.OrderBy(decision => decision.Workflow.Id != first?.Id))
         {
             if (decision.Action == ShippedAction.Offer)
                 await OfferAsync(revision, decision);
             else if (decision.Action == ShippedAction.None || await TryPublishAsync(revision, decision))
                 settled.Add((decision.Workflow.Id, decision.State));
+            first?.Published.TrySetResult();
         }
 
         await _states.WriteAsync(settled);
@@ -131,6 +155,8 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
 
         return decisions;
     }
+
+    private sealed record FirstWorkflow(string Id, TaskCompletionSource Published);
 
     private sealed record Decision(ShippedWorkflow Workflow, ShippedAction Action, ShippedState State);
 }
