@@ -1,3 +1,4 @@
+using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios;
@@ -29,25 +30,56 @@ public sealed class EditedWorkflowTests
     [InlineData("cluster-upgrade", "Workers", "upgrade demo --to v1.37.1", "node 'demo-worker-1' runs v1.36.5 instead of v1.37.1")]
     [InlineData("worker-remove", "RemoveNodes", "worker-remove demo --workers 1", "the cloud still has the instance 'demo-worker-2'")]
     [InlineData("worker-add", "ConfigureWorkers WorkersReady", "worker-add demo --workers 3", "node 'demo-worker-3' has not joined")]
+    [InlineData("cluster-backup", "BackUp", "backup demo", "cluster 'demo' has no new backup")]
+    [InlineData("renewal-nodes", "ConfigureWorkers", "certificates demo --renew --all", "'demo-worker-1' still has its old certificates")]
+    [InlineData("encryption-key-rotation", "CleanMasters", "certificates demo --rotate-encryption-key", "still has an old encryption key")]
     public async Task A_workflow_that_only_changes_the_records_is_no_success(string workflow, string steps, string command, string missed)
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync(workers: 2);
-        await using (var records = stage.Records)
-        {
-            var document = (await records.Definitions.FindAsync(workflow, cancellationToken: TestContext.Current.CancellationToken))!.Document;
-            var (activities, connections) = (document["root"]!["activities"]!.AsArray(), document["root"]!["connections"]!.AsArray());
-            foreach (var step in steps.Split(' '))
-            {
-                var next = connections.Single(one => (string?)one!["source"]!["activity"] == step)!;
-                connections.Single(one => (string?)one!["target"]!["activity"] == step)!["target"] = next["target"]!.DeepClone();
-                connections.Remove(next);
-                activities.Remove(activities.Single(one => (string?)one!["id"] == step));
-            }
-
-            await records.Definitions.ImportAsync(document.ToJsonString(), TestContext.Current.CancellationToken);
-        }
+        await RemoveAsync(stage, workflow, steps.Split(' '));
 
         (await stage.RunAsync(command.Split(' '))).ShouldExitWith(15).Summary["next"].ShouldContain(missed);
+    }
+
+    [Fact]
+    public async Task A_maintenance_that_reboots_no_node_is_no_success()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await RemoveAsync(stage, "os-maintenance", "Next");
+        (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
+
+        var ended = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldExitWith(15);
+
+        ended.Summary["next"].ShouldContain("node 'demo-master-1' still waits for its reboot");
+    }
+
+    [Fact]
+    public async Task A_compaction_that_leaves_etcd_full_is_no_success()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await RemoveAsync(stage, "etcd-compaction", "CompactKubernetes");
+        (await stage.RunAsync("bootstrap", "demo", "--faults", FaultNames.EtcdFull)).ShouldExitWith(3);
+
+        (await stage.RunAsync("compact", "demo")).ShouldExitWith(15).Summary["next"].ShouldContain("kubernetes-etcd is still full");
+    }
+
+    private static async Task RemoveAsync(Stage stage, string workflow, params string[] steps)
+    {
+        await using var records = stage.Records;
+        var document = (await records.Definitions.FindAsync(workflow, cancellationToken: TestContext.Current.CancellationToken))!.Document;
+        var (activities, connections) = (document["root"]!["activities"]!.AsArray(), document["root"]!["connections"]!.AsArray());
+        foreach (var step in steps)
+        {
+            var next = connections.Single(one => (string?)one!["source"]!["activity"] == step)!;
+            foreach (var before in connections.Where(one => (string?)one!["target"]!["activity"] == step))
+                before!["target"] = next["target"]!.DeepClone();
+            connections.Remove(next);
+            activities.Remove(activities.Single(one => (string?)one!["id"] == step));
+        }
+
+        await records.Definitions.ImportAsync(document.ToJsonString(), TestContext.Current.CancellationToken);
     }
 }

@@ -57,6 +57,10 @@ public sealed class CertificateFactory(TimeProvider clock)
 
     public TimeSpan Left(CertificateFacts facts) => facts.NotAfter - clock.GetUtcNow();
 
+    /// <summary>For a leaf with the usual lifetime. A certificate's times are whole seconds.</summary>
+    internal static bool IsIssuedSince(CertificateFacts facts, DateTimeOffset time) =>
+        facts.NotAfter - LeafLifetime + Backdating > time.AddSeconds(-1);
+
     public static KeyPair CreateKeyPair()
     {
         var keys = CreateKeys();

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Lifecycle;
 public sealed class FindEndingCertificates : FindClusters
 {
     /// <summary>With less time left, certificates are renewed outside the window too.</summary>
-    private static readonly TimeSpan Urgent = TimeSpan.FromDays(7);
+    internal static readonly TimeSpan Urgent = TimeSpan.FromDays(7);
 
     [Input(
         DisplayName = "Renew before",

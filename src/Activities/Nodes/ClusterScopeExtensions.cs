@@ -114,17 +114,8 @@ public static class ClusterScopeExtensions
 
     private static async Task<INode> ConnectAsync(ClusterScope scope, LedgerEntry entry)
     {
-        var node = entry.Name;
-        var target = new NodeTarget(scope.Cluster, node, entry.SshAddress!, scope.Secrets.SshKey(scope.Cluster));
-        if (entry.Address is null)
-        {
-            var attached = (await scope.HeldAsync()).Where(held => held.PrivateAddress is not null && !scope.IsAssumed(held.Name));
-            target = target with { Masters = NodeTarget.MastersOf(scope.Plan, attached, scope.Secrets) };
-            if (target.Masters.Count == 0)
-                throw new NodeException($"Node '{node}' has no public address, and no master is in its private network yet.",
-                    isTransient: true);
-        }
-
+        var held = entry.Address is null ? await scope.HeldAsync() : [];
+        var target = NodeTarget.Of(scope.Plan, entry, held.Where(one => !scope.IsAssumed(one.Name)), scope.Secrets);
         return await scope.Service<INodeConnector>().OpenAsync(target, scope.CancellationToken);
     }
 

@@ -203,6 +203,25 @@ public sealed record NodeTarget(string Cluster, string Name, string Address, Ssh
     public static IReadOnlyList<NodeTarget> MastersOf(ClusterPlan plan, IEnumerable<LedgerEntry> held, ClusterSecrets secrets) =>
         [.. from master in held.AddressesOf(plan.Masters) select new NodeTarget(plan.Name, master.Key, master.Value,
             secrets.SshKey(plan.Name))];
+
+    /// <summary>A machine without a public address is reached through the masters among the held ones.</summary>
+    internal static NodeTarget Of(
+        ClusterPlan plan, LedgerEntry machine, IEnumerable<LedgerEntry> held, ClusterSecrets secrets)
+    {
+        var target = new NodeTarget(plan.Name, machine.Name, machine.SshAddress!, secrets.SshKey(plan.Name));
+        if (machine.Address is not null)
+            return target;
+
+        var masters = MastersOf(plan, held.Where(entry => entry.PrivateAddress is not null), secrets);
+        if (masters.Count == 0)
+        {
+            throw new NodeException(
+                $"Node '{machine.Name}' has no public address, and no master is in its private network yet.",
+                isTransient: true);
+        }
+
+        return target with { Masters = masters };
+    }
 }
 
 public sealed record CommandResult(int ExitCode, string Output, string Error)

@@ -54,7 +54,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed
         return flags.Count > 0;
     }
 
-    private static Change Reboot(string node) => new(ChangeKind.Restart, $"{node}: reboot");
+    internal static Change Reboot(string node) => new(ChangeKind.Restart, $"{node}: reboot");
 
     /// <summary>Stores the boot id first, so that a repeat knows whether the node has rebooted.</summary>
     private static async Task<Progress> RebootAsync(ClusterScope scope, INode node, string boot)

@@ -63,11 +63,14 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     {
         if (await scope.FindPlanAsync() is not { } plan || operation.GoalOf(scope, plan) is not { } goal)
             return null;
-        if (await new LiveGoalCheck(scope, plan, instance.CreatedAt).MissedAsync(goal) is not { } missed)
+        if (await new LiveGoalCheck(scope, plan).MissedAsync(goal) is not { } missed)
             return null;
 
         var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), instance.Id, scope.CancellationToken);
-        return RunDetail.Of(tree, changes: []).Incidents.Any(incident => incident.Resolution == "Skipped") ? null : missed;
+        var detail = RunDetail.Of(tree, changes: []);
+        var hasSkippedStep = detail.Incidents.Any(incident => incident.Resolution == "Skipped");
+        var hasSkippedNodes = goal.OnNodes is { MaySkip: true } && detail.Warnings.Count > 0;
+        return hasSkippedStep || hasSkippedNodes ? null : missed;
     }
 
     /// <summary>An ending run cannot wait for pods and instances, so a run of its own removes what is left.</summary>
@@ -99,6 +102,6 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     {
         var input = RunInput.Of(instance);
         input.Values[RunInput.ClusterName] = instance.CorrelationId ?? "";
-        return new(services, input, cancellationToken) { Run = instance.Id };
+        return new(services, input, cancellationToken) { Run = instance.Id, Began = instance.CreatedAt };
     }
 }

@@ -55,7 +55,7 @@ public sealed class PlantedFaultTests
 
     [Fact]
     public Task Backup_that_takes_no_snapshot_is_found() => ShouldBreakAsync(
-        Promise.Success, "no snapshot was taken", Only("backup"), Simulating.Shipped("cluster-backup").Without("BackUp"));
+        Promise.Takeover, "`masterplan backup demo` did not succeed", Quiet(days: 1), Simulating.Shipped("cluster-backup").Without("BackUp"));
 
     [Fact]
     public Task Reboot_that_leaves_its_cordon_is_found() => ShouldBreakAsync(

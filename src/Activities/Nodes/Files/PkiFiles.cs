@@ -5,6 +5,9 @@ internal static class PkiFiles
     /// <summary>Without .crt and .key.</summary>
     public const string Signer = $"{NodePaths.KubernetesPki}/signer-ca";
 
+    /// <summary>The kubelet's serving certificate, without .crt and .key.</summary>
+    public const string Kubelet = $"{NodePaths.KubernetesPki}/kubelet";
+
     /// <summary>Only API servers trust the signer. Kubelets, etcd and Masterplan's server do not.</summary>
     public const string ClientAuthorities = $"{NodePaths.KubernetesPki}/client-ca.crt";
 
@@ -14,7 +17,7 @@ internal static class PkiFiles
         [
             Authority(context, CertificateAuthorityName.Kubernetes, $"{NodePaths.KubernetesPki}/ca.crt"),
             .. context.Spec.Network.IsFlannel() ? Flanneld(context) : [],
-            .. Leaf(context, CertificateProfiles.KubeletServer, $"{NodePaths.KubernetesPki}/kubelet"),
+            .. Leaf(context, CertificateProfiles.KubeletServer, Kubelet),
         ];
         return context.IsMaster ? files.Concat(Master(context)) : files;
     }

@@ -24,6 +24,8 @@ internal sealed class BackupOperation : Operation
 
     public override string BackupReason => "manual";
 
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) => new() { HasNewBackup = true };
+
     public override string? ClosingText(RunSummary summary)
     {
         if (!summary.IsSuccess)

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records.Claims;
 
 [assembly: Operation(typeof(CompactionOperation))]
@@ -19,4 +22,21 @@ internal sealed class CompactionOperation : Operation
 
     public override IReadOnlyList<string> Effects =>
         ["Both etcd clusters drop their history and return the space, one member at a time. Every object stays."];
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { OnNodes = new(plan.Masters, (master, token) => StillFullAsync(scope, plan, master, token)) };
+
+    private static async Task<string?> StillFullAsync(
+        OperationScope scope, ClusterPlan plan, INode master, CancellationToken token)
+    {
+        var held = await scope.Get<ResourceLedger>().ListAsync(plan.Name, token);
+        foreach (var etcd in EtcdCluster.All)
+        {
+            var seen = await new EtcdCtl(master, etcd, held.MasterAddresses(plan)).ObserveAsync(token);
+            if (seen.Alarms.Any(Defragmentation.IsNoSpace))
+                return $"{etcd.Id}-etcd is still full";
+        }
+
+        return null;
+    }
 }

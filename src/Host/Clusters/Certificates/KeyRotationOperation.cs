@@ -1,3 +1,5 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records.Claims;
 
 [assembly: Operation(typeof(KeyRotationOperation))]
@@ -25,4 +27,15 @@ internal sealed class KeyRotationOperation : Operation
 
     public override IReadOnlyList<string> Effects =>
         ["A new key encrypts every Kubernetes Secret. Masters restart three times, one at a time. Pods continue."];
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { OnNodes = new(plan.Masters, (master, token) => OldKeyAsync(scope, master, token)) };
+
+    private static async Task<string?> OldKeyAsync(OperationScope scope, INode master, CancellationToken token)
+    {
+        const string Path = ControlPlaneFiles.Encryption;
+        var keys = ControlPlaneFiles.KeysIn(await master.ReadAsync(Path, offset: 0, length: 64 * 1024, token));
+        var writes = await scope.Get<ChangeLog>().CountAsync(scope.Run, $"{master.Name}: {Path}", token);
+        return keys.Count == 1 && writes > 0 ? null : $"master '{master.Name}' still has an old encryption key";
+    }
 }

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Rehearsal.Latencies;
 
@@ -39,9 +42,26 @@ internal sealed class RenewalOperation : Operation
         Keeps = Parts.WorkerList,
     };
 
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan)
+    {
+        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => NotRenewedAsync(scope, node, token));
+        return new() { OnNodes = goal with { MaySkip = true } };
+    }
+
     public override string? ClosingText(RunSummary summary) =>
         summary is { IsSuccess: true, Warnings.Count: > 0 } ? summary.SeeWarnings : null;
 
     public override async Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
         await scope.FindPlanAsync() is { } plan ? WaitChain.OfRenewal(plan, waits) : 0;
+
+    /// <summary>All certificates of a node are renewed together, so that of its kubelet speaks for them.</summary>
+    private static async Task<string?> NotRenewedAsync(OperationScope scope, INode node, CancellationToken token)
+    {
+        var file = await node.ReadAsync($"{PkiFiles.Kubelet}.crt", offset: 0, length: 16 * 1024, token);
+        var facts = CertificateFacts.Read(Encoding.UTF8.GetString(file));
+        var isRenewed = scope.Input.Flag(RenewsAll)
+            ? CertificateFactory.IsIssuedSince(facts, scope.Began)
+            : facts.NotAfter > scope.Began + FindEndingCertificates.Urgent;
+        return isRenewed ? null : $"node '{node.Name}' still has its old certificates";
+    }
 }

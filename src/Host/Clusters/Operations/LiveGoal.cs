@@ -17,10 +17,15 @@ internal sealed record LiveGoal
 
     /// <summary>The cloud has no machine of this role that the spec has given up.</summary>
     public NodeRole? Shrunk { get; init; }
+
+    /// <summary>A backup that was begun during the run is complete.</summary>
+    public bool HasNewBackup { get; init; }
+
+    public NodeGoal? OnNodes { get; init; }
 }
 
 /// <summary>Checks a goal. A cluster that cannot be asked proves nothing against the run.</summary>
-internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan, DateTimeOffset began)
+internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
@@ -32,7 +37,9 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan, Date
         {
             var held = await scope.Get<ResourceLedger>().ListAsync(plan.Name, limit.Token);
             return await OfNodesAsync(goal, held, limit.Token)
-                ?? await OfMachinesAsync(goal, held, limit.Token);
+                ?? await OfMachinesAsync(goal, held, limit.Token)
+                ?? await OfBackupsAsync(goal, limit.Token)
+                ?? await OnNodesAsync(goal.OnNodes, held, limit.Token);
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
         {
@@ -48,22 +55,17 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan, Date
             return null;
 
         var nodes = await api.NodesAsync(token);
-        var work = await scope.Get<ActiveRuns>().ReadAsync(plan.Name, token);
-        var others = work.Runs.Where(run => run.Id != scope.Run).ToList();
-        bool IsBusy(string node) => others.Exists(run => run.IsAt(node));
+        var isBusy = await BusyAsync(token);
 
         var absent = goal.Registered
             .Except(nodes.Select(node => node.Name()))
-            .Where(name => !IsBusy(name));
+            .Where(name => !isBusy(name));
         if (absent.FirstOrDefault() is { } missing)
             return $"node '{missing}' has not joined cluster '{plan.Name}'";
         if (goal.Kubelet is null)
             return null;
 
-        var rows = await scope.Registry.NodesAsync(plan.Name, token);
-        var earlier = rows
-            .Where(row => row.ConfiguredAt < began && !IsBusy(row.Name))
-            .Select(row => row.Name);
+        var earlier = await EarlierNodesAsync(isBusy, token);
         var behind = nodes
             .IntersectBy(earlier, node => node.Name())
             .FirstOrDefault(node => node.IsReady() && node.KubeletVersion() != goal.Kubelet);
@@ -95,6 +97,43 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan, Date
             .Where(machine => LabelOf(machine, Labels.Role) == ClusterPlan.Word(role))
             .FirstOrDefault(machine => plan.FindNode(machine.Name) is null);
         return left is null ? null : $"the cloud still has the instance '{left.Name}'";
+    }
+
+    private async Task<string?> OfBackupsAsync(LiveGoal goal, CancellationToken token)
+    {
+        if (!goal.HasNewBackup)
+            return null;
+
+        var backups = await scope.Get<EtcdBackups>().ListAsync(plan.Name, cancellationToken: token);
+        var hasNew = backups.Any(backup => backup.Run == scope.Run || backup.TakenAt >= scope.Began);
+        return hasNew ? null : $"cluster '{plan.Name}' has no new backup";
+    }
+
+    private async Task<string?> OnNodesAsync(NodeGoal? goal, IReadOnlyList<LedgerEntry> held, CancellationToken token)
+    {
+        if (goal is null)
+            return null;
+
+        var earlier = await EarlierNodesAsync(await BusyAsync(token), token);
+        var asked = goal.Nodes.Select(node => node.Name).Intersect(earlier);
+        return await new NodeGoalCheck(scope, plan, held).MissedAsync(goal, asked, token);
+    }
+
+    /// <summary>Says of a node whether another run is changing it.</summary>
+    private async Task<Func<string, bool>> BusyAsync(CancellationToken token)
+    {
+        var work = await scope.Get<ActiveRuns>().ReadAsync(plan.Name, token);
+        var others = work.Runs.Where(run => run.Id != scope.Run).ToList();
+        return node => others.Exists(run => run.IsAt(node));
+    }
+
+    /// <summary>The nodes that were built before the run, and that no other run is changing.</summary>
+    private async Task<IEnumerable<string>> EarlierNodesAsync(Func<string, bool> isBusy, CancellationToken token)
+    {
+        var rows = await scope.Registry.NodesAsync(plan.Name, token);
+        return rows
+            .Where(row => row.ConfiguredAt < scope.Began && !isBusy(row.Name))
+            .Select(row => row.Name);
     }
 
     private bool IsOfThisRun(Instance machine) => LabelOf(machine, Labels.Run) == scope.Run;

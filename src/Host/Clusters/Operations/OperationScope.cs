@@ -14,6 +14,9 @@ internal sealed class OperationScope(IServiceProvider services, RunInput input, 
     /// <summary>The run whose postcondition is checked. Empty before a start.</summary>
     public string Run { get; init; } = "";
 
+    /// <summary>When that run began.</summary>
+    public DateTimeOffset Began { get; init; }
+
     public string Cluster => Input.Cluster;
 
     public ClusterRegistry Registry => Get<ClusterRegistry>();

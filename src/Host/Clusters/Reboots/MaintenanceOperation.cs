@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Rehearsal.Latencies;
 
@@ -49,6 +50,16 @@ internal sealed class MaintenanceOperation : Operation
         throw new ConfigurationException($"The maintenance of cluster '{scope.Cluster}'", "maintenance", problem);
     }
 
+    /// <summary>Inside the windows, a run may leave nodes for the next one.</summary>
+    public override LiveGoal? GoalOf(OperationScope scope, ClusterPlan plan)
+    {
+        if (!scope.Input.Flag(IgnoreWindows))
+            return null;
+
+        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => StillWaitingAsync(scope, node, token));
+        return new() { OnNodes = goal with { MaySkip = true } };
+    }
+
     public override string? ClosingText(RunSummary summary)
     {
         if (summary is { IsSuccess: true, Warnings.Count: > 0 })
@@ -70,5 +81,16 @@ internal sealed class MaintenanceOperation : Operation
     {
         var input = RunInput.Of(scope.Cluster, (IgnoreWindows, true));
         return Task.FromResult(new OperationPlan(this, input, Effects));
+    }
+
+    private static async Task<string?> StillWaitingAsync(OperationScope scope, INode node, CancellationToken token)
+    {
+        var flags = await node.InspectAsync([RebootNode.Flag], token);
+        if (flags.Count == 0)
+            return null;
+
+        // A further update may arrive while the run reboots other nodes.
+        var reboots = await scope.Get<ChangeLog>().CountAsync(scope.Run, RebootNode.Reboot(node.Name).What, token);
+        return reboots > 0 ? null : $"node '{node.Name}' still waits for its reboot";
     }
 }

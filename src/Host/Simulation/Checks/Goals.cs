@@ -25,8 +25,12 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         };
         scene.Runs.Stopped += (run, outcome) =>
         {
-            if (outcome == "succeeded" && goals.Remove(run.Id, out var goal))
+            if (outcome is not ("succeeded" or "failed") || !goals.Remove(run.Id, out var goal))
+                return;
+            if (outcome == "succeeded")
                 goal.Check();
+            else if (run.Incidents.Count == 0)
+                goal.CheckFailure();
         };
     }
 
@@ -36,6 +40,14 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
             return;
         var promise = typed.Arguments[0] == "teardown" ? Promise.Billing : Promise.Success;
         scene.Break(promise, $"{typed} has succeeded, but {missed}.");
+    }
+
+    /// <summary>These operations have no verdict of their own. Without an incident, only their goal fails them.</summary>
+    private void CheckFailure()
+    {
+        var hasOnlyGoal = typed.Arguments is ["backup", _] or ["compact" or "maintenance" or "certificates", ..];
+        if (hasOnlyGoal && WasCalm && !scene.World.IsEtcdFull && Missed(scene.World.Nodes()) is null)
+            scene.Break(Promise.Success, $"{typed} has failed, although it has reached its goal.");
     }
 
     private string? Missed(IReadOnlyList<NodeState> nodes) => typed.Arguments switch

@@ -22,7 +22,7 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Rejection { get; } = new("rejection", "No node is upgraded after a rejection.");
 
     public static Promise Success { get; } =
-        new("success", "A run or a check that reports success has reached its goal.");
+        new("success", "A run or a check reports success if, and only if, it has reached its goal.");
 
     public static Promise Plan { get; } = new("plan", "An undisturbed run makes the changes that its plan has named.");
 

@@ -1,0 +1,47 @@
+using Masterplan.Activities.Nodes;
+
+namespace Masterplan.Host.Clusters.Operations;
+
+/// <summary>A goal that each of these machines shows by itself. The function returns null if it holds there.</summary>
+internal sealed record NodeGoal(
+    IReadOnlyList<PlannedNode> Nodes, Func<INode, CancellationToken, Task<string?>> MissedAsync)
+{
+    /// <summary>The operation skips nodes with a warning, so the goal does not bind a run that has warned.</summary>
+    public bool MaySkip { get; init; }
+}
+
+/// <summary>Asks the machines side by side. One that does not answer proves nothing against the run.</summary>
+internal sealed class NodeGoalCheck(OperationScope scope, ClusterPlan plan, IReadOnlyList<LedgerEntry> held)
+{
+    private const int AtOnce = 16;
+
+    public async Task<string?> MissedAsync(NodeGoal goal, IEnumerable<string> nodes, CancellationToken token)
+    {
+        var machines = held
+            .Where(entry => entry is { Kind: ResourceKinds.Instance, SshAddress: not null })
+            .IntersectBy(nodes, entry => entry.Name);
+
+        var missed = new ConcurrentBag<string>();
+        await Parallel.ForEachAsync(machines, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (machine, _) =>
+        {
+            if (await AskAsync(goal, machine, token) is { } text)
+                missed.Add(text);
+        });
+
+        return missed.Min(StringComparer.Ordinal);
+    }
+
+    private async Task<string?> AskAsync(NodeGoal goal, LedgerEntry machine, CancellationToken token)
+    {
+        try
+        {
+            var target = NodeTarget.Of(plan, machine, held, scope.Get<ClusterSecrets>());
+            await using var node = await scope.Get<INodeConnector>().OpenAsync(target, token);
+            return await goal.MissedAsync(node, token);
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
+        {
+            return null;
+        }
+    }
+}
