@@ -143,9 +143,11 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
         {
             answer = await client.RunAsync(() => AskAsync(request));
         }
-        catch (HttpRequestException)
+        catch (HttpRequestException unreachable)
         {
-            context.Abort();
+            // kubectl would repeat a request on a broken connection for a minute of real time.
+            context.Response.StatusCode = StatusCodes.Status502BadGateway;
+            await context.Response.WriteAsync(unreachable.Message);
             return;
         }
         finally
