@@ -38,4 +38,19 @@ public sealed class BadInstallationTests
         (await stage.RunAsync("runs")).Lines.Count.ShouldBe(runs);
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
     }
+
+    [Fact]
+    public async Task Damaged_child_is_named_in_a_new_data_folder_and_its_run_continues_after_the_repair()
+    {
+        await using var stage = Stage.OfProcesses();
+        var file = Path.Combine(stage.CopyProgram(), "workflows", "bootstrap-cloud-resources.json");
+        var text = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(file, text.Replace("Masterplan.EnsureTemplate", "Masterplan.NoSuch", StringComparison.Ordinal), TestContext.Current.CancellationToken);
+
+        var suspended = (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1))).ShouldExitWith(3);
+
+        suspended.Errors.ShouldContain("The activity type 'Masterplan.NoSuch' is unknown.");
+        await File.WriteAllTextAsync(file, text, TestContext.Current.CancellationToken);
+        (await stage.RunAsync("runs", "retry", suspended.Run)).ShouldSucceed();
+    }
 }

@@ -38,11 +38,8 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
             return;
         }
 
-        // Not cancelled, because a run that has begun would then fail for a missing child.
         var awaited = new FirstWorkflow(first, new(TaskCreationOptions.RunContinuationsAsynchronously));
-        Providing = Task.Run(
-            () => Definitions.ReviseAsync(revision => ProvideAsync(revision, awaited), CancellationToken.None),
-            CancellationToken.None);
+        Providing = Task.Run(() => ProvideBesideRunAsync(awaited), CancellationToken.None);
         await await Task.WhenAny(awaited.Published.Task, Providing);
     }
 
@@ -92,6 +89,19 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
         };
         var basis = versions.FirstOrDefault(version => version.Fingerprint == state.Basis);
         return new(shipped, edit, action == ShippedAction.Offer, edit == WorkflowEdit.None ? null : yours, basis);
+    }
+
+    /// <summary>It cannot be cancelled, because a run that has begun would then fail for a missing child.</summary>
+    private async Task ProvideBesideRunAsync(FirstWorkflow first)
+    {
+        try
+        {
+            await Definitions.ReviseAsync(revision => ProvideAsync(revision, first), CancellationToken.None);
+        }
+        catch (RuntimeException exception) when (first.Published.Task.IsCompleted)
+        {
+            services.GetRequiredService<ILogger<ShippedWorkflows>>().LogError("{Message}", exception.Message);
+        }
     }
 
     private async Task ProvideAsync(IDefinitionRevision revision, FirstWorkflow? first)
