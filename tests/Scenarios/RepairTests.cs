@@ -56,6 +56,24 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public async Task A_worker_that_fails_while_the_brake_holds_is_reported_too()
+    {
+        const string Braked = "Too many workers of cluster 'demo' are not Ready";
+        await using var stage = new Stage();
+        using var drill = await BeginAsync(stage, workers: 3);
+        await drill.CutPathAsync("demo-worker-1");
+        await drill.CutPathAsync("demo-worker-2");
+        (await drill.CheckTwiceAsync()).ShouldSucceed();
+        (await drill.ExpectAsync("problem", Braked)).ShouldNotContain("demo-worker-3");
+
+        await drill.CutPathAsync("demo-worker-3");
+        (await drill.CheckAsync()).ShouldSucceed();
+
+        (await drill.ExpectAsync("problem", Braked)).ShouldContain("demo-worker-3");
+        await drill.ExpectNothingMoreAsync();
+    }
+
+    [Fact]
     public async Task A_repair_that_suspends_is_cancelled_and_reported_and_an_hour_later_replaces_the_machine()
     {
         await using var stage = new Stage();

@@ -23,6 +23,9 @@ public sealed record Notice(string Subject, string Message)
     /// <summary>What the message advises, as data.</summary>
     public IReadOnlyList<Remedy> Remedies { get; init; } = [];
 
+    /// <summary>The nodes that a problem names, if more of them may join it.</summary>
+    internal IReadOnlyList<string> Nodes { get; init; } = [];
+
     /// <summary>A subject is one line. Slack cuts longer messages.</summary>
     internal Notice Fitted() => this with
     {

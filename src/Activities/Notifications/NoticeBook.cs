@@ -27,10 +27,16 @@ internal sealed class NoticeBook
         Post(notice, channels);
     }
 
-    /// <summary>Each channel hears of a problem once, also one that was added after it began.</summary>
+    /// <summary>
+    /// Each channel hears of a problem once, also one that was added after it began.
+    /// It hears again when the problem names a node for the first time.
+    /// </summary>
     public void Raise(Notice notice, IReadOnlyList<string> channels)
     {
         var problem = Open.GetValueOrDefault(notice.Cause!) ?? new(notice, []);
+        if (notice.Nodes.Except(problem.Nodes).Any())
+            problem = new(notice, []) { Nodes = [.. problem.Nodes.Union(notice.Nodes)] };
+
         var unaware = channels.Except(problem.Channels).ToList();
         if (unaware.Count == 0)
             return;
@@ -101,7 +107,11 @@ internal sealed class NoticeBook
 }
 
 /// <summary>The channels are those that have heard of it.</summary>
-internal sealed record OpenProblem(Notice Notice, IReadOnlyList<string> Channels);
+internal sealed record OpenProblem(Notice Notice, IReadOnlyList<string> Channels)
+{
+    /// <summary>The nodes that its messages have named.</summary>
+    public IReadOnlyList<string> Nodes { get; init; } = [];
+}
 
 internal sealed class Outbox
 {

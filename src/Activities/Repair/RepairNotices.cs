@@ -63,19 +63,19 @@ internal sealed class RepairNotices(ClusterPlan plan)
         var waiting = policy.Overdue(record, health.Workers).FindAll(worker => !record.Failed.ContainsKey(worker.Name));
         if (policy.IsOverdue(record.BrakedSince))
         {
-            yield return Unrepaired("brake", $"Too many workers of cluster '{Cluster}' are not Ready",
-                $"{Names(health.Workers)} No worker is repaired, because they probably have a common cause. "
+            yield return Unrepaired("brake", $"Too many workers of cluster '{Cluster}' are not Ready", health.Workers,
+                "No worker is repaired, because they probably have a common cause. "
                 + $"Check their path to the API servers. `masterplan plan {Cluster}` shows changed rules and files.");
         }
         else if (waiting.Count > 0 && !plan.Spec.Repair.Enabled)
         {
-            yield return Unrepaired("off", $"A worker of cluster '{Cluster}' is not Ready",
-                $"{Names(waiting)} With repair.enabled: true in the spec, Masterplan repairs such workers.");
+            yield return Unrepaired("off", $"A worker of cluster '{Cluster}' is not Ready", waiting,
+                "With repair.enabled: true in the spec, Masterplan repairs such workers.");
         }
         else if (waiting.Count > 0 && policy.IsLimitReached(record))
         {
-            yield return Unrepaired("limit", $"Cluster '{Cluster}' has reached its limit of repairs",
-                $"{Names(waiting)} The next repair waits, because repair.perDay allows {plan.Spec.Repair.PerDay} within 24 hours.");
+            yield return Unrepaired("limit", $"Cluster '{Cluster}' has reached its limit of repairs", waiting,
+                $"The next repair waits, because repair.perDay allows {plan.Spec.Repair.PerDay} within 24 hours.");
         }
     }
 
@@ -107,9 +107,10 @@ internal sealed class RepairNotices(ClusterPlan plan)
         };
     }
 
-    private Notice Unrepaired(string cause, string subject, string message) =>
-        Problem(cause, subject, $"{message}\n{ByHandText}") with
+    private Notice Unrepaired(string cause, string subject, IReadOnlyList<UnhealthyNode> workers, string message) =>
+        Problem(cause, subject, $"{Names(workers)} {message}\n{ByHandText}") with
         {
+            Nodes = [.. workers.Take(MostNamed).Select(worker => worker.Name)],
             Remedies = [.. ByHand, Remedy.Run(Remedy.WorkerLost, $"bootstrap {Cluster}")],
         };
 

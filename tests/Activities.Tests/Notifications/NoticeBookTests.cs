@@ -21,6 +21,18 @@ public sealed class NoticeBookTests
     }
 
     [Fact]
+    public void A_problem_is_sent_again_only_for_a_node_that_it_has_never_named()
+    {
+        _book.Raise(Problem("first") with { Nodes = ["one", "two"] }, ["chat"]);
+        _book.Raise(Problem("fewer") with { Nodes = ["two"] }, ["chat"]);
+        _book.Raise(Problem("further") with { Nodes = ["two", "three"] }, ["chat"]);
+        _book.Raise(Problem("relapse") with { Nodes = ["one", "two", "three"] }, ["chat"]);
+        _book.Resolve("backup", Noon);
+
+        Drain("chat").ShouldBe(["Problem first", "Problem further", "Resolved further"]);
+    }
+
+    [Fact]
     public void A_new_channel_hears_of_open_problems_and_never_of_the_end_alone()
     {
         _book.Raise(Problem("first"), ["chat"]);
