@@ -24,10 +24,12 @@ public static class ClusterServices
 {
     public static IServiceCollection AddClusters(this IServiceCollection services) => services
         .AddSingleton<RecordWriter>()
-        .AddSingleton(provider => new ClusterRegistry(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
+        .AddSingleton(provider =>
+            new ClusterRegistry(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
         .AddSingleton<ResourceLedger>()
         .AddSingleton<DisruptionLock>()
-        .AddSingleton(provider => new ChangeLog(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
+        .AddSingleton(provider =>
+            new ChangeLog(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
         .AddSingleton<ArtifactPins>()
         .AddSingleton(_ => new PinnedDownloads(new SocketsHttpHandler()))
         .AddSingleton<PlanChecks>()

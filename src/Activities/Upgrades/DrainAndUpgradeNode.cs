@@ -92,7 +92,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed
         if (await LastApiServer.ObstacleAsync(scope, machine, desired.StaticPods) is { } needed)
             return needed;
 
-        // A broken kubelet ends neither pods nor static pods, so a rollback sees to it first.
+        // A broken kubelet ends neither pods nor static pods, so a rollback handles it first.
         var mayBeBroken = isDue ? isBack : IsRollbackOfWorker(scope, name, version);
         if (mayBeBroken && await IsNotReadyAsync(scope, name))
         {

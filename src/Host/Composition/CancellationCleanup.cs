@@ -69,7 +69,7 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
         var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), instance.Id, scope.CancellationToken);
         var detail = RunDetail.Of(tree, changes: []);
         var hasSkippedStep = detail.Incidents.Any(incident => incident.Resolution == "Skipped");
-        var hasSkippedNodes = goal.OnNodes is { MaySkip: true } && detail.Warnings.Count > 0;
+        var hasSkippedNodes = goal.OnNodes is { YieldsToWarnings: true } && detail.Warnings.Count > 0;
         return hasSkippedStep || hasSkippedNodes ? null : missed;
     }
 

@@ -94,14 +94,17 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
     private static Task ProvideAsync(WebApplication app, string? first, CancellationToken cancellationToken)
     {
         var shipped = app.Services.GetRequiredService<ShippedWorkflows>();
-        return first is null ? shipped.ProvideAsync(cancellationToken) : shipped.ProvideForAsync(first, cancellationToken);
+        return first is null
+            ? shipped.ProvideAsync(cancellationToken)
+            : shipped.ProvideForAsync(first, cancellationToken);
     }
 
     /// <summary>Definitions are written completely.</summary>
     private static async Task FinishProvidingAsync(WebApplication app, Task definitions)
     {
         await definitions.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await app.Services.GetRequiredService<ShippedWorkflows>().Providing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var shipped = app.Services.GetRequiredService<ShippedWorkflows>();
+        await shipped.Providing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>The first query of EF Core takes a third of a second. Much of that work needs no database, and runs while the host is

@@ -44,8 +44,11 @@ internal sealed class RenewalOperation : Operation
 
     public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan)
     {
-        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => NotRenewedAsync(scope, node, token));
-        return new() { OnNodes = goal with { MaySkip = true } };
+        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => NotRenewedAsync(scope, node, token))
+        {
+            YieldsToWarnings = true,
+        };
+        return new() { OnNodes = goal };
     }
 
     public override string? ClosingText(RunSummary summary) =>
@@ -54,7 +57,7 @@ internal sealed class RenewalOperation : Operation
     public override async Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
         await scope.FindPlanAsync() is { } plan ? WaitChain.OfRenewal(plan, waits) : 0;
 
-    /// <summary>All certificates of a node are renewed together, so that of its kubelet speaks for them.</summary>
+    /// <summary>All certificates of a node are renewed together, so the kubelet's is enough to check.</summary>
     private static async Task<string?> NotRenewedAsync(OperationScope scope, INode node, CancellationToken token)
     {
         var file = await node.ReadAsync($"{PkiFiles.Kubelet}.crt", offset: 0, length: 16 * 1024, token);

@@ -119,7 +119,7 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
         return await new NodeGoalCheck(scope, plan, held).MissedAsync(goal, asked, token);
     }
 
-    /// <summary>Says of a node whether another run is changing it.</summary>
+    /// <summary>The function returns whether another run is changing a node.</summary>
     private async Task<Func<string, bool>> BusyAsync(CancellationToken token)
     {
         var work = await scope.Get<ActiveRuns>().ReadAsync(plan.Name, token);

@@ -2,12 +2,12 @@ using Masterplan.Activities.Nodes;
 
 namespace Masterplan.Host.Clusters.Operations;
 
-/// <summary>A goal that each of these machines shows by itself. The function returns null if it holds there.</summary>
+/// <summary>A goal that is checked on each of these machines. The function returns null if it holds.</summary>
 internal sealed record NodeGoal(
     IReadOnlyList<PlannedNode> Nodes, Func<INode, CancellationToken, Task<string?>> MissedAsync)
 {
     /// <summary>The operation skips nodes with a warning, so the goal does not bind a run that has warned.</summary>
-    public bool MaySkip { get; init; }
+    public bool YieldsToWarnings { get; init; }
 }
 
 /// <summary>Asks the machines side by side. One that does not answer proves nothing against the run.</summary>
@@ -22,7 +22,8 @@ internal sealed class NodeGoalCheck(OperationScope scope, ClusterPlan plan, IRea
             .IntersectBy(nodes, entry => entry.Name);
 
         var missed = new ConcurrentBag<string>();
-        await Parallel.ForEachAsync(machines, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (machine, _) =>
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce };
+        await Parallel.ForEachAsync(machines, options, async (machine, _) =>
         {
             if (await AskAsync(goal, machine, token) is { } text)
                 missed.Add(text);

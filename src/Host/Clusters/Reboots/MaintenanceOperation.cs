@@ -56,8 +56,11 @@ internal sealed class MaintenanceOperation : Operation
         if (!scope.Input.Flag(IgnoreWindows))
             return null;
 
-        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => StillWaitingAsync(scope, node, token));
-        return new() { OnNodes = goal with { MaySkip = true } };
+        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => StillWaitingAsync(scope, node, token))
+        {
+            YieldsToWarnings = true,
+        };
+        return new() { OnNodes = goal };
     }
 
     public override string? ClosingText(RunSummary summary)
