@@ -28,6 +28,8 @@ public static class Cordon
         return true;
     }
 
+    internal static Change Removing(string node) => new(ChangeKind.Api, $"Uncordoning node '{node}'");
+
     internal static JsonObject Patch(bool unschedulable, string? run) => new()
     {
         ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = run } },

@@ -31,6 +31,19 @@ internal sealed class StrayMarkers(ClusterScope scope, KubernetesApi api, Func<s
         }
     }
 
+    /// <summary>Lists the cordons that are removed from the nodes which the previewed run keeps.</summary>
+    public async Task PreviewAsync(Preview preview)
+    {
+        foreach (var node in await api.NodesAsync(_token))
+        {
+            var name = node.Name();
+            var stays = !preview.IsGone(ResourceKinds.Instance, name) && !preview.GetsNewMachine(name);
+            var endsReady = node.IsReady() || preview.Closed.ContainsKey(name);
+            if (stays && endsReady && node.GetAnnotation(Cordon.Annotation) is { } run && !await isClaimedBy(run))
+                preview.Changes.Enqueue(Cordon.Removing(name));
+        }
+    }
+
     /// <summary>The records know nothing of these, because they ended after the backup.</summary>
     public async Task RemoveRestoredAsync()
     {
@@ -59,8 +72,7 @@ internal sealed class StrayMarkers(ClusterScope scope, KubernetesApi api, Func<s
         }
         else if (node.IsReady() && !await isClaimedBy(run))
         {
-            var change = new Change(ChangeKind.Api, $"Uncordoning node '{node.Name()}'");
-            await scope.ChangeAsync([change], () => Cordon.RemoveAsync(api, node, _token));
+            await scope.ChangeAsync([Cordon.Removing(node.Name())], () => Cordon.RemoveAsync(api, node, _token));
         }
     }
 

@@ -13,7 +13,7 @@ public sealed class UncordonNode : NodeActivity, IPreviewed
             return Progress.Done;
 
         await scope.ChangeAsync(
-            [new(ChangeKind.Api, $"Uncordoning node '{name}'")],
+            [Cordon.Removing(name)],
             () => Cordon.RemoveAsync(api, node, scope.CancellationToken),
             isMade => isMade);
         return Progress.Done;

@@ -76,9 +76,16 @@ public static class ClusterScopeExtensions
         scope.Service<IKubernetesClients>()
             .At(scope.Cluster, (await scope.InstanceAsync(master)).SshAddress!, scope.Plan.Spec.Kubernetes.ApiPort);
 
-    public static Task DeleteNodeObjectAsync(this ClusterScope scope, KubernetesApi api, string name) =>
-        scope.ChangeAsync([new(ChangeKind.Api, $"Deleting Node object '{name}'")],
-            () => api.DeleteAsync($"/api/v1/nodes/{name}", scope.CancellationToken), isMade => isMade);
+    public static async Task DeleteNodeObjectAsync(this ClusterScope scope, KubernetesApi api, string name)
+    {
+        // A machine that never joined has no Node object, and one that a preview launches has none yet.
+        var token = scope.CancellationToken;
+        if (scope.Preview is { } preview && !preview.GetsNewMachine(name) && await api.NodeAsync(name, token) is null)
+            return;
+
+        await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting Node object '{name}'")],
+            () => api.DeleteAsync($"/api/v1/nodes/{name}", token), isMade => isMade);
+    }
 
     public static async Task<KubernetesApi?> FindApiServerAsync(this ClusterScope scope)
     {

@@ -41,7 +41,7 @@ public sealed class RebootInstance : CloudNodeActivity
         var api = await scope.AnyApiServerAsync();
         if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
         {
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Uncordoning node '{name}'")],
+            await scope.ChangeAsync([Cordon.Removing(name)],
                 () => Cordon.RemoveAsync(api, node, scope.CancellationToken), isMade => isMade);
         }
 

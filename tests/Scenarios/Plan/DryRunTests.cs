@@ -74,6 +74,38 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    public async Task A_plan_names_the_cordon_that_no_run_claims()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.KubectlAsync("cordon", "demo-master-1", "demo-worker-1")).ShouldSucceed();
+        (await stage.KubectlAsync("annotate", "node", "demo-worker-1", "masterplan/cordoned-by=ended")).ShouldSucceed();
+
+        var plan = (await stage.RunAsync("plan", "demo")).ShouldSucceed();
+        var run = (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Run;
+
+        plan.Steps().ShouldBe(["api: Uncordoning node 'demo-worker-1'"]);
+        (await stage.ChangesAsync(run)).ShouldBe(plan.Steps());
+    }
+
+    [Fact]
+    public async Task A_plan_deletes_no_node_object_that_is_missing()
+    {
+        const string Command = "worker-remove demo --node demo-worker-2";
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        using var portal = new Portal(stage);
+        await portal.FinishAsync(await portal.Cloud.Instances.StopAsync((await portal.InstanceAsync("demo-worker-2")).Id));
+        (await stage.KubectlAsync("delete", "node", "demo-worker-2")).ShouldSucceed();
+
+        var plan = await DryRunAsync(stage, Command);
+        var run = (await stage.RunAsync(Command.Split(' '))).ShouldSucceed().Run;
+
+        plan.Steps.ShouldContain(step => step.What == "Deleting instance 'demo-worker-2'");
+        PlanComparison.Differences(plan, await stage.ChangesAsync(run)).ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Rollback_and_approval_name_the_pod_that_a_drain_destroys()
     {
         await using var stage = new Stage();

@@ -11,15 +11,11 @@ internal sealed class UnclaimedChanges(
     ILogger<UnclaimedChanges> log)
     : IUnclaimedChanges
 {
-    public Task UndoAsync(ClusterScope scope, KubernetesApi api) =>
-        new StrayMarkers(scope, api, run => IsClaimedAsync(run, scope.CancellationToken)).RemoveAsync();
+    public Task UndoAsync(ClusterScope scope, KubernetesApi api) => MarkersOf(scope, api).RemoveAsync();
 
     public async Task UndoAsync(WorkflowInstance ending, string cluster, CancellationToken cancellationToken)
     {
-        var reach = ClusterWorkflows.FootprintOf(ending.DefinitionId).Reach;
-        var isOwed = reach is Reach.Disruptive or Reach.Alone
-            || ending.DefinitionId == WorkflowIds.ScheduledBackup;
-        if (!isOwed)
+        if (!IsOwedBy(ending.DefinitionId))
             return;
 
         try
@@ -32,6 +28,31 @@ internal sealed class UnclaimedChanges(
             log.LogInformation("The next run removes what is left in '{Cluster}': {Message}", cluster, exception.Message);
         }
     }
+
+    /// <summary>Like the end of the run, it passes over a cluster that does not answer.</summary>
+    public async Task PreviewAsync(string workflow, Preview preview, CancellationToken cancellationToken)
+    {
+        if (!IsOwedBy(workflow) || preview.Stored is not { } stored || preview.Unreached.ContainsKey(Preview.Api))
+            return;
+
+        try
+        {
+            var scope = new ClusterScope(services, run: "", new(stored), cancellationToken);
+            if (await scope.FindApiServerAsync() is { } api)
+                await MarkersOf(scope, api).PreviewAsync(preview);
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+        {
+            log.LogDebug("The cordons of '{Cluster}' are unknown: {Message}", stored.Name, exception.Message);
+        }
+    }
+
+    private static bool IsOwedBy(string workflow) =>
+        ClusterWorkflows.FootprintOf(workflow).Reach is Reach.Disruptive or Reach.Alone
+        || workflow == WorkflowIds.ScheduledBackup;
+
+    private StrayMarkers MarkersOf(ClusterScope scope, KubernetesApi api) =>
+        new(scope, api, run => IsClaimedAsync(run, scope.CancellationToken));
 
     private async Task UndoAsync(WorkflowInstance ending, ClusterPlan plan, CancellationToken cancellationToken)
     {

@@ -18,6 +18,7 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         var visitor = new Visitor(preview, new StepPreviews(preview, cancellationToken));
         var previews = services.GetRequiredService<IWorkflowPreviews>();
         await previews.WalkAsync(workflow, input, await unpublished(), visitor, cancellationToken);
+        await services.GetRequiredService<UnclaimedChanges>().PreviewAsync(workflow, preview, cancellationToken);
     }
 
     public async Task WalkOperationAsync(
