@@ -7,6 +7,8 @@ namespace Masterplan.Activities.Kubernetes;
     DisplayName = "Wait for nodes ready")]
 public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
 {
+    private const string NeedsAllProperty = "NeedsAll";
+
     [Input(DisplayName = "Nodes", Description = "The nodes' names; empty waits for all that the plan has.")]
     public Input<List<string>> Nodes { get; set; } = new(new List<string>());
 
@@ -27,8 +29,17 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
     }
 
     /// <summary>A rollback or a repair has seen its own node Ready. The others may be the ones that it is to bring back.</summary>
-    private static async Task<bool> GoesNodeByNodeAsync(ClusterScope scope) =>
-        await scope.FootprintAsync() is { IsRecovery: true, Reach: Reach.Disruptive };
+    private static async Task<bool> GoesNodeByNodeAsync(ClusterScope scope)
+    {
+        if (scope.Context.GetProperty<bool>(NeedsAllProperty))
+            return false;
+        if (await scope.FootprintAsync() is { IsRecovery: true, Reach: Reach.Disruptive })
+            return true;
+
+        // The footprint stays, and each look at it reads every active run.
+        scope.Context.SetProperty(NeedsAllProperty, true);
+        return false;
+    }
 
     /// <summary>A kubelet registers only when it starts. One that this run has started needs only time.</summary>
     internal static async Task RegisterAgainAsync(ClusterScope scope, string name)
