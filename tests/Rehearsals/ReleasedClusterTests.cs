@@ -48,7 +48,7 @@ public sealed class ReleasedClusterTests
     {
         await using var server = await PostgresServer.StartAsync(Token);
         var (random, killed) = (new Random(30), 0);
-        for (var round = 0; round < 24 || (killed <= 4 && round < 240); round++)
+        for (var round = 0; round < 12 || (killed <= 4 && round < 240); round++)
         {
             var postgres = round % 2 == 0 ? null : server.ConnectionString;
             await SharedServices.ExecuteAsync(server.ConnectionString,

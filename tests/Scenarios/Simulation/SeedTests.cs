@@ -16,7 +16,8 @@ public sealed class SeedTests
     [InlineData(2, 4)]
     [InlineData(3, 4)]
     [InlineData(5, 4)]
-    public Task History_keeps_every_promise_up_to_its_teardown(int seed, int days) => PlayAsync(seed, days);
+    public Task History_keeps_every_promise_up_to_its_teardown(int seed, int days) =>
+        PlayAsync(History.Of(seed, days, null));
 
     [Theory]
     [Trait("Length", "long")]
@@ -30,11 +31,12 @@ public sealed class SeedTests
     [InlineData(7062, 2)]
     [InlineData(9998, 2)]
     [MemberData(nameof(OfSixDays))]
-    public Task History_that_once_broke_a_promise_keeps_it(int seed, int days) => PlayAsync(seed, days);
+    public Task History_that_once_broke_a_promise_keeps_it(int seed, int days) =>
+        PlayAsync(History.Of(seed, days, null));
 
-    internal static async Task PlayAsync(int seed, int days)
+    internal static async Task PlayAsync(History history)
     {
-        var outcome = await Simulating.PlayAsync(History.Of(seed, days, null));
+        var outcome = await Simulating.PlayAsync(history);
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         outcome.Story.ShouldContain(line => line.Text == "The run of cluster-teardown has succeeded.");

@@ -1,12 +1,40 @@
+using Masterplan.Host.Simulation;
+
 namespace Masterplan.Scenarios.Simulation;
 
-/// <summary>Each takes about a minute, so `./test --all` gives them a process of their own.</summary>
+/// <summary>Histories of 400 days that once broke a promise. `./test --all` gives them a process of their own.</summary>
 [Trait("Length", "long")]
 public sealed class WholeLifeTests
 {
-    public static TheoryData<int> Seeds => [9, 14, 16, 23, 33, 46, 52, 71, 82, 92, 98, 1002, 1009];
+    private const int Days = 400;
 
     [Theory]
-    [MemberData(nameof(Seeds))]
-    public Task History_of_400_days_that_once_broke_a_promise_keeps_it(int seed) => SeedTests.PlayAsync(seed, days: 400);
+    [InlineData(16)]
+    [InlineData(52)]
+    [InlineData(1002)]
+    public Task Whole_history_keeps_every_promise(int seed) =>
+        SeedTests.PlayAsync(History.Of(seed, Days, null));
+
+    [Theory]
+    [InlineData(9, 107)]
+    [InlineData(14, 36)]
+    [InlineData(23, 11, 29)]
+    [InlineData(33, 192)]
+    [InlineData(46, 82)]
+    [InlineData(46, 392)]
+    [InlineData(71, 35)]
+    [InlineData(82, 380)]
+    [InlineData(92, 355)]
+    [InlineData(98, 363)]
+    [InlineData(1009, 108)]
+    [InlineData(1106, 239)]
+    [InlineData(1111, 12, 42, 59, 86, 112)]
+    public Task History_shrunk_to_the_days_of_its_fault_keeps_every_promise(int seed, params int[] days)
+    {
+        var whole = History.Of(seed, Days, null);
+        var kept = whole.Episodes.Where(episode => days.Contains(whole.DayOf(episode.At))).ToList();
+        kept.Count.ShouldBe(days.Length);
+
+        return SeedTests.PlayAsync(whole with { Episodes = kept, Days = days[^1] + 1 });
+    }
 }
