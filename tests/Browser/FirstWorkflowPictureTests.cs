@@ -73,6 +73,8 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
     {
         await page.Locator(".mud-tab", new() { HasText = "Input/Output" }).DispatchEventAsync("click");
         await page.ClickAsync("button:has-text('Add input')");
+        // The dialog is shown before its types have loaded, and then proposes a name in place of the typed one.
+        await Assertions.Expect(Field(page, "Name").Locator("input")).Not.ToBeEmptyAsync(new() { Timeout = Window.Patience });
         await FillAsync(page, "Name", name);
         await FillAsync(page, "Display name", name);
         await Field(page, "Type").ClickAsync();
