@@ -1,4 +1,5 @@
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Meetings;
 
 namespace Masterplan.Scenarios;
 
@@ -27,6 +28,27 @@ public sealed class NodeIdentityTests
         (await stage.ChangesAsync(repaired.Run)).ShouldContain("api: Linking node 'demo-master-1' to its instance");
         await ShouldBeLinkedAsync(stage);
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
+    }
+
+    [Fact]
+    public async Task A_deleted_node_object_returns_with_a_bootstrap_and_not_with_a_new_connection()
+    {
+        await using var stage = new Stage();
+        (await stage.ApplyAsync(workers: 1, "")).ShouldSucceed();
+        (await stage.KubectlAsync("delete", "node", "demo-worker-1")).ShouldSucceed();
+
+        using var portal = new Portal(stage);
+        var master = (await portal.InstanceAsync("demo-master-1")).Id;
+        await portal.FinishAsync(await portal.Cloud.Instances.StopAsync(master, Token));
+        await portal.FinishAsync(await portal.Cloud.Instances.StartAsync(master, Token));
+        await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "node", "demo-master-1")).ExitCode == 0);
+        // A kubelet tries to connect at least twice in a virtual minute.
+        await Task.Delay(TimeSpan.FromMinutes(1), stage.Clock, Token);
+        (await stage.KubectlAsync("get", "nodes", "-o", "name")).Output.ShouldBe("node/demo-master-1");
+
+        var repaired = (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+        (await stage.ChangesAsync(repaired.Run)).ShouldContain("restart: demo-worker-1: kubelet.service");
+        await ShouldBeLinkedAsync(stage);
     }
 
     private static async Task ShouldBeLinkedAsync(Stage stage)
