@@ -19,8 +19,9 @@ public sealed partial class DocumentedCommandsTests
         (await stage.BashAsync(Script(page, "## Clean up", "Next: "))).ShouldSucceed();
     }
 
-    /// <summary>Slow, because the step must reach its deadline of 30 simulated minutes.</summary>
+    /// <summary>Slow, because the step must reach its deadline of 30 simulated minutes. The whole tour includes it.</summary>
     [Fact]
+    [Trait("Length", "short")]
     public async Task The_tour_suspends_a_run_and_repairs_it()
     {
         await using var stage = Stage.OfProcesses();

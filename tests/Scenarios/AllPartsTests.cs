@@ -1,15 +1,12 @@
 using Masterplan.Rehearsals.Harness;
-using Masterplan.Services;
 
-namespace Masterplan.Rehearsals;
+namespace Masterplan.Scenarios;
 
 /// <summary>One cluster with all optional parts of the spec, whose workflows are killed at random instants.</summary>
 public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
 {
     private const string Nothing = "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false, loadBalancers: false }";
-    private readonly Stage _stage = Stage.OfProcesses();
-
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
+    private readonly Stage _stage = new();
 
     [Fact]
     [Trait("Length", "long")]
@@ -18,18 +15,17 @@ public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
         var seed = int.TryParse(Environment.GetEnvironmentVariable("MASTERPLAN_SEED"), out var asked) ? asked : Random.Shared.Next(10_000);
         output.WriteLine($"MASTERPLAN_SEED={seed}");
         var random = new Random(seed);
-        await using var server = await S3Server.StartAsync(Token);
-        var bucket = await server.CreateBucketAsync(Token);
-        (_stage.Environment["MASTERPLAN_BUCKET_KEY"], _stage.Environment["MASTERPLAN_BUCKET_SECRET"]) = (S3Server.Key, S3Server.Secret);
+        var server = new BucketServer(_stage);
+        (_stage.Environment["MASTERPLAN_BUCKET_KEY"], _stage.Environment["MASTERPLAN_BUCKET_SECRET"]) = (BucketServer.Key, BucketServer.Secret);
 
-        (await _stage.BashAsync($"./masterplan secrets set demo password < {_stage.Write("c0rrect-horse")}")).ShouldSucceed();
-        await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.medium", server, bucket), "--speed", "60");
+        (await _stage.PipeAsync("c0rrect-horse", "secrets", "set", "demo", "password")).ShouldSucceed();
+        await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.medium", server));
         (await _stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
         (await _stage.KubectlAsync("apply", "-f", _stage.Write(Workloads.Database))).ShouldSucceed();
         await WaitForDatabaseAsync();
         (await _stage.RunAsync("backup", "demo")).ShouldSucceed();
         await KillAsync(random, "upgrade", "demo", "--to", "v1.37.1");
-        await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.large", server, bucket));
+        await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.large", server));
         (await _stage.RunAsync("backup", "demo")).ShouldSucceed();
         await KillAsync(random, "restore", "demo");
         await WaitForDatabaseAsync();
@@ -43,14 +39,14 @@ public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
         (await _stage.RunAsync("worker-remove", "demo", "--pool", "gpu", "--workers", "0")).ShouldSucceed();
         await KillAsync(random, "bootstrap", "demo", "--spec", _stage.Spec(3, 2, Nothing));
         (await _stage.KubectlAsync("get", "deployments,daemonsets", "-A", "-o", "name")).ShouldSucceed().Output.ShouldNotContain("/");
-        await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.large", server, bucket));
+        await KillAsync(random, "bootstrap", "demo", "--spec", Parts("standard.large", server));
         (await new Interruptions(_stage).AtInstantsAsync(["teardown", "demo", "--delete-volumes"], random, kills: 1)).ShouldSucceed();
         await _stage.ShouldBeEmptyAsync();
     }
 
     public ValueTask DisposeAsync() => _stage.DisposeAsync();
 
-    private string Parts(string gpuType, S3Server server, string bucket) => _stage.Spec(3, 2, $$"""
+    private string Parts(string gpuType, BucketServer server) => _stage.Spec(3, 2, $$"""
         workerPools:
           - name: gpu
             instanceType: {{gpuType}}
@@ -80,7 +76,7 @@ public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
             after: cert-manager
             content: '{apiVersion: cert-manager.io/v1, kind: ClusterIssuer, metadata: {name: own}, spec: {selfSigned: {} } }'
         artifacts: { registries: {registry.k8s.io: 'https://mirror.example.org/v2/k8s'} }
-        backup: {bucket: {{bucket}}, endpoint: '{{server.Address}}'}
+        backup: {bucket: {{BucketServer.Bucket}}, endpoint: '{{server.Address}}'}
         """);
 
     private async Task WaitForDatabaseAsync() =>
