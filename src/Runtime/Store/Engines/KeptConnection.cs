@@ -7,7 +7,8 @@ namespace Masterplan.Runtime.Store.Engines;
 /// Keeps its file and its prepared statements between the uses of a pooled context. SQLite needs longer to parse a small query than to
 /// run it, and a connection that returns to the library's own pool loses its statements.
 /// </summary>
-internal sealed class KeptConnection(string connectionString, IdleConnections idle, bool flushes) : SqliteConnection(connectionString)
+internal sealed partial class KeptConnection(string connectionString, IdleConnections idle, bool flushes)
+    : SqliteConnection(connectionString)
 {
     public const string NoFlush = "PRAGMA synchronous=OFF";
     private const int MostStatements = 128;
@@ -58,6 +59,10 @@ internal sealed class KeptConnection(string connectionString, IdleConnections id
             CloseFile();
     }
 
+    /// <summary>SQLite parses a statement again for each value of a bound limit, unless that is part of a sum.</summary>
+    [GeneratedRegex(@"\bLIMIT @\w+")]
+    private static partial Regex BoundLimit();
+
     private SqliteDataReader? TryPrepared(SqliteCommand asked, CommandBehavior behavior)
     {
         // A statement holds its last values, and a blob may be a whole backup.
@@ -70,7 +75,7 @@ internal sealed class KeptConnection(string connectionString, IdleConnections id
                 ForgetStatements();
             _prepared[asked.CommandText] = command = base.CreateCommand();
 #pragma warning disable CA2100 // The text of a command that exists already.
-            command.CommandText = asked.CommandText;
+            command.CommandText = BoundLimit().Replace(asked.CommandText, "$0+0");
 #pragma warning restore CA2100
         }
 

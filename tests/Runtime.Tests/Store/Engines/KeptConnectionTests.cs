@@ -35,6 +35,19 @@ public sealed class KeptConnectionTests : IDisposable
     }
 
     [Fact]
+    public void Query_with_a_bound_limit_is_not_parsed_again()
+    {
+        const string First = "SELECT n FROM numbers ORDER BY n LIMIT @value";
+        const int Reprepared = 5;
+        Read(_kept, First, 1).ShouldBe([1]);
+        Read(_kept, First, 2).ShouldBe([1, 2]);
+
+        using var reader = Command(_kept, First, 3).ExecuteReader();
+
+        SQLitePCL.raw.sqlite3_stmt_status(reader.Handle, Reprepared, resetFlg: 0).ShouldBe(0);
+    }
+
+    [Fact]
     public void Connection_in_use_at_the_end_of_the_host_closes_its_file_after_that_use()
     {
         _idle.Dispose();
