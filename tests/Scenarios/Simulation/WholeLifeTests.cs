@@ -8,20 +8,18 @@ public sealed class WholeLifeTests
 {
     private const int Days = 400;
 
-    [Theory]
-    [InlineData(16)]
-    [InlineData(52)]
-    [InlineData(1002)]
-    public Task Whole_history_keeps_every_promise(int seed) =>
-        SeedTests.PlayAsync(History.Of(seed, Days, null));
+    [Fact]
+    public Task Whole_history_keeps_every_promise() => SeedTests.PlayAsync(History.Of(seed: 1002, Days, null));
 
     [Theory]
     [InlineData(9, 107)]
     [InlineData(14, 36)]
+    [InlineData(16, 267, 282, 337)]
     [InlineData(23, 11, 29)]
     [InlineData(33, 192)]
     [InlineData(46, 82)]
     [InlineData(46, 392)]
+    [InlineData(52, 116, 137)]
     [InlineData(71, 35)]
     [InlineData(82, 380)]
     [InlineData(92, 355)]
