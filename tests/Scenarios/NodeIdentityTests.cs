@@ -39,7 +39,7 @@ public sealed class NodeIdentityTests
 
         using var portal = new Portal(stage);
         var master = (await portal.InstanceAsync("demo-master-1")).Id;
-        await portal.FinishAsync(await portal.Cloud.Instances.StopAsync(master, Token));
+        await portal.PowerOffAsync("demo-master-1");
         await portal.FinishAsync(await portal.Cloud.Instances.StartAsync(master, Token));
         await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "node", "demo-master-1")).ExitCode == 0);
         // A kubelet tries to connect at least twice in a virtual minute.

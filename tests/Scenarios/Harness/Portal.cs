@@ -23,6 +23,9 @@ public sealed class Portal(Stage stage) : IDisposable
             await FinishAsync(await Cloud.Instances.DeleteAsync((await InstanceAsync(name)).Id));
     }
 
+    public async Task PowerOffAsync(string name) =>
+        await FinishAsync(await Cloud.Instances.StopAsync((await InstanceAsync(name)).Id));
+
     public Task ResizeAsync(string name, int diskGib) => ChangeStoppedAsync(name, "resize-disk", new() { ["disk-size"] = diskGib });
 
     public async Task ScaleAsync(string name, string type)

@@ -63,7 +63,7 @@ public sealed class RepairDrill(Stage stage) : IDisposable
 
     public async Task<Guid> InstanceAsync(string node) => (await Portal.InstanceAsync(node)).Id;
 
-    public async Task PowerOffAsync(string node) => await Portal.FinishAsync(await Portal.Cloud.Instances.StopAsync(await InstanceAsync(node)));
+    public Task PowerOffAsync(string node) => Portal.PowerOffAsync(node);
 
     public async Task StopKubeletAsync(string node)
     {

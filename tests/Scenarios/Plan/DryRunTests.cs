@@ -95,7 +95,7 @@ public sealed class DryRunTests
         await using var stage = new Stage();
         await stage.BootstrapAsync(workers: 2);
         using var portal = new Portal(stage);
-        await portal.FinishAsync(await portal.Cloud.Instances.StopAsync((await portal.InstanceAsync("demo-worker-2")).Id));
+        await portal.PowerOffAsync("demo-worker-2");
         (await stage.KubectlAsync("delete", "node", "demo-worker-2")).ShouldSucceed();
 
         var plan = await DryRunAsync(stage, Command);
