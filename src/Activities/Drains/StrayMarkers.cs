@@ -31,15 +31,20 @@ internal sealed class StrayMarkers(ClusterScope scope, KubernetesApi api, Func<s
         }
     }
 
-    /// <summary>Lists the cordons that are removed from the nodes which the previewed run keeps.</summary>
+    /// <summary>Lists the cordons that the previewed run removes at its end.</summary>
     public async Task PreviewAsync(Preview preview)
     {
         foreach (var node in await api.NodesAsync(_token))
         {
             var name = node.Name();
-            var stays = !preview.IsGone(ResourceKinds.Instance, name) && !preview.GetsNewMachine(name);
+            if (preview.IsGone(ResourceKinds.Instance, name) || preview.GetsNewMachine(name))
+                continue;
+            if (node.GetAnnotation(Cordon.Annotation) is not { } run)
+                continue;
+
+            // The run starts a closed machine, and waits for its node.
             var endsReady = node.IsReady() || preview.Closed.ContainsKey(name);
-            if (stays && endsReady && node.GetAnnotation(Cordon.Annotation) is { } run && !await isClaimedBy(run))
+            if (endsReady && !await isClaimedBy(run))
                 preview.Changes.Enqueue(Cordon.Removing(name));
         }
     }

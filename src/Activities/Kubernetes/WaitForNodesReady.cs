@@ -36,7 +36,7 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
         if (await scope.FootprintAsync() is { IsRecovery: true, Reach: Reach.Disruptive })
             return true;
 
-        // The footprint stays, and each look at it reads every active run.
+        // The footprint never changes, and reading it loads every active run.
         scope.Context.SetProperty(NeedsAllProperty, true);
         return false;
     }

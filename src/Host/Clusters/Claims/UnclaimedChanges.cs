@@ -29,7 +29,7 @@ internal sealed class UnclaimedChanges(
         }
     }
 
-    /// <summary>Like the end of the run, it passes over a cluster that does not answer.</summary>
+    /// <summary>A cluster that does not answer is skipped, as at the end of the run.</summary>
     public async Task PreviewAsync(string workflow, Preview preview, CancellationToken cancellationToken)
     {
         if (!IsOwedBy(workflow) || preview.Stored is not { } stored || preview.Unreached.ContainsKey(Preview.Api))
