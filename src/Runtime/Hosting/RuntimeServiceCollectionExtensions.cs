@@ -20,7 +20,7 @@ public static class RuntimeServiceCollectionExtensions
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton(options);
         services.AddLogging();
-        AddStore(services, options);
+        AddStore(services);
         services.AddActivities(typeof(RuntimeOptions).Assembly);
         AddEngine(services);
         AddFacade(services);
@@ -37,16 +37,22 @@ public static class RuntimeServiceCollectionExtensions
         .AddSingleton(provider =>
             new TableSet(typeof(TContext), provider.GetRequiredService<IDbContextFactory<TContext>>().CreateDbContext));
 
-    private static void AddStore(IServiceCollection services, RuntimeOptions options) => services
+    private static void AddStore(IServiceCollection services) => services
         .AddSingleton<StoreAvailability>()
         .AddSingleton<IStoreStatus>(provider => provider.GetRequiredService<StoreAvailability>())
         .AddSingleton(provider => new Schema(provider.GetServices<TableSet>().Select(set => set.Context.Assembly)))
         .AddSingleton<RuntimeStore>()
         .AddSingleton<ISharedStore>(provider => provider.GetRequiredService<RuntimeStore>())
-        .AddSingleton<StoreEngine>(_ =>
-            options.PostgresConnection is { } connection ? new PostgresEngine(connection)
-                : new SqliteEngine(options.DatabasePath, flushes: options.WriteTime is null))
+        .AddSingleton(provider => CreateEngine(provider.GetRequiredService<RuntimeOptions>()))
         .AddTables<RuntimeDbContext>();
+
+    private static StoreEngine CreateEngine(RuntimeOptions options)
+    {
+        if (options.PostgresConnection is { } connection)
+            return new PostgresEngine(connection);
+
+        return new SqliteEngine(options.DatabasePath, flushes: options.WriteTime is null);
+    }
 
     private static void AddEngine(IServiceCollection services)
     {
