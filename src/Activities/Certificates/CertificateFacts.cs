@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
@@ -7,6 +8,11 @@ namespace Masterplan.Activities.Pki;
 
 public sealed record CertificateFacts
 {
+    private const int MostVerdicts = 1000;
+
+    /// <summary>Each plan and each bootstrap checks the same signatures, which takes a millisecond for each.</summary>
+    private static readonly ConcurrentDictionary<(string Certificate, string Authority), bool> Verdicts = new();
+
     private readonly X509Certificate _certificate;
 
     private CertificateFacts(X509Certificate certificate) => _certificate = certificate;
@@ -47,12 +53,21 @@ public sealed record CertificateFacts
             && Organization == profile.Organization
             && Purposes == profile.Purposes
             && AlternativeNames.SequenceEqual(names, StringComparer.Ordinal)
-            && _certificate.IssuerDN.Equivalent(Pem.ReadCertificate(authority).SubjectDN)
-            && IsSignedBy(authority);
+            && IsIssuedBy(authority);
     }
 
-    private bool IsSignedBy(string authority) =>
-        _certificate.IsSignatureValid(Pem.ReadCertificate(authority).GetPublicKey());
+    private bool IsIssuedBy(string authority)
+    {
+        if (Verdicts.Count > MostVerdicts)
+            Verdicts.Clear();
+
+        var encoded = Convert.ToBase64String(_certificate.GetEncoded());
+        return Verdicts.GetOrAdd((encoded, authority), _ => IsSignedBy(Pem.ReadCertificate(authority)));
+    }
+
+    private bool IsSignedBy(X509Certificate authority) =>
+        _certificate.IssuerDN.Equivalent(authority.SubjectDN)
+        && _certificate.IsSignatureValid(authority.GetPublicKey());
 
     private static string Value(X509Name name, DerObjectIdentifier oid) =>
         name.GetValueList(oid) is { Count: > 0 } values ? values[0] : "";

@@ -34,12 +34,16 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed
         var open = EtcdCluster.All.Where(cluster => !joined.ContainsKey(cluster.Id)).ToList();
 
         // etcd accepts no member while another is dead. A second new master must not wait for this one's predecessor.
+        var cleared = new Dictionary<string, EtcdJoin>(StringComparer.Ordinal);
         foreach (var cluster in open)
-            await AdvanceAsync(scope, cluster, name, members, mayAdd: false);
+            cleared[cluster.Id] = await AdvanceAsync(scope, cluster, name, members, mayAdd: false);
 
         foreach (var cluster in open)
         {
-            var next = await AdvanceAsync(scope, cluster, name, members, mayAdd: true);
+            var next = cleared[cluster.Id];
+            if (next is EtcdJoin.Add)
+                next = await AdvanceAsync(scope, cluster, name, members, mayAdd: true);
+
             if (next is not EtcdJoin.Start start)
             {
                 var why = (next as EtcdJoin.Wait)?.Why ?? "a member is being changed";

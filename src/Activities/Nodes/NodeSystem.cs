@@ -200,9 +200,17 @@ public sealed record NodeTarget(string Cluster, string Name, string Address, Ssh
     /// <summary>Those through which a node without a public address is reached. Empty for other nodes.</summary>
     public IReadOnlyList<NodeTarget> Masters { get; init; } = [];
 
-    public static IReadOnlyList<NodeTarget> MastersOf(ClusterPlan plan, IEnumerable<LedgerEntry> held, ClusterSecrets secrets) =>
-        [.. from master in held.AddressesOf(plan.Masters) select new NodeTarget(plan.Name, master.Key, master.Value,
-            secrets.SshKey(plan.Name))];
+    public static IReadOnlyList<NodeTarget> MastersOf(ClusterPlan plan, IEnumerable<LedgerEntry> held, ClusterSecrets secrets)
+    {
+        var masters = held.AddressesOf(plan.Masters).ToList();
+
+        // Reading a missing key would create it.
+        if (masters.Count == 0)
+            return [];
+
+        var key = secrets.SshKey(plan.Name);
+        return masters.ConvertAll(master => new NodeTarget(plan.Name, master.Key, master.Value, key));
+    }
 
     /// <summary>A machine without a public address is reached through the masters among the held ones.</summary>
     internal static NodeTarget Of(

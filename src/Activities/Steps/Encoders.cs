@@ -75,6 +75,8 @@ file static class Escapes
                 text.Append('\\').Append(rune);
             else if (IsUnprintable(rune))
                 text.Append($"\\u{rune.Value:X4}");
+            else if (rune.IsBmp)
+                text.Append((char)rune.Value);
             else
                 text.Append(rune);
         }

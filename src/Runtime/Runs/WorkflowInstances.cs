@@ -30,6 +30,12 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
     {
         await using var context = store.Read();
         var query = InstanceSelection.Where(context, filter);
+        if (filter is { Skip: 0, Take: int.MaxValue })
+        {
+            var all = await InstanceSelection.OrderBy(query, filter).ToListAsync(cancellationToken);
+            return new Page<WorkflowInstance>(all.ConvertAll(row => row.ToInstance()), all.Count);
+        }
+
         var total = await query.LongCountAsync(cancellationToken);
         if (total == 0)
             return new Page<WorkflowInstance>([], 0);

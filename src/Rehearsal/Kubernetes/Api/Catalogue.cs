@@ -10,6 +10,11 @@ public sealed class Catalogue(ObjectStore store)
         new("metrics.k8s.io", "v1beta1", "pods", "PodMetrics", true) { IsVirtual = true },
     ];
 
+    private static readonly Dictionary<string, ResourceType> ByPlural = BuiltIns.All
+        .Where(type => type.Group is not "events.k8s.io")
+        .DistinctBy(type => type.Plural)
+        .ToDictionary(type => type.Plural, StringComparer.Ordinal);
+
     public IEnumerable<ResourceType> All => BuiltIns.All.Concat(store.List(_definitions.Prefix).SelectMany(d => Custom(d.Value)))
         .Concat(store.Get(Of("apiservices").Key("", "v1beta1.metrics.k8s.io")) is null ? [] : Metrics);
 
@@ -18,7 +23,7 @@ public sealed class Catalogue(ObjectStore store)
 
     public ResourceType? OfKind(string apiVersion, string kind) => All.FirstOrDefault(t => t.ApiVersion == apiVersion && t.Kind == kind);
 
-    public static ResourceType Of(string plural) => BuiltIns.All.First(t => t.Plural == plural && t.Group is not "events.k8s.io");
+    public static ResourceType Of(string plural) => ByPlural[plural];
 
     private static IEnumerable<ResourceType> Custom(JsonObject definition) =>
         definition.Items("spec", "versions").Where(v => v.Flag("served")).Select(v => new ResourceType(

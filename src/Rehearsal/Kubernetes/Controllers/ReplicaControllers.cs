@@ -206,7 +206,8 @@ public sealed class ReplicaControllers(ApiCluster cluster)
 
         if (list.Count > 0)
             status["conditions"] = list;
-        cluster.Objects.ChangeStatus(plural, of, value => value["status"] = status);
+        if (!JsonNode.DeepEquals(of["status"], status))
+            cluster.Objects.ChangeStatus(plural, of, value => value["status"] = status);
     }
 
     private static JsonObject Owner(JsonObject owner) => Json.Of(
