@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Tests;
@@ -52,6 +53,20 @@ public sealed class InstallationTests(Chromium chromium, InstallationTests.Relea
             for file in masterplan libcoreclr.so libe_sqlite3.so tool/libe_sqlite3.so; do od -An -tx1 -j18 -N2 "$file" | tr -d ' '; done
             """, release.Folder, runtime);
         machines.Split('\n', StringSplitOptions.RemoveEmptyEntries).ShouldBe([machine, machine, machine, machine]);
+    }
+
+    /// <summary>A precompiled assembly for Linux has the number of its machine, combined with 0x7B79.</summary>
+    [Theory]
+    [InlineData("linux-x64", Machine.Amd64)]
+    [InlineData("linux-arm64", Machine.Arm64)]
+    public async Task Precompiled_code_is_that_of_its_architecture(string runtime, Machine machine)
+    {
+        var encoded = await UserShell.AdministerAsync("""
+            tar -xzOf "$1"/masterplan-*-"$2".tar.gz --wildcards '*/Masterplan.Exoscale.dll' | base64
+            """, release.Folder, runtime);
+        using var assembly = new MemoryStream(Convert.FromBase64String(encoded));
+
+        ((int)new PEHeaders(assembly).CoffHeader.Machine).ShouldBe((int)machine ^ 0x7B79);
     }
 
     [Fact]
