@@ -56,6 +56,21 @@ public sealed class EditedWorkflowTests
     }
 
     [Fact]
+    public async Task A_node_that_was_skipped_with_a_warning_excuses_no_other()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await RemoveAsync(stage, "renewal-nodes", "ConfigureWorkers");
+        using var portal = new Portal(stage);
+        await portal.PowerOffAsync("demo-worker-1");
+
+        var ended = (await stage.RunAsync("certificates", "demo", "--renew", "--all")).ShouldExitWith(15);
+
+        ended.Summary["warnings"].ShouldContain("is away and was skipped");
+        ended.Summary["next"].ShouldContain("'demo-worker-2' still has its old certificates");
+    }
+
+    [Fact]
     public async Task A_compaction_that_leaves_etcd_full_is_no_success()
     {
         await using var stage = new Stage();

@@ -36,14 +36,14 @@ public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
         {
             var run = node.First();
             var warning = $"Node '{node.Key}' was skipped, because run '{run}' is changing it.";
-            scope.Context.AddExecutionLogEntry("Warning", warning);
+            SkippedNodes.Report(scope, [node.Key], warning);
         }
 
         if (!hasAllMasters)
         {
             var warning = "No master was renewed, because a restart is safe only with all of them. "
                 + "Bring the skipped master back or replace it, then renew again.";
-            scope.Context.AddExecutionLogEntry("Warning", warning);
+            SkippedNodes.Report(scope, scope.Plan.Masters.Select(master => master.Name), warning);
         }
 
         scope.Context.Set(Masters, hasAllMasters ? chosen[NodeRole.Master].ToList() : []);

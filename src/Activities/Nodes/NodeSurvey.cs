@@ -63,6 +63,6 @@ internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IRea
     public void ReportAway(ClusterScope scope)
     {
         foreach (var (node, why) in Away.OrderBy(pair => pair.Key, StringComparer.Ordinal))
-            scope.Context.AddExecutionLogEntry("Warning", $"Node '{node}' is away and was skipped: {why}");
+            SkippedNodes.Report(scope, [node], $"Node '{node}' is away and was skipped: {why}");
     }
 }

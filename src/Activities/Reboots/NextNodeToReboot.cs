@@ -42,7 +42,11 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
 
         survey.ReportAway(scope);
         if (sparedMasters > 0)
-            scope.Context.AddExecutionLogEntry("Warning", "No master is rebooted while another one is away.");
+        {
+            var masters = scope.Plan.Masters.Select(master => master.Name);
+            SkippedNodes.Report(scope, masters, "No master is rebooted while another one is away.");
+        }
+
         if (due.Count > 0)
             ReportLeft(scope, due, expected);
 

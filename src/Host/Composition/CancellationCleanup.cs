@@ -67,10 +67,8 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
             return null;
 
         var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), instance.Id, scope.CancellationToken);
-        var detail = RunDetail.Of(tree, changes: []);
-        var hasSkippedStep = detail.Incidents.Any(incident => incident.Resolution == "Skipped");
-        var hasSkippedNodes = goal.OnNodes is { YieldsToWarnings: true } && detail.Warnings.Count > 0;
-        return hasSkippedStep || hasSkippedNodes ? null : missed;
+        var hasSkippedStep = tree.Incidents.Any(incident => incident.Resolution == "Skipped");
+        return hasSkippedStep ? null : missed;
     }
 
     /// <summary>An ending run cannot wait for pods and instances, so a run of its own removes what is left.</summary>

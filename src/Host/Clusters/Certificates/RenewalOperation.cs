@@ -44,10 +44,7 @@ internal sealed class RenewalOperation : Operation
 
     public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan)
     {
-        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => NotRenewedAsync(scope, node, token))
-        {
-            YieldsToWarnings = true,
-        };
+        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => NotRenewedAsync(scope, node, token));
         return new() { OnNodes = goal };
     }
 

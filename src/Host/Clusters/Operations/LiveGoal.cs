@@ -115,7 +115,9 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
             return null;
 
         var earlier = await EarlierNodesAsync(await BusyAsync(token), token);
-        var asked = goal.Nodes.Select(node => node.Name).Intersect(earlier);
+        var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), scope.Run, token);
+        var skipped = tree.Journal.SelectMany(entry => SkippedNodes.Read(entry.Payload));
+        var asked = goal.Nodes.Select(node => node.Name).Intersect(earlier).Except(skipped);
         return await new NodeGoalCheck(scope, plan, held).MissedAsync(goal, asked, token);
     }
 

@@ -4,11 +4,7 @@ namespace Masterplan.Host.Clusters.Operations;
 
 /// <summary>A goal that is checked on each of these machines. The function returns null if it holds.</summary>
 internal sealed record NodeGoal(
-    IReadOnlyList<PlannedNode> Nodes, Func<INode, CancellationToken, Task<string?>> MissedAsync)
-{
-    /// <summary>The operation skips nodes with a warning, so the goal does not bind a run that has warned.</summary>
-    public bool YieldsToWarnings { get; init; }
-}
+    IReadOnlyList<PlannedNode> Nodes, Func<INode, CancellationToken, Task<string?>> MissedAsync);
 
 /// <summary>Asks the machines side by side. One that does not answer proves nothing against the run.</summary>
 internal sealed class NodeGoalCheck(OperationScope scope, ClusterPlan plan, IReadOnlyList<LedgerEntry> held)

@@ -56,10 +56,7 @@ internal sealed class MaintenanceOperation : Operation
         if (!scope.Input.Flag(IgnoreWindows))
             return null;
 
-        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => StillWaitingAsync(scope, node, token))
-        {
-            YieldsToWarnings = true,
-        };
+        var goal = new NodeGoal([.. plan.AllNodes], (node, token) => StillWaitingAsync(scope, node, token));
         return new() { OnNodes = goal };
     }
 
