@@ -14,7 +14,7 @@ public static class Cordon
         var name = node.Metadata.Name;
         var patch = Patch(true, scope.Run);
         await scope.ChangeAsync(
-            [new(ChangeKind.Api, $"Cordoning node '{name}'")],
+            [Adding(name)],
             () => api.PatchAsync($"/api/v1/nodes/{name}", patch, scope.CancellationToken));
     }
 
@@ -27,6 +27,8 @@ public static class Cordon
         await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", patch, cancellationToken);
         return true;
     }
+
+    internal static Change Adding(string node) => new(ChangeKind.Api, $"Cordoning node '{node}'");
 
     internal static Change Removing(string node) => new(ChangeKind.Api, $"Uncordoning node '{node}'");
 

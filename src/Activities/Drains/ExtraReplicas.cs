@@ -157,11 +157,21 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
 
     private async Task RaiseAsync(ExtraReplica extra)
     {
-        await scope.ChangeAsync([Adding(extra.Workload)], async () =>
+        try
         {
-            foreach (var field in extra.Fields)
-                await field.RaiseAsync(api, _token);
-        });
+            await scope.ChangeAsync([Adding(extra.Workload)], async () =>
+            {
+                foreach (var field in extra.Fields)
+                    await field.RaiseAsync(api, _token);
+            });
+        }
+        catch (OperationCanceledException)
+        {
+            // The cleanup of a cancelled parent may have dropped the claim before the number was raised.
+            _records.TryAdd(scope.Cluster, extra);
+            throw;
+        }
+
         _records.Save(scope.Cluster, extra with { IsMade = true });
     }
 

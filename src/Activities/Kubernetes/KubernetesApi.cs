@@ -9,6 +9,8 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 {
     public const string FieldManager = "masterplan";
 
+    private static readonly TimeSpan CancelGrace = TimeSpan.FromSeconds(3);
+
     public string Server { get; } = server;
 
     public async Task<bool> IsReadyAsync(CancellationToken cancellationToken = default)
@@ -120,16 +122,14 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 
     public async Task PatchAsync(string path, JsonObject patch, CancellationToken cancellationToken = default)
     {
-        using var content = Content(patch, "application/merge-patch+json");
-        using var response = await http.PatchAsync($"{path}?fieldManager={FieldManager}", content, cancellationToken);
+        using var response = await MergeAsync(FieldManager, path, patch, cancellationToken);
         await BodyAsync(response, $"Changing '{path}'", cancellationToken);
     }
 
     /// <summary>False if the object is gone, or no longer has the patch's resourceVersion.</summary>
     internal async Task<bool> TryPatchAsAsync(string manager, string path, JsonObject patch, CancellationToken cancellationToken)
     {
-        using var content = Content(patch, "application/merge-patch+json");
-        using var response = await http.PatchAsync($"{path}?fieldManager={manager}", content, cancellationToken);
+        using var response = await MergeAsync(manager, path, patch, cancellationToken);
         if (response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
             return false;
         await BodyAsync(response, $"Changing '{path}'", cancellationToken);
@@ -168,6 +168,20 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
     }
 
     public void Dispose() => http.Dispose();
+
+    /// <summary>
+    /// A cancel waits briefly for the answer. An abandoned cordon or extra replica could take effect after the run's cleanup.
+    /// </summary>
+    private async Task<HttpResponseMessage> MergeAsync(
+        string manager, string path, JsonObject patch, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, Surroundings.Current.Clock);
+        await using var cancel = cancellationToken.Register(() => late.CancelAfter(CancelGrace));
+
+        using var content = Content(patch, "application/merge-patch+json");
+        return await http.PatchAsync($"{path}?fieldManager={manager}", content, late.Token);
+    }
 
     private async Task<T> ReadAsync<T>(string path, CancellationToken cancellationToken)
     {

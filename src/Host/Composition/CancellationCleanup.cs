@@ -88,12 +88,18 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
         }, cancellationToken);
     }
 
-    /// <summary>A child is cancelled beside its parent, so its last attempt may add a replica after the parent's cleanup.</summary>
+    /// <summary>
+    /// A child is cancelled beside its parent, so its last attempt may add a cordon or a replica after the parent's cleanup.
+    /// </summary>
     private async Task UndoDrainOfChildAsync(WorkflowInstance child, CancellationToken cancellationToken)
     {
         var input = (await services.GetRequiredService<IWorkflowInstances>().GetAsync(child.Id, cancellationToken)).Input;
-        if (input.TryGetValue("Node", out var node) && input.TryGetValue(RunInput.ClusterName, out var cluster))
-            await Leftovers.UndoDrainAsync($"{cluster}", $"{node}", cancellationToken);
+        if (!input.TryGetValue("Node", out var node) || !input.TryGetValue(RunInput.ClusterName, out var cluster))
+            return;
+
+        await Leftovers.UndoDrainAsync($"{cluster}", $"{node}", cancellationToken);
+        if (input.TryGetValue("Run", out var run))
+            await Leftovers.UncordonAsync($"{cluster}", $"{run}", $"{node}", cancellationToken);
     }
 
     private OperationScope ScopeOf(WorkflowInstance instance, CancellationToken cancellationToken)

@@ -79,7 +79,9 @@ internal sealed class MemoryExchange(
         var output = new StreamResponseBodyFeature(new Output(this));
         try
         {
-            await listener.ServeAsync(Features(output));
+            var features = Features(output);
+            await client.Network.InTransit(request);
+            await listener.ServeAsync(features);
             await output.CompleteAsync();
         }
         catch (Exception) when (HasStarted)

@@ -22,6 +22,9 @@ public sealed class MemoryNetwork
     /// <summary>Addresses that refuse connections, although something listens there.</summary>
     public HashSet<string> Unreachable { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Delays a request that was sent. It takes effect afterwards, even if its client has given up.</summary>
+    public Func<HttpRequestMessage, Task> InTransit { get; set; } = _ => Task.CompletedTask;
+
     public bool IsQuiet => _open.Count == 0;
 
     public static string AddressOf(Uri url) => $"{url.Host}:{url.Port}";

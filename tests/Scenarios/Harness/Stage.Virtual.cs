@@ -46,6 +46,22 @@ public sealed partial class Stage
     public string Listen(RequestDelegate handler, int? port = null) =>
         $"http://{Own(_network.Listen($"127.0.0.1:{port ?? FreePort()}", handler)).Address}";
 
+    /// <summary>Delays the next such request, and returns when it was sent. The inner task ends when it arrives.</summary>
+    public Task<Task> DelayNextAsync(HttpMethod method, string path, TimeSpan delay)
+    {
+        var sent = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _network.InTransit = request =>
+        {
+            if (sent.Task.IsCompleted || request.Method != method || request.RequestUri!.AbsolutePath != path)
+                return Task.CompletedTask;
+
+            var arrival = Task.Delay(delay, _clock);
+            sent.SetResult(arrival);
+            return arrival;
+        };
+        return sent.Task.WaitAsync(Guard, _clock);
+    }
+
     /// <summary>A new small cluster called demo. An unused stage gets a copy of a prepared one.</summary>
     public async Task BootstrapAsync(int masters = 1, int workers = 1)
     {

@@ -139,7 +139,8 @@ public sealed class ResourceHandler(ApiServer server)
     private static async Task<JsonNode?> ReadNode(HttpContext context)
     {
         using var reader = new StreamReader(context.Request.Body);
-        var text = await reader.ReadToEndAsync(context.RequestAborted);
+        // A request that has arrived whole takes effect, even if its client has given up.
+        var text = await reader.ReadToEndAsync(CancellationToken.None);
         if (text.Length == 0)
             return null;
         if ((context.Request.ContentType ?? "").Contains("protobuf", StringComparison.Ordinal))
