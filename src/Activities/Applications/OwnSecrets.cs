@@ -3,10 +3,10 @@ namespace Masterplan.Activities.Applications;
 /// <summary>The values of the secrets that a spec refers to.</summary>
 internal sealed class OwnSecrets(ClusterScope scope)
 {
-    private const int ShortestHidden = 4;
-
     private readonly Dictionary<string, string> _values = SecretReferences.Of(scope.Plan.Spec).Select(secret => secret.Name).Distinct()
         .ToDictionary(name => name, name => scope.Secrets.FindOwn(scope.Cluster, name) ?? "", StringComparer.Ordinal);
+
+    private SecretMask Mask => field ??= new(Known(), "***");
 
     public JsonObject Expand(JsonObject node) => SecretReferences.Expand(node, _values)!.AsObject();
 
@@ -23,18 +23,16 @@ internal sealed class OwnSecrets(ClusterScope scope)
         return Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(parts)));
     }
 
-    public string Hide(string message)
-    {
-        var logins = scope.Secrets.RegistryLogins(scope.Cluster).Values.SelectMany(login => new[] { login.Password, login.Encoded() });
-        var forms = _values.Values.Concat(logins).SelectMany(Forms).Where(form => form.Length >= ShortestHidden);
-        return forms.OrderByDescending(form => form.Length)
-            .Aggregate(message, (text, form) => text.Replace(form, "***", StringComparison.Ordinal));
-    }
+    /// <summary>Call it before a message is shortened. A short rest of a secret cannot be recognized.</summary>
+    public string Hide(string message) => Mask.Hide(message);
 
-    private static IEnumerable<string> Forms(string secret) =>
-    [
-        Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)),
-        .. secret.Split('\n', StringSplitOptions.TrimEntries)
-            .SelectMany(line => new[] { line, YamlText.DoubleQuoted(line)[1..^1], JsonEncodedText.Encode(line).Value }),
-    ];
+    private IEnumerable<string> Known()
+    {
+        var logins = scope.Secrets.RegistryLogins(scope.Cluster).Values
+            .SelectMany(login => new[] { login.Password, login.Encoded() });
+
+        return _values.Values
+            .Concat(logins)
+            .SelectMany(secret => secret.Split('\n', StringSplitOptions.TrimEntries).Append(secret));
+    }
 }

@@ -58,12 +58,9 @@ internal sealed class RequestChecks(ClusterScope scope, KubernetesApi? api)
         {
             using var answer = await SendAsync(check, either.Token);
             var body = check is HttpCheckSpec { Contains: "" } ? "" : await ReadAsync(answer, either.Token);
-            // An error may quote a secret. The verdict shortens it, and then it could no longer be recognized.
-            if (!answer.IsSuccessStatusCode && check is PrometheusCheckSpec)
-                body = _secrets.Hide(body);
             return check is HttpCheckSpec http
                 ? CheckVerdict.Of(http, (int)answer.StatusCode, body)
-                : CheckVerdict.Of((PrometheusCheckSpec)check, (int)answer.StatusCode, body);
+                : CheckVerdict.Of((PrometheusCheckSpec)check, (int)answer.StatusCode, body, _secrets.Hide);
         }
         catch (Exception exception) when (HealthSurvey.IsOutage(exception, scope.CancellationToken))
         {
@@ -113,11 +110,11 @@ internal static class CheckVerdict
     }
 
     /// <summary>See https://prometheus.io/docs/prometheus/latest/querying/api/#expression-query-result-formats.</summary>
-    public static HealthProblem? Of(PrometheusCheckSpec check, int status, string body)
+    public static HealthProblem? Of(PrometheusCheckSpec check, int status, string body, Func<string, string> hide)
     {
         var answer = Parse(body);
         if ($"{answer?["status"]}" == "error")
-            return NoData(check, $"Prometheus refused the query: {Shorten($"{answer!["error"]}")}");
+            return NoData(check, $"Prometheus refused the query: {Quote($"{answer!["error"]}", hide)}");
         if (status != 200 || answer?["data"] is not JsonObject data || data["result"] is not JsonArray result)
             return NoData(check, status == 200 ? "the answer is no result of Prometheus, or too large" : $"the answer has status {status}");
         if ($"{data["resultType"]}" is not ("vector" or "scalar"))
@@ -126,18 +123,18 @@ internal static class CheckVerdict
             return NoData(check, "the query returned no data");
 
         var problems = $"{data["resultType"]}" == "scalar"
-            ? [OfSample(check, result, null)]
-            : result.Select(series => OfSample(check, (series as JsonObject)?["value"], (series as JsonObject)?["metric"]));
+            ? [OfSample(check, result, null, hide)]
+            : result.Select(series => OfSample(check, (series as JsonObject)?["value"], (series as JsonObject)?["metric"], hide));
         return problems.FirstOrDefault(problem => problem is not null);
     }
 
-    private static HealthProblem? OfSample(PrometheusCheckSpec check, JsonNode? sample, JsonNode? labels)
+    private static HealthProblem? OfSample(PrometheusCheckSpec check, JsonNode? sample, JsonNode? labels, Func<string, string> hide)
     {
         var text = sample is JsonArray { Count: 2 } pair ? $"{pair[1]}" : "";
         var pairs = (labels as JsonObject ?? []).Select(label => $"{label.Key}={label.Value}").ToList();
-        var subject = pairs.Count == 0 ? "the value" : $"the value of {{{Shorten(string.Join(", ", pairs))}}}";
+        var subject = pairs.Count == 0 ? "the value" : $"the value of {{{Quote(string.Join(", ", pairs), hide)}}}";
         if (PrometheusCheckSpec.Number(text) is not { } value)
-            return NoData(check, $"{subject} is '{Shorten(text)}', which is no finite number");
+            return NoData(check, $"{subject} is '{Quote(text, hide)}', which is no finite number");
         if (value < PrometheusCheckSpec.Number(check.Min))
             return Failed(check, $"{subject} is {text}, below {check.Min}");
         return value > PrometheusCheckSpec.Number(check.Max) ? Failed(check, $"{subject} is {text}, above {check.Max}") : null;
@@ -155,5 +152,6 @@ internal static class CheckVerdict
         }
     }
 
-    private static string Shorten(string text) => string.Concat(text.EnumerateRunes().Take(LongestQuote)).ReplaceLineEndings(" ");
+    private static string Quote(string text, Func<string, string> hide) =>
+        string.Concat(hide(text).EnumerateRunes().Take(LongestQuote)).ReplaceLineEndings(" ");
 }

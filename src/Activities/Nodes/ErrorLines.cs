@@ -25,6 +25,8 @@ public static class ErrorLines
 
     private static readonly Regex Login = new(@"://[^/\s]*@", Options);
 
+    private static readonly Regex Query = new("""(://[^\s"'?]*\?)[^\s"']+""", Options);
+
     /// <summary>Keys and tokens are long runs of base64, in one of its two alphabets.</summary>
     private static readonly Regex Encoded = new("[a-z0-9+/]{43,}={0,2}|[a-z0-9_-]{60,}", Options);
 
@@ -44,6 +46,7 @@ public static class ErrorLines
     {
         line = string.Concat(line.Select(letter => char.IsControl(letter) ? ' ' : letter));
         line = Login.Replace(line, "://***@");
+        line = Query.Replace(line, "$1***");
         line = NamedSecret.Replace(line, "$1***");
         line = Encoded.Replace(line, "***");
         return line.Length > LongestLine ? $"{line[..LongestLine]}…" : line;

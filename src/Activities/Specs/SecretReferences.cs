@@ -53,8 +53,13 @@ public static partial class SecretReferences
         if (ManifestText.IsSecret(item))
         {
             rest.Remove("stringData");
-            var literal = Fields(item["data"]).Concat(Fields(item["stringData"]).Where(field => !Reference().IsMatch($"{field.Value}")))
-                .Where(field => $"{field.Value}".Length > 0).Select(field => field.Key).ToList();
+            foreach (var copy in Fields(item["metadata"]!["annotations"]).Where(field => HasLiteralValues($"{field.Value}")))
+            {
+                yield return $"{title} repeats its values in the annotation {copy.Key}, which every viewer of the spec could read. "
+                    + "Remove the annotation.";
+            }
+
+            var literal = LiteralKeys(item).ToList();
             if (literal.Count > 0)
             {
                 yield return $"{title} has values that every viewer of the spec could read: {string.Join(", ", literal)}. Store each "
@@ -67,9 +72,22 @@ public static partial class SecretReferences
             yield return $"{title} refers to a secret. Only the stringData of a Secret may.";
         foreach (var fault in Faults(item))
             yield return $"{title}: {fault}";
-
-        static JsonObject Fields(JsonNode? node) => node as JsonObject ?? [];
     }
+
+    private static JsonObject Fields(JsonNode? node) => node as JsonObject ?? [];
+
+    private static IEnumerable<string> LiteralKeys(JsonObject secret)
+    {
+        var texts = Fields(secret["stringData"]).Where(field => !Reference().IsMatch($"{field.Value}"));
+        return Fields(secret["data"])
+            .Concat(texts)
+            .Where(field => $"{field.Value}".Length > 0)
+            .Select(field => field.Key);
+    }
+
+    /// <summary>`kubectl apply` and other tools keep the whole object in an annotation.</summary>
+    private static bool HasLiteralValues(string annotation) =>
+        ManifestText.Read(annotation, allowsDuplicateKeys: true).Objects.SelectMany(LiteralKeys).Any();
 
     private static IEnumerable<string> Strings(JsonNode? node) => node switch
     {

@@ -28,7 +28,7 @@ public sealed class CheckVerdictTests
     [InlineData("matrix", """[{"values":[]}]""", "instant vector", true)]
     public void Every_series_must_be_a_number_within_the_limits(string type, string result, string? text, bool isMissing)
     {
-        var problem = CheckVerdict.Of(Query, 200, $$"""{"status":"success","data":{"resultType":"{{type}}","result":{{result}} } }""");
+        var problem = CheckVerdict.Of(Query, 200, $$"""{"status":"success","data":{"resultType":"{{type}}","result":{{result}} } }""", text => text);
 
         (problem is null, problem?.IsMissingData == true).ShouldBe((text is null, isMissing));
         problem?.Text.ShouldContain(text!);
@@ -40,7 +40,7 @@ public sealed class CheckVerdictTests
     [InlineData(503, "", "status 503")]
     public void Another_answer_is_missing_data(int status, string body, string text)
     {
-        var problem = CheckVerdict.Of(Query, status, body).ShouldNotBeNull();
+        var problem = CheckVerdict.Of(Query, status, body, text => text).ShouldNotBeNull();
 
         problem.IsMissingData.ShouldBeTrue();
         problem.Text.ShouldContain(text);

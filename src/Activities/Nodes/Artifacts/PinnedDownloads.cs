@@ -21,10 +21,13 @@ public sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
         content = await DownloadAsync(url, login, cancellationToken);
         // The checksum that was found stays out of the message: a plan must not reveal anything about a file of another server.
         if (!Convert.ToHexString(SHA256.HashData(content)).Equals(sha256, StringComparison.OrdinalIgnoreCase))
-            throw new DownloadException($"'{url}' does not have the SHA-256 that the spec names. Nothing of it was applied.", false);
+            throw new DownloadException($"'{Shown(url)}' does not have the SHA-256 that the spec names. Nothing of it was applied.", false);
         _recent[sha256] = new(content);
         return content;
     }
+
+    /// <summary>The query of a signed address is a secret, and errors leave the host in notifications.</summary>
+    internal static string Shown(string url) => url.Split('?')[0];
 
     private static HttpClient Client(HttpMessageHandler connection)
     {
@@ -43,13 +46,13 @@ public sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
             using var response = await _http.SendAsync(request, cancellationToken);
             return response.IsSuccessStatusCode
                 ? await response.Content.ReadAsByteArrayAsync(cancellationToken)
-                : throw new DownloadException($"'{url}' was answered with {(int)response.StatusCode}.",
+                : throw new DownloadException($"'{Shown(url)}' was answered with {(int)response.StatusCode}.",
                     Transience.IsTransient(response.StatusCode));
         }
         catch (Exception exception) when (exception is not MasterplanException && Transience.IsTransient(exception))
         {
             var isTooLarge = exception is HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded };
-            throw new DownloadException($"'{url}' could not be downloaded: {exception.Message}", isTransient: !isTooLarge);
+            throw new DownloadException($"'{Shown(url)}' could not be downloaded: {exception.Message}", isTransient: !isTooLarge);
         }
     }
 }

@@ -7,7 +7,6 @@ internal sealed class Redactor(IEnumerable<string> known)
 {
     public const string Mark = "[redacted]";
 
-    private const int Shortest = 4;
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking;
 
     /// <summary>Without its last line, it extends over all characters that a key or its escaped line ends can have.</summary>
@@ -19,20 +18,19 @@ internal sealed class Redactor(IEnumerable<string> known)
 
     private static readonly Regex Credentials = new(@"((?:Bearer|Basic) )[a-z0-9+/=._-]{16,}", Options);
     private static readonly Regex Login = new("""(://)[^/\s"]*@""", Options);
+    private static readonly Regex Query = new("""([a-z]://[^\s"'?]*\?)[^\s"']+""", Options);
     private static readonly Regex WebToken = new(@"eyJ[a-z0-9_-]+\.[a-z0-9_-]+\.[a-z0-9_-]*", Options);
     private static readonly Regex Encoded = new("[a-z0-9+/_-]{40,}={0,2}", Options);
 
-    /// <summary>The longest first, because one may contain another.</summary>
-    private readonly List<string> _known =
-        [.. known.Where(secret => secret.Length >= Shortest).SelectMany(Forms).Distinct().OrderByDescending(form => form.Length)];
+    private readonly SecretMask _known = new(known, Mark);
 
     public string Clean(string text)
     {
-        foreach (var secret in _known)
-            text = text.Replace(secret, Mark, StringComparison.Ordinal);
+        text = _known.Hide(text);
         text = PrivateKey.Replace(text, Mark);
         text = WebToken.Replace(text, Mark);
         text = Login.Replace(text, $"$1{Mark}@");
+        text = Query.Replace(text, $"$1{Mark}");
         text = Credentials.Replace(text, $"$1{Mark}");
         text = Named.Replace(text, $"$1{Mark}");
         return Encoded.Replace(text, run => IsRandom(run.Value) ? Mark : run.Value);
@@ -46,14 +44,6 @@ internal sealed class Redactor(IEnumerable<string> known)
         JsonValue value when value.GetValueKind() == JsonValueKind.String => Clean(value.ToString()),
         _ => node?.DeepClone(),
     };
-
-    private static IEnumerable<string> Forms(string secret) =>
-    [
-        secret,
-        Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)).TrimEnd('='),
-        Uri.EscapeDataString(secret),
-        JsonEncodedText.Encode(secret).Value,
-    ];
 
     /// <summary>Paths, ids and hashes have few capitals, and keys in base64 have many.</summary>
     private static bool IsRandom(string run) => run.Count(char.IsAsciiLetterUpper) * 5 > run.Length && run.Any(char.IsAsciiLetterLower);

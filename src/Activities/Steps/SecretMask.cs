@@ -1,0 +1,72 @@
+namespace Masterplan.Activities.Steps;
+
+/// <summary>
+/// Replaces known secrets in a text, in their usual encodings.
+/// It also finds long parts of them, because another program may have cut or wrapped a quote.
+/// </summary>
+internal sealed class SecretMask
+{
+    private const int ShortestSecret = 4;
+    private const int ShortestPart = 16;
+
+    /// <summary>Of each form. In a longer one, the indexed parts begin further apart.</summary>
+    private const int MostParts = 4096;
+
+    private readonly string _mark;
+    private readonly List<string> _forms;
+    private readonly Dictionary<string, (string Form, int Start)> _parts = new(StringComparer.Ordinal);
+
+    public SecretMask(IEnumerable<string> secrets, string mark)
+    {
+        _mark = mark;
+        var forms = secrets.Where(secret => secret.Length >= ShortestSecret).SelectMany(FormsOf);
+
+        // One secret may contain another.
+        _forms = [.. forms.Distinct().OrderByDescending(form => form.Length)];
+        foreach (var form in _forms)
+        {
+            var stride = 1 + (form.Length / MostParts);
+            for (var start = 0; start + ShortestPart <= form.Length; start += stride)
+                _parts.TryAdd(form.Substring(start, ShortestPart), (form, start));
+        }
+    }
+
+    public string Hide(string text)
+    {
+        foreach (var form in _forms)
+            text = text.Replace(form, _mark, StringComparison.Ordinal);
+
+        return HideParts(text);
+    }
+
+    private static IEnumerable<string> FormsOf(string secret) =>
+    [
+        secret,
+        Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)).TrimEnd('='),
+        Uri.EscapeDataString(secret),
+        JsonEncodedText.Encode(secret).Value,
+        YamlText.DoubleQuoted(secret)[1..^1],
+    ];
+
+    private string HideParts(string text)
+    {
+        var parts = _parts.GetAlternateLookup<ReadOnlySpan<char>>();
+        var result = new StringBuilder();
+        var copied = 0;
+        for (var at = 0; at + ShortestPart <= text.Length; at++)
+        {
+            if (!parts.TryGetValue(text.AsSpan(at, ShortestPart), out var found))
+                continue;
+
+            var (form, start) = found;
+            while (at > copied && start > 0 && text[at - 1] == form[start - 1])
+                (at, start) = (at - 1, start - 1);
+
+            result.Append(text, copied, at - copied).Append(_mark);
+            copied = at + text.AsSpan(at).CommonPrefixLength(form.AsSpan(start));
+            at = copied - 1;
+        }
+
+        return result.Append(text, copied, text.Length - copied).ToString();
+    }
+}
