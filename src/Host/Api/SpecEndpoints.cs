@@ -7,7 +7,7 @@ internal static class SpecEndpoints
     private const string Yaml = "application/yaml";
     private const string OnlyDefaults = "# Every field has its default. The resolved spec shows the values.\n";
 
-    public static void MapSpec(this RouteGroupBuilder known) => known.MapGet("/spec", PrintAsync).Demand(AccessRole.Operator)
+    public static void MapSpec(this RouteGroupBuilder known) => known.MapGet("/spec", PrintAsync)
         .Prints(Yaml, "The current spec of a cluster, ready to apply again.", 400, 404);
 
     private static async Task<IResult> PrintAsync(

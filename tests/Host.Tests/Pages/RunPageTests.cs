@@ -98,12 +98,12 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
     }
 
     [Fact]
-    public async Task Viewers_do_not_see_the_spec_among_the_inputs()
+    public async Task Viewers_see_the_spec_among_the_inputs_here_and_in_the_api_of_elsa()
     {
         var run = await SuspendAsync("fourth");
 
-        (await Server.PageAsync($"/runs/{run}")).ShouldNotContain("ch-dk-2");
-        (await Server.PageAsync($"/runs/{run}", AccessRole.Operator)).ShouldContain("ch-dk-2");
+        (await Server.PageAsync($"/runs/{run}")).ShouldContain("ch-dk-2");
+        (await Server.PageAsync($"/elsa/api/workflow-instances/{run}")).ShouldContain("ch-dk-2");
     }
 
     [Fact]
