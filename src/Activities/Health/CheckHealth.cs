@@ -18,7 +18,7 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
     public Input<string> Baseline { get; set; } = new("");
 
     [Input(DisplayName = "Watch", Order = -8, DefaultValue = "00:00:00",
-        Description = "How long to keep checking, as in 02:00:00 or 1.00:00:00 for a day. A lasting problem ends the step early.")]
+        Description = "How long to keep checking, as in 2h or 1d. A lasting problem ends the step early.")]
     public Input<TimeSpan> Watch { get; set; } = new(TimeSpan.Zero);
 
     [Input(DisplayName = "Once", Order = -7, DefaultValue = false,

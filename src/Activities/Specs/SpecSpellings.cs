@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Activities.Specs;
 
@@ -31,6 +32,8 @@ internal static partial class SpecSpellings
     {
         if (int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var plain))
             return plain;
+        if (UnitOf(field) is { } unit && Count(text, unit) is { } count)
+            return count;
         if (Quantity().Match(text.Trim()) is not { Success: true } quantity)
             return null;
         var digits = quantity.Groups["number"].Value.Replace("_", "", StringComparison.Ordinal);
@@ -43,6 +46,8 @@ internal static partial class SpecSpellings
     {
         _ when field.Name == nameof(NodePoolSpec.DiskGib) && DecimalSize().IsMatch(text) =>
             " Its unit may mean powers of 1000 or of 1024. Write the size in GiB, as in 100 or 100Gi.",
+        _ when UnitOf(field) is not null && DurationText.Parse(text) is not null =>
+            " A duration must be a whole number of the unit in the field's name.",
         _ when Grouped().IsMatch(text) => " Its separator may mark thousands or decimals. Write only digits.",
         [_, ..] when text.All(char.IsAsciiDigit) => " It is too large.",
         _ => "",
@@ -65,14 +70,33 @@ internal static partial class SpecSpellings
             nameof(KubernetesSpec.AutoUpgrade) =>
                 trimmed.All(char.IsAsciiLetter) && Boolean(trimmed) == false ? KubernetesSpec.Off : trimmed.ToLowerInvariant(),
             nameof(MaintenanceWindowSpec.Start) => Time(trimmed),
+            nameof(MaintenanceSpec.TimeZone) => TimeZoneName.Canonical(trimmed),
             nameof(ClusterSpec.Zone) => Zone().IsMatch(trimmed) ? trimmed.ToLowerInvariant() : trimmed,
             nameof(NodePoolSpec.Taints) => Effect().Replace(trimmed, effect => NodeTaintEffect(effect.Value)),
             nameof(NodePoolSpec.InstanceType) or nameof(NetworkSpec.Plugin) or nameof(AddOnsSpec.Ingress)
                 or nameof(KubernetesSpec.EndpointName) or nameof(KubernetesSpec.ClusterDomain) => trimmed.ToLowerInvariant(),
             nameof(ClusterSpec.Name) or nameof(NetworkSpec.PodCidr) or nameof(KubernetesSpec.ServiceCidr) or nameof(BackupSpec.Bucket)
-                or nameof(MaintenanceSpec.TimeZone) or nameof(OperatingSystemSpec.ImageMd5) => trimmed,
+                or nameof(OperatingSystemSpec.ImageMd5) => trimmed,
             _ => text,
         };
+    }
+
+    private static TimeSpan? UnitOf(PropertyInfo field) => field.Name switch
+    {
+        var name when name.EndsWith("Seconds", StringComparison.Ordinal) => TimeSpan.FromSeconds(1),
+        var name when name.EndsWith("Minutes", StringComparison.Ordinal) => TimeSpan.FromMinutes(1),
+        var name when name.EndsWith("Hours", StringComparison.Ordinal) => TimeSpan.FromHours(1),
+        var name when name.EndsWith("Days", StringComparison.Ordinal) => TimeSpan.FromDays(1),
+        _ => null,
+    };
+
+    private static int? Count(string text, TimeSpan unit)
+    {
+        // In a field of minutes, 90M cannot mean months.
+        if (unit == TimeSpan.FromMinutes(1))
+            text = text.ToLowerInvariant();
+
+        return DurationText.Count(Grouping().Replace(text.Trim(), ""), unit);
     }
 
     private static decimal? Factor(PropertyInfo field, string unit) => (field.Name, unit.ToLowerInvariant()) switch
@@ -81,13 +105,6 @@ internal static partial class SpecSpellings
         (nameof(NodePoolSpec.DiskGib), "mi" or "mib") => 1m / 1024,
         (nameof(NodePoolSpec.DiskGib), "gi" or "gib") => 1,
         (nameof(NodePoolSpec.DiskGib), "ti" or "tib") => 1024,
-        (nameof(MaintenanceWindowSpec.Minutes), "m" or "min" or "minutes") => 1,
-        (nameof(MaintenanceWindowSpec.Minutes), "h" or "hour" or "hours") => 60,
-        (nameof(HealthSpec.WatchMinutes), "m" or "min" or "minutes") => 1,
-        (nameof(HealthSpec.WatchMinutes), "h" or "hour" or "hours") => 60,
-        (nameof(KubernetesSpec.AutoUpgradeAfterDays), "d" or "day" or "days") => 1,
-        (nameof(BackupSpec.EveryHours), "h" or "hour" or "hours") => 1,
-        (nameof(BackupSpec.EveryHours), "d" or "day" or "days") => 24,
         _ => null,
     };
 
@@ -104,6 +121,9 @@ internal static partial class SpecSpellings
 
     [GeneratedRegex(@"[-_\p{Zs}\u200B\uFEFF]")]
     private static partial Regex Separator();
+
+    [GeneratedRegex(@"(?<=[0-9])_+|\p{Zs}(?=[A-Za-z])")]
+    private static partial Regex Grouping();
 
     /// <summary>Only usual modes may lack their zero. 420 and 493 are the decimal forms of 0644 and 0755.</summary>
     [GeneratedRegex(@"\A(?:0o)?([4-7][04-7][04-7])\z")]

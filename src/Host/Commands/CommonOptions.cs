@@ -63,6 +63,21 @@ internal static class CommonOptions
         return option;
     }
 
+    public static Option<int> Days(string description, int standard)
+    {
+        var option = Of("--days", "N", description, _ => standard);
+        option.CustomParser = result =>
+        {
+            var text = result.Tokens[0].Value;
+            if (DurationText.Count(text, TimeSpan.FromDays(1)) is { } days)
+                return days;
+
+            result.AddError($"--days: '{text}' is not a whole number of days. Write it as 14, 14d or 2w.");
+            return standard;
+        };
+        return option;
+    }
+
     public static Command Create(string name, string description, params IEnumerable<Symbol> more)
     {
         var command = new Command(name, description);

@@ -7,7 +7,7 @@ internal static class KubeconfigCommand
     private static readonly Option<string> For = CommonOptions.Of("--for", "PERSON",
         "Whom the certificate names, as the API servers log it (default: you).", _ => Environment.UserName);
     private static readonly Option<int> Days =
-        CommonOptions.Of("--days", "N", "For how many days it is valid. Kubernetes cannot revoke it before.", _ => 1);
+        CommonOptions.Days("For how many days it is valid. Kubernetes cannot revoke it before.", standard: 1);
     private static readonly Option<bool> SignIn = CommonOptions.Of<bool>("--sign-in", null,
         "Contains no certificate: kubectl signs in at the identity provider of the spec (access.oidc). Needs the kubectl plugin "
             + "oidc-login.");

@@ -24,7 +24,7 @@ internal static class SimulateCommand
         CommonOptions.Of("--seeds", "COUNT", "How many histories are played.", _ => 1);
 
     private static readonly Option<int> Days =
-        CommonOptions.Of("--days", "N", "How long the cluster lives.", _ => 400);
+        CommonOptions.Days("How long the cluster lives.", standard: 400);
 
     public static Command Create() => CommonOptions.Create("simulate",
         "Play a cluster's life with seeded faults on a virtual clock, and check Masterplan's promises. Needs no account.",

@@ -113,6 +113,8 @@ internal sealed class HostClock(TimeSpan ahead) : TimeProvider, IShiftedClock
         if (shift is null)
             return Surroundings.Current.Clock;
         var faults = new List<string>();
+        if (DurationText.Parse(shift) is { } written)
+            shift = $"{written:c}";
         if (!TimeSpan.TryParseExact(shift, "c", CultureInfo.InvariantCulture, out var time) || time < TimeSpan.Zero)
             faults.Add($"'{shift}' is no time such as 1.06:30:00 (a day, six hours and a half).");
         if (isShared)

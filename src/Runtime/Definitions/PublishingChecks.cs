@@ -5,7 +5,7 @@ internal static class PublishingChecks
 {
     public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, StepCheck? check)
     {
-        var faults = new List<DefinitionFault>();
+        var faults = AmbiguousDurations.In(document["root"]).ToList();
         // Such a workflow sees the inputs of the one that embeds it, and is checked there.
         if (check is null || WorkflowActivityDescriptor.IsUsable(document))
             return faults;

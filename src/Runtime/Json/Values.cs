@@ -97,7 +97,7 @@ internal static class Values
     {
         var culture = CultureInfo.InvariantCulture;
         if (target == typeof(string)) return text;
-        if (target == typeof(TimeSpan)) return text.StartsWith('P') ? XmlConvert.ToTimeSpan(text) : TimeSpan.Parse(text, culture);
+        if (target == typeof(TimeSpan)) return DurationText.Parse(text) ?? AsReleased(text);
         if (target == typeof(DateTimeOffset)) return DateTimeOffset.Parse(text, culture, DateTimeStyles.AssumeUniversal);
         if (target == typeof(DateTime)) return DateTime.Parse(text, culture, DateTimeStyles.RoundtripKind);
         if (target == typeof(Guid)) return Guid.Parse(text);
@@ -109,6 +109,10 @@ internal static class Values
         if (target == typeof(JsonElement)) return JsonSerializer.SerializeToElement(JsonNode.Parse(text));
         return JsonSerializer.Deserialize(text, target, RuntimeJson.Options);
     }
+
+    /// <summary>Published workflows may have 2 for two days, or 01:30 for an hour and a half.</summary>
+    private static TimeSpan AsReleased(string text) =>
+        text.StartsWith('P') ? XmlConvert.ToTimeSpan(text) : TimeSpan.Parse(text, CultureInfo.InvariantCulture);
 
     private static object FromNumberText(string text, Type target) =>
         target == typeof(double) || target == typeof(float)

@@ -12,6 +12,8 @@ public sealed class SoakTimeTests
     [InlineData("36h", 129_600)]
     [InlineData("1h30m", 5_400)]
     [InlineData("1s", 1)]
+    [InlineData("1.5d", 129_600)]
+    [InlineData("2D", 172_800)]
     [InlineData("30d", 2_592_000)]
     public void Days_hours_minutes_and_seconds_add_up(string text, int seconds) => SoakTime.Parse(text).ShouldBe(TimeSpan.FromSeconds(seconds));
 
@@ -20,8 +22,6 @@ public sealed class SoakTimeTests
     [InlineData("2")]
     [InlineData("0d")]
     [InlineData("-1h")]
-    [InlineData("1.5d")]
-    [InlineData("2D")]
     [InlineData("2d\n")]
     [InlineData("30m1h")]
     [InlineData("30d1s")]

@@ -78,18 +78,20 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
 
 internal sealed class RetentionSettings
 {
-    public int Days { get; init; } = Read("MASTERPLAN_KEEP_RUNS_DAYS", 90);
+    public int Days { get; init; } = Read("MASTERPLAN_KEEP_RUNS_DAYS", 90, TimeSpan.FromDays(1));
 
     public int Most { get; init; } = Read("MASTERPLAN_KEEP_RUNS", 10_000);
 
     /// <summary>The folder that gets a file for each deleted run, or null.</summary>
     public string? Archive { get; init; } = Settings.Read("MASTERPLAN_ARCHIVE");
 
-    private static int Read(string name, int standard)
+    private static int Read(string name, int standard, TimeSpan? unit = null)
     {
         var text = Settings.Read(name);
         if (text is null)
             return standard;
+        if (unit is not null && DurationText.Count(text, unit.Value) is > 0 and var count)
+            return count;
         return int.TryParse(text, out var number) && number > 0 ? number
             : throw new ConfigurationException($"The setting {name}", "", $"'{text}' is not a whole number above 0.");
     }

@@ -45,7 +45,7 @@ internal sealed record CronStimulus(string CronExpression, string? TimeZone) : I
     {
         if (string.IsNullOrWhiteSpace(id))
             return TimeZoneInfo.Utc;
-        return TimeZoneInfo.TryFindSystemTimeZoneById(id.Trim(), out var zone)
+        return TimeZoneInfo.TryFindSystemTimeZoneById(TimeZoneName.Canonical(id.Trim()), out var zone)
             ? zone
             : throw new FormatException(
                 $"'{id}' is not a time zone of this machine. Use an IANA ID such as 'Europe/Zurich', and install the package tzdata if it "
