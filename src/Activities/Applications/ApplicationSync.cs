@@ -37,7 +37,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
         try
         {
             var content = await scope.DownloadAsync(entry);
-            return entry is ManifestSpec ? Read(content).Faults.FirstOrDefault() : null;
+            return entry is ManifestSpec ? ManifestText.ReadFile(content).Faults.FirstOrDefault() : null;
         }
         catch (DownloadException fault)
         {
@@ -45,9 +45,6 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             return fault.IsTransient ? null : fault.Message;
         }
     }
-
-    private static (List<JsonObject> Objects, List<string> Faults) Read(byte[] file) =>
-        ManifestText.Read(Encoding.UTF8.GetString(file).TrimStart('\uFEFF'), allowsDuplicateKeys: true);
 
     private static List<ConfigurationFault> MissingSecrets(ClusterScope scope) =>
     [
@@ -119,13 +116,13 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             return;
         if (manifest.Url.Length == 0)
         {
-            _manifests[manifest.Name] = [.. ManifestText.Read(manifest.Content).Objects.Select(secrets.Expand)];
+            _manifests[manifest.Name] = [.. ManifestText.ReadContent(manifest.Content).Objects.Select(secrets.Expand)];
             return;
         }
 
         try
         {
-            var (objects, faults) = Read(await scope.DownloadAsync(manifest));
+            var (objects, faults) = ManifestText.ReadFile(await scope.DownloadAsync(manifest));
             _manifests[manifest.Name] = faults.Count == 0 ? objects : throw new ApplicationFailedException(faults[0], isTransient: false);
         }
         catch (DownloadException fault) when (InventoryOf(manifest) is { IsReady: true } held && held.Digest == secrets.DigestOf(manifest))

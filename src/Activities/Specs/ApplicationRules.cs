@@ -15,7 +15,7 @@ internal static partial class ApplicationRules
     public static List<ApplicationSpec> InOrder(ClusterSpec spec)
     {
         var (left, ordered) = (Entries(spec).ConvertAll(item => item.Entry), new List<ApplicationSpec>());
-        while (left.Find(entry => !left.Exists(other => entry.After.Contains(other.Name))) is { } next)
+        while (left.Find(entry => entry.After.Count == 0 || !left.Exists(other => entry.After.Contains(other.Name))) is { } next)
         {
             ordered.Add(next);
             left.Remove(next);
@@ -67,7 +67,7 @@ internal static partial class ApplicationRules
             return [new("content", "Write either content or url.")];
         if (manifest.Url.Length > 0)
             return [];
-        var (objects, faults) = ManifestText.Read(manifest.Content);
+        var (objects, faults) = ManifestText.ReadContent(manifest.Content);
         foreach (var item in objects)
         {
             var space = item["metadata"]!["namespace"]?.ToString() ?? manifest.Namespace;

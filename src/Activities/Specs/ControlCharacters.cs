@@ -23,6 +23,7 @@ internal static partial class ControlCharacters
     [GeneratedRegex(@"[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\uFFFE\uFFFF]")]
     private static partial Regex InOneLine();
 
-    [GeneratedRegex(@"[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\uFFFE\uFFFF-[\t\r\n]]")]
+    /// <summary>Texts need soft hyphens, joiners and marks of direction, as in emoji and in Persian.</summary>
+    [GeneratedRegex(@"[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\uFFFE\uFFFF-[\t\r\n\u00AD\u200C-\u200F\u2060]]")]
     private static partial Regex InLines();
 }

@@ -6,17 +6,34 @@ namespace Masterplan.Activities.Specs;
 /// <summary>Reads and writes the Kubernetes objects of users.</summary>
 internal static partial class ManifestText
 {
+    /// <summary>The field content of a spec.</summary>
+    public static (List<JsonObject> Objects, List<string> Faults) ReadContent(string content) =>
+        Read(YamlPadding.Blank(content));
+
+    /// <summary>A file without objects is a fault, because it would delete all that its predecessor had.</summary>
+    public static (List<JsonObject> Objects, List<string> Faults) ReadFile(byte[] file)
+    {
+        var text = JoinedFileStart().Replace(SpecText.Decode(file), "");
+        if (text.Contains('\0'))
+            return ([], ["The file has a zero byte, so it is no text. Its address may be that of an archive."]);
+
+        var (objects, faults) = Read(text, allowsDuplicateKeys: true);
+        if (objects.Count + faults.Count == 0)
+            faults.Add("The file has no object. To delete a manifest's objects, remove its entry.");
+
+        return (objects, faults);
+    }
+
     /// <summary>The objects that can be read, and the faults of the others. A List stands for its items.</summary>
     public static (List<JsonObject> Objects, List<string> Faults) Read(string text, bool allowsDuplicateKeys = false)
     {
         var (objects, faults) = (new List<JsonObject>(), new List<string>());
         try
         {
-            foreach (var (line, root) in new KubernetesYaml(text, allowsDuplicateKeys).Documents())
+            var documents = JsonDocuments.Read(text) ?? new KubernetesYaml(text, allowsDuplicateKeys).Documents();
+            foreach (var (line, root) in documents)
             {
-                var isList = root is JsonObject list && $"{list["kind"]}".EndsWith("List", StringComparison.Ordinal)
-                    && list["items"] is JsonArray;
-                foreach (var item in isList ? root["items"]!.AsArray().Select(item => item?.DeepClone()) : [root])
+                foreach (var item in Flattened(root))
                 {
                     if (FaultOf(item) is { } fault)
                         faults.Add($"The object at line {line} of the manifest {fault}.");
@@ -55,6 +72,25 @@ internal static partial class ManifestText
 
     public static bool IsSecret(JsonObject item) => $"{item["apiVersion"]}" == "v1" && $"{item["kind"]}" == "Secret";
 
+    /// <summary>The items of a typed list, such as a ConfigMapList, may lack their kind.</summary>
+    private static IEnumerable<JsonNode?> Flattened(JsonNode? node)
+    {
+        const string Suffix = "List";
+        if (node is not JsonObject list || !$"{list["kind"]}".EndsWith(Suffix, StringComparison.Ordinal))
+            return [node];
+        if (!list.TryGetPropertyValue("items", out var listed) || listed is not (null or JsonArray))
+            return [node];
+
+        var items = (listed as JsonArray ?? []).Select(item => item?.DeepClone()).ToList();
+        foreach (var item in items.OfType<JsonObject>().Where(item => item["kind"] is null && item["apiVersion"] is null))
+        {
+            item["apiVersion"] = list["apiVersion"]?.DeepClone();
+            item["kind"] = $"{list["kind"]}"[..^Suffix.Length];
+        }
+
+        return items.SelectMany(Flattened);
+    }
+
     private static string? FaultOf(JsonNode? node)
     {
         if (node is not JsonObject item)
@@ -78,6 +114,10 @@ internal static partial class ManifestText
     private static bool IsText(JsonNode? node) => node is null || node.GetValueKind() == JsonValueKind.String;
 
     private static bool Matches(JsonNode? node, Regex pattern) => IsText(node) && pattern.IsMatch($"{node}");
+
+    /// <summary>`cat` keeps the byte order mark of each file.</summary>
+    [GeneratedRegex(@"(?<=[\r\n])\uFEFF")]
+    private static partial Regex JoinedFileStart();
 
     [GeneratedRegex(@"\A([a-z0-9][a-z0-9.-]*/)?[a-z][a-z0-9-]*\z")]
     private static partial Regex ApiVersion();

@@ -27,7 +27,7 @@ public static partial class SecretReferences
     {
         IEnumerable<JsonNode> nodes = entry is ChartSpec chart
             ? [chart.Values.ToJson()]
-            : ManifestText.Read(((ManifestSpec)entry).Content).Objects;
+            : ManifestText.ReadContent(((ManifestSpec)entry).Content).Objects;
         return nodes.SelectMany(Strings).SelectMany(text => Reference().Matches(text)).Select(match => match.Groups[1].Value).Distinct();
     }
 

@@ -45,7 +45,7 @@ public static partial class SpecText
             text = Fence().Replace(text, Blank);
         if (IsJson(text))
             text = JsonToken().Replace(text, token => token.Groups["skipped"].Success ? Blank(token) : token.Value);
-        return Padding().Replace(text, Blank);
+        return YamlPadding.Blank(EndOfFile().Replace(text, Blank));
     }
 
     internal static bool IsJson(string text) => JsonStart().IsMatch(text);
@@ -65,10 +65,7 @@ public static partial class SpecText
         """)]
     private static partial Regex JsonToken();
 
-    [GeneratedRegex("""
-        (?<![^\r\n]) (?>[\t\p{Zs}\u200B\uFEFF]+) (?=[\r\n\#]|\z)  # tabs on a line without content
-        | (?<![^\r\n:,-]) \x20* [\p{Zs}-[\x20]] \p{Zs}*          # no-break spaces, as copied from a web page
-        | \x1A (?=[\r\n]{0,2}\z)                                 # the end-of-file mark of DOS
-        """, RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Padding();
+    /// <summary>The mark of DOS.</summary>
+    [GeneratedRegex(@"\x1A(?=[\r\n]{0,2}\z)")]
+    private static partial Regex EndOfFile();
 }

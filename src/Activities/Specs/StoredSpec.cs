@@ -151,6 +151,8 @@ public sealed class StoredSpec
             var (value, _) = (resolved.ValueOf(field), resolved.DefaultOf(field));
             if (_text?.Written.Contains(field.Path) != true)
                 field.Set(value);
+            else
+                KeyOrder.Keep(field, value);
         }
 
         return spec;
@@ -169,6 +171,13 @@ public sealed class StoredSpec
             var isFirstUse = field.IsUsedBy(spec) && !field.IsUsedBy(_spec) && LastKnown is not null;
             if (isFirstUse || adopted.Any(newer => newer.IsAdoptable && newer.Field == field.Key))
                 field.Set(ofRelease);
+        }
+
+        var current = SpecField.AllOf(_spec).ToLookup(field => field.Key, StringComparer.Ordinal);
+        foreach (var field in SpecField.AllOf(spec))
+        {
+            if (current[field.Key].FirstOrDefault() is { } held)
+                KeyOrder.Keep(field, held.Value);
         }
 
         // Files from before an upgrade stay valid.
