@@ -2,4 +2,5 @@ using Masterplan.Host.Commands;
 
 var root = RootCommandFactory.Create();
 HintWriter.Install(root, args);
+UserInput.Install();
 return await CommandRunner.RunAsync(root, args);

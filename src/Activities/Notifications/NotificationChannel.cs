@@ -26,6 +26,8 @@ public sealed partial record NotificationChannel(string Name, string Kind, strin
             yield return new("name", $"'{Name}' is not a name of 1 to 40 lower-case letters, digits and dashes.");
         if (Kind is not (Webhook or Slack or Mail))
             yield return new("kind", $"'{Kind}' is none of {Webhook}, {Slack} and {Mail}.");
+        if (Address.Length > LongestAddress)
+            yield return new("address", $"It has {Address.Length:N0} characters; an address may have {LongestAddress:N0}.");
         foreach (var fault in Kind == Mail ? MailFaults() : WebFaults())
             yield return fault;
     }
@@ -39,7 +41,7 @@ public sealed partial record NotificationChannel(string Name, string Kind, strin
 
     private Uri? Parse(params string[] schemes)
     {
-        if (Address.Length > LongestAddress || Address.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
+        if (Address.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
             return null;
         return Uri.TryCreate(Address, UriKind.Absolute, out var url) && schemes.Contains(url.Scheme) && url.Host.Length > 0 ? url : null;
     }

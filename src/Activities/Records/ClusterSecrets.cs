@@ -24,7 +24,7 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     private const string Settings = "settings";
     private const string Registries = "registries/";
     private const string Own = "own/";
-    private const int LongestOwn = 256 * 1024;
+    internal const int LongestOwn = 256 * 1024;
 
     /// <summary>Shared secrets that are not stored. They are created before the first node is configured and never change.</summary>
     public IReadOnlyList<string> Missing(string cluster) =>

@@ -81,8 +81,9 @@ internal static class RequestReader
         if (request.HasFormContentType)
             return (await request.ReadFormAsync(request.HttpContext.RequestAborted))
                 .ToDictionary(pair => pair.Key, pair => pair.Value.ToString());
-        using var reader = new StreamReader(request.Body, leaveOpen: true);
-        var text = await reader.ReadToEndAsync(request.HttpContext.RequestAborted);
+        using var content = new MemoryStream();
+        await request.Body.CopyToAsync(content, request.HttpContext.RequestAborted);
+        var text = SpecText.Decode(content.ToArray());
         if (text.Length == 0 || !request.HasJsonContentType())
             return text.Length == 0 ? null : text;
         JsonBody.Check(Encoding.UTF8.GetBytes(text));

@@ -1,5 +1,4 @@
 using Masterplan.Host.Clusters.Schedules;
-using Microsoft.AspNetCore.Http.Metadata;
 
 namespace Masterplan.Host.Api;
 
@@ -62,35 +61,4 @@ internal static class Problems
 internal sealed class ProblemFilter : RefusalFilter
 {
     protected override IResult? Refusal(Exception exception, HttpResponse response) => Problems.Of(exception);
-}
-
-/// <summary>ASP.NET binds a body to a parameter before any filter runs, and refuses it without a reason.</summary>
-internal static class BoundBodies
-{
-    public static void Check(EndpointBuilder endpoint)
-    {
-        if (endpoint.RequestDelegate is not { } answer || !endpoint.Metadata.OfType<IAcceptsMetadata>().Any())
-            return;
-        endpoint.RequestDelegate = async context =>
-        {
-            if (await RefusalAsync(context.Request) is { } refusal)
-                await refusal.ExecuteAsync(context);
-            else
-                await answer(context);
-        };
-    }
-
-    private static async Task<IResult?> RefusalAsync(HttpRequest request)
-    {
-        try
-        {
-            if (request.HasJsonContentType())
-                await JsonBody.CheckAsync(request, request.GetTypedHeaders().ContentType?.Encoding);
-            return null;
-        }
-        catch (Exception exception) when (exception is RequestRefusedException or BadHttpRequestException)
-        {
-            return Problems.Of(exception);
-        }
-    }
 }

@@ -45,7 +45,7 @@ internal static class AccessCommands
 
     /// <summary>Not an argument, because other users of the machine can read those. What is typed is not shown.</summary>
     public static string Password() => Console.IsInputRedirected
-        ? Console.ReadLine() ?? ""
+        ? UserInput.SecretLine("The password")
         : Passphrase.ReadHidden("Password: ");
 }
 

@@ -33,7 +33,7 @@ internal static class NotificationsCommand
     private static async Task AddAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
         // Other users of the machine can read arguments.
-        var address = Console.IsInputRedirected ? Console.ReadLine()?.TrimStart('\uFEFF') : Passphrase.ReadHidden("Address: ");
+        var address = Console.IsInputRedirected ? UserInput.SecretLine("The address") : Passphrase.ReadHidden("Address: ");
         var request = new ChannelRequest(parsed.GetValue(Kind), address, parsed.GetValue(From), parsed.GetValue(To));
         var added = await host.PostAsync<NewChannel>(PathOf(parsed.GetValue(Name)!), request, cancellationToken);
         parsed.Print([added], () =>

@@ -34,9 +34,7 @@ internal static class SecretsCommand
     /// <summary>One line loses its line end, which echo adds. A text of several lines, such as a key, stays as it is.</summary>
     private static string ReadValue()
     {
-        var text = Console.IsInputRedirected ? Console.In.ReadToEnd() : Passphrase.ReadHidden("Value: ");
-        if (text.Contains(Rune.ReplacementChar.ToString(), StringComparison.Ordinal))
-            throw new ConfigurationException("The secret", "", "It is not a text in UTF-8. Encode a binary file first, as with base64.");
+        var text = Console.IsInputRedirected ? UserInput.Secret("The secret") : Passphrase.ReadHidden("Value: ");
         var line = text.TrimEnd('\r', '\n');
         return line.Contains('\n', StringComparison.Ordinal) ? text : line;
     }

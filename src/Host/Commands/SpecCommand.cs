@@ -3,8 +3,6 @@ namespace Masterplan.Host.Commands;
 /// <summary>Prints a cluster's spec, and reads the spec files of other commands.</summary>
 internal static class SpecCommand
 {
-    private const int LargestFile = 8 << 20;
-
     private static readonly Option<bool> Resolved =
         CommonOptions.Of<bool>("--resolved", null, "Print every field, with the defaults that the cluster got.");
 
@@ -25,23 +23,18 @@ internal static class SpecCommand
         var source = isInput ? "Standard input" : $"'{file.FullName}'";
         if (!isInput && !file.Exists)
             throw new ConfigurationException("The option --spec", "", $"There is no file {source}.");
-        var text = SpecText.Decode(ReadBytes(isInput ? Console.OpenStandardInput : file.OpenRead, source));
+        var text = Read(isInput ? Console.OpenStandardInput : file.OpenRead, source);
         if (SpecText.IsBlank(text))
             Console.Error.WriteLine($"masterplan: {source} is empty, so the stored spec is used. A new cluster gets the defaults.");
         return text;
     }
 
-    /// <summary>A pipe has no length, and may never end.</summary>
-    private static ReadOnlySpan<byte> ReadBytes(Func<Stream> open, string source)
+    private static string Read(Func<Stream> open, string source)
     {
         try
         {
             using var stream = open();
-            var bytes = GC.AllocateUninitializedArray<byte>(LargestFile + 1);
-            var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            return length <= LargestFile
-                ? bytes.AsSpan(0, length)
-                : throw new ConfigurationException("The option --spec", "", $"{source} has more than 8 MiB, so it cannot be a spec.");
+            return UserInput.Document(stream);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

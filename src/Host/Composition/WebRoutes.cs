@@ -59,6 +59,7 @@ internal static class WebRoutes
         }
 
         app.UseDatabaseOutage(app.Services.GetRequiredService<IStoreStatus>());
+        app.UseContentTypeCause();
         app.UseRouting();
         app.UseAuthentication();
         app.UseCurrentUsers();

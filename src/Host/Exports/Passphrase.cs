@@ -19,7 +19,7 @@ internal static class Passphrase
     {
         try
         {
-            return File.ReadAllText(file.FullName).Trim();
+            return UserInput.SecretFile(file.FullName);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -47,7 +47,7 @@ internal static class ExoAccounts
     {
         try
         {
-            return TomlSerializer.Deserialize<TomlTable>(SpecText.Decode(File.ReadAllBytes(file))) ?? [];
+            return TomlSerializer.Deserialize<TomlTable>(UserInput.Document(file)) ?? [];
         }
         catch (TomlException exception)
         {

@@ -53,7 +53,7 @@ internal static class Settings
             return null;
         try
         {
-            return File.ReadAllText(file).Trim();
+            return UserInput.SecretFile(file);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

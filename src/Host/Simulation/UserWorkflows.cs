@@ -16,7 +16,7 @@ internal static class UserWorkflows
             var name = Path.GetRelativePath(folder.FullName, path);
             try
             {
-                workflows.Add(new(name, SpecText.Decode(File.ReadAllBytes(path))));
+                workflows.Add(new(name, UserInput.Document(path)));
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {

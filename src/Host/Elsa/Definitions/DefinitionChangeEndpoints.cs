@@ -45,8 +45,9 @@ internal static class DefinitionChangeEndpoints
     {
         foreach (var file in files)
         {
-            using var reader = new StreamReader(file.OpenReadStream());
-            var model = References.Parse(await reader.ReadToEndAsync())
+            using var content = new MemoryStream();
+            await file.CopyToAsync(content);
+            var model = References.Parse(SpecText.Decode(content.ToArray()))
                 ?? throw new RequestRefusedException(file.FileName, "This is not a JSON object.");
             await models.SaveAsync(model, $"{file.FileName}: ", publishes: false);
         }
