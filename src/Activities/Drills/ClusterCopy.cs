@@ -11,7 +11,10 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
     private const string Etcd = "etcd";
     private const string ApiServer = "apiserver";
 
-    /// <summary>The mount exists only in the namespace of this script, which runs to its end even if Masterplan does not.</summary>
+    /// <summary>
+    /// The script runs to its end even if Masterplan does not. Up to containerd 2.1, `ctr` mounts the image in the script's namespace.
+    /// From 2.2, the daemon mounts it, so its mounts must propagate. It refuses a folder that it has used before.
+    /// </summary>
     private const string Extraction = """
         mkdir "$2" && ctr -n k8s.io images mount "$1" "$2" && cp "$2/usr/local/bin/kube-apiserver" "$3"
         status=$?; ctr -n k8s.io images unmount --rm "$2"; rmdir "$2"; exit $status
@@ -158,7 +161,8 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
     private async Task StartApiServerAsync(string image, string version, IReadOnlyList<string> flags)
     {
         const string Program = $"{Sandbox.Data}/kube-apiserver";
-        await Node.MustRunAsync(Token, "unshare", "--mount", "sh", "-c", Extraction, "sh", image, $"{Sandbox.Data}/{version}", Program);
+        var mount = $"{Sandbox.Data}/{version}-{Surroundings.Current.NewId():N}";
+        await Node.MustRunAsync(Token, "unshare", "--mount", "--propagation", "slave", "sh", "-c", Extraction, "sh", image, mount, Program);
         // A Unix socket would lead out of the private network.
         string[] properties = ["RestrictAddressFamilies=AF_INET AF_INET6 AF_NETLINK"];
         if (await sandbox.StartAsync(ApiServer, 0.7, properties, [Program, .. flags]) is { Succeeded: false } refused)

@@ -12,6 +12,10 @@ namespace Masterplan.Lab.Linux;
 /// </summary>
 internal sealed class Artifacts(string folder)
 {
+    /// <summary>The version in Flatcar 4757.</summary>
+    private const string FlatcarContainerd = "2.2.5";
+    private const string ContainerdReleases = "https://github.com/containerd/containerd/releases/download";
+
     /// <summary>Its path; relative ones count from where <c>./lab</c> was called.</summary>
     public string Folder { get; } = Path.GetFullPath(
         folder, Environment.GetEnvironmentVariable("LAB_FOLDER") ?? Environment.CurrentDirectory);
@@ -22,7 +26,7 @@ internal sealed class Artifacts(string folder)
     /// <summary>What Flatcar brings, and Debian has only older.</summary>
     private static readonly IReadOnlyList<string> OfSystem =
     [
-        "https://github.com/containerd/containerd/releases/download/v2.1.9/containerd-static-2.1.9-linux-amd64.tar.gz",
+        ContainerdUrl(FlatcarContainerd),
         "https://github.com/kubernetes-sigs/cri-tools/releases/download/v1.36.0/crictl-v1.36.0-linux-amd64.tar.gz",
         "https://github.com/opencontainers/runc/releases/download/v1.3.6/runc.amd64",
     ];
@@ -64,7 +68,11 @@ internal sealed class Artifacts(string folder)
     /// <exception cref="LabException">Something is missing.</exception>
     public async Task<NodeSoftware> ProvideAsync(ClusterPlan plan)
     {
-        if (Missing(plan) is { Count: > 0 } missing)
+        var containerd = ChooseContainerd();
+        var replaced = containerd == FlatcarContainerd ? null : ContainerdUrl(FlatcarContainerd);
+        if (replaced is not null)
+            Console.Error.WriteLine($"Warning: the nodes get containerd {containerd}, but Flatcar has {FlatcarContainerd}.");
+        if (Missing(plan).Where(url => url != replaced).ToList() is { Count: > 0 } missing)
             throw new LabException($"'{Folder}' lacks what nodes need:\n{string.Join('\n', missing)}");
         var files = new DirectoryInfo(Folder).GetFiles("*", SearchOption.AllDirectories)
             .Where(file => file.DirectoryName != Conformance).OrderBy(file => file.FullName, StringComparer.Ordinal);
@@ -74,7 +82,23 @@ internal sealed class Artifacts(string folder)
             $"{Folder}/binaries",
             [],
             await BaseImage.BuildOnceAsync(
-                "Real", key, [Folder, .. Images(plan).Where(image => image.Contains('@', StringComparison.Ordinal))]));
+                "Real", key, [Folder, containerd, .. Images(plan).Where(image => image.Contains('@', StringComparison.Ordinal))]));
+    }
+
+    private static string ContainerdUrl(string version) =>
+        $"{ContainerdReleases}/v{version}/containerd-static-{version}-linux-amd64.tar.gz";
+
+    /// <summary>Flatcar's version, unless the folder has only another one.</summary>
+    private string ChooseContainerd()
+    {
+        var releases = new DirectoryInfo(PathOf(ContainerdReleases));
+        if (!releases.Exists)
+            return FlatcarContainerd;
+
+        return releases.GetDirectories()
+            .Select(release => release.Name.TrimStart('v'))
+            .Prepend(FlatcarContainerd)
+            .FirstOrDefault(version => File.Exists(PathOf(ContainerdUrl(version))), FlatcarContainerd);
     }
 
     private static async Task SaveAsync(string url, string file, HttpClient http)

@@ -13,6 +13,7 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
         RestrictAddressFamilies RuntimeDirectory RuntimeDirectoryMode StandardOutput Type
         """.Split([' ', '\n']);
 
+    private readonly ConcurrentDictionary<string, string> _mounts = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Transient> _units = new(StringComparer.Ordinal);
     private readonly TransientTimers _timers = new(machine);
 
@@ -78,11 +79,16 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
     /// <summary>unshare, only with the script that copies a program out of an image.</summary>
     public CommandResult Extract(Invocation invocation)
     {
-        if (invocation.Arguments is not ["--mount", "sh", "-c", var script, "sh", var image, _, var target]
+        if (invocation.Arguments is not ["--mount", .. var options, "sh", "-c", var script, "sh", var image, var mount, var target]
             || !script.Contains("ctr -n k8s.io images mount ", StringComparison.Ordinal))
             return Fail(1, "unshare: a simulated node knows only the script that copies a program out of an image");
         if (!machine.Containers.IsRunning || !machine.Containers.Images.Contains(image))
             return Fail(1, $"ctr: image \"{image}\": not found");
+        // As with containerd 2.2, whose daemon mounts the image.
+        if (!_mounts.TryAdd(mount, image))
+            return Fail(1, $"ctr: mount \"{mount}\": already exists");
+        if (options is not ["--propagation", "slave"])
+            return Fail(1, $"cp: cannot stat '{mount}/usr/local/bin/kube-apiserver': No such file or directory");
         if (!machine.Disk.IsFolder(Path.GetDirectoryName(target)!))
             return Fail(1, $"cp: cannot create regular file '{target}': No such file or directory");
         machine.Disk.WriteText(target, image.Split(":v")[^1], "0755");
