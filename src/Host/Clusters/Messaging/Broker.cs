@@ -13,6 +13,7 @@ internal static class Broker
     {
         services.AddMassTransit(bus =>
         {
+            bus.DisableUsageTelemetry();
             bus.AddConsumer<HostMessageConsumer>()
                 .Endpoint(endpoint => (endpoint.Temporary, endpoint.InstanceId) = (true, Guid.NewGuid().ToString("N")));
             bus.UsingRabbitMq((context, rabbit) =>
@@ -35,6 +36,7 @@ internal static class Broker
 internal sealed class HostMessagePublisher(IBusControl bus, TimeProvider time) : BackgroundService, IHostMessages
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongestPublish = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
     private readonly Channel<HostMessage> _waiting =
         Channel.CreateBounded<HostMessage>(new BoundedChannelOptions(1000) { FullMode = BoundedChannelFullMode.DropOldest });
@@ -51,7 +53,7 @@ internal sealed class HostMessagePublisher(IBusControl bus, TimeProvider time) :
         await foreach (var message in _waiting.Reader.ReadAllAsync(stoppingToken))
             try
             {
-                await DeliverAsync(bus.Publish(new HostEnvelope { Json = RuntimeJson.Serialize(message) }, stoppingToken), stoppingToken);
+                await DeliverAsync(PublishAsync(message, stoppingToken), stoppingToken);
                 _refusal = null;
             }
             catch (Exception exception) when (!stoppingToken.IsCancellationRequested)
@@ -60,7 +62,23 @@ internal sealed class HostMessagePublisher(IBusControl bus, TimeProvider time) :
             }
     }
 
-    /// <summary>A broker with an alarm stops reading. Then one message waits, and later ones are dropped: to give it up for the next one
+    /// <summary>After a broker's restart, a publish can hang for good (rabbitmq/rabbitmq-dotnet-client#1930).</summary>
+    private async Task PublishAsync(HostMessage message, CancellationToken stoppingToken)
+    {
+        using var late = new CancellationTokenSource(LongestPublish, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stoppingToken);
+        try
+        {
+            var envelope = new HostEnvelope { Json = RuntimeJson.Serialize(message) };
+            await bus.Publish(envelope, either.Token).WaitAsync(either.Token);
+        }
+        catch (OperationCanceledException) when (late.IsCancellationRequested)
+        {
+            throw new TimeoutException("The broker has taken no message for a minute. `rabbitmqctl status` lists its alarms.");
+        }
+    }
+
+    /// <summary>A broker with an alarm stops reading. Then one message waits, and later ones are dropped: to give each up at once
     /// would fill the connection's memory.</summary>
     private async Task DeliverAsync(Task sending, CancellationToken stoppingToken)
     {

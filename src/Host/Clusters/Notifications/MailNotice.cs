@@ -16,7 +16,8 @@ internal static class MailNotice
         var port = server.Port > 0 ? server.Port : DefaultPort(server);
         await using var connection = await connections.ConnectAsync(server.IdnHost, port, cancellationToken);
         using var message = Compose(channel, notice);
-        using var client = new SmtpClient();
+        // A host behind a firewall cannot reach the revocation lists, and would send no mail.
+        using var client = new SmtpClient { CheckCertificateRevocation = false };
         try
         {
             await client.ConnectAsync(connection, server.IdnHost, port, Security(server), cancellationToken);
