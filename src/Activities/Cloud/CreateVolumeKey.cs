@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Masterplan.Exoscale.Iam;
 
 namespace Masterplan.Activities.Cloud;
@@ -36,17 +35,18 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
     private static async Task<CloudStep> EnsureRoleAsync(ClusterScope scope)
     {
         var (name, iam) = (scope.Plan.VolumeKeyName, scope.Cloud.Iam);
+        var desired = VolumePolicy.Of(scope.Plan.Spec.Zone);
         if (await CloudResources.IamRolesAsync(scope) is not [var listed, ..])
         {
             return await CloudStep.CreateAsync(scope, ResourceKinds.IamRole, name, $"Creating IAM role '{name}'",
-                () => iam.CreateRoleAsync(new(name, $"Volumes of cluster {scope.Cluster}", VolumePolicy.Desired, Labels.Of(scope)),
+                () => iam.CreateRoleAsync(new(name, $"Volumes of cluster {scope.Cluster}", desired, Labels.Of(scope)),
                     scope.CancellationToken));
         }
 
         await scope.RecordAsync(ResourceKinds.IamRole, name, listed.Id.ToString());
-        if (await iam.FindRoleAsync(listed.Id, scope.CancellationToken) is { Policy: { } policy } && !VolumePolicy.IsDesired(policy))
+        if (await iam.FindRoleAsync(listed.Id, scope.CancellationToken) is { Policy: { } policy } && !VolumePolicy.AreSame(policy, desired))
             return await CloudStep.ChangeAsync(scope, $"Correcting the policy of IAM role '{name}'",
-                () => iam.UpdatePolicyAsync(listed.Id, VolumePolicy.Desired, scope.CancellationToken));
+                () => iam.UpdatePolicyAsync(listed.Id, desired, scope.CancellationToken));
         return CloudStep.Settled;
     }
 
@@ -68,29 +68,4 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
 
         await scope.RecordAsync(ResourceKinds.ApiKey, name, known!.Key);
     }
-}
-
-/// <summary>The calls that the volume driver needs (exoscale-csi-driver, README.md).</summary>
-internal static class VolumePolicy
-{
-    private static readonly Regex Name = new("[a-z]+(-[a-z]+)+");
-    private static readonly string[] Operations =
-    [
-        "list-zones", "get-block-storage-volume", "list-block-storage-volumes", "create-block-storage-volume",
-        "delete-block-storage-volume", "attach-block-storage-volume-to-instance", "detach-block-storage-volume",
-        "update-block-storage-volume-labels", "resize-block-storage-volume", "get-block-storage-snapshot", "list-block-storage-snapshots",
-        "create-block-storage-snapshot", "delete-block-storage-snapshot", "list-quotas",
-    ];
-
-    public static IamPolicy Desired { get; } = new("deny", new Dictionary<string, IamServicePolicy>
-    {
-        ["compute"] = new("rules", [new("allow", $"operation in [{string.Join(", ", Operations.Select(operation => $"'{operation}'"))}]")]),
-    });
-
-    /// <summary>The cloud may format the expression differently, so only the names of the calls count.</summary>
-    public static bool IsDesired(IamPolicy policy) =>
-        policy.DefaultServiceStrategy == "deny"
-        && policy.Services is { Count: 1 } services
-        && services.GetValueOrDefault("compute") is { Rules: [{ Action: "allow", Expression: var expression }] }
-        && Name.Matches(expression).Select(match => match.Value).ToHashSet(StringComparer.Ordinal).SetEquals(Operations);
 }

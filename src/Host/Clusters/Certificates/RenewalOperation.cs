@@ -11,7 +11,7 @@ namespace Masterplan.Host.Clusters.Certificates;
 internal sealed class RenewalOperation : Operation
 {
     public static OperationInput RenewsAll { get; } =
-        new("All", InputKind.Flag, "With --renew: renew all of them, as after a leak.")
+        new("All", InputKind.Flag, "With --renew: renew all of them. The old ones stay valid until they expire.")
         {
             IsIgnoredOnRejoin = true,
             Label = "Also those with more than 30 days left",

@@ -59,7 +59,7 @@ internal sealed class CloudEndpoint(IEnumerable<IResource> resources, SignatureC
                     return null;
                 var route = _routes.GetValueOrDefault(call.Pattern)
                     ?? throw new Refusal(404, $"The rehearsal does not serve '{call.Pattern}'");
-                roles.Demand(key, route);
+                roles.Demand(key, route, call.Zone);
                 var answer = faults.HideLabels(route.Answer(call));
                 fault = faults.LosesAnswer(call) ? new(0, null) : null;
                 return answer;
@@ -187,16 +187,21 @@ internal sealed class RoleCheck(string ownKey, CloudState state)
     // Clients poll their operations, but the policies in Exoscale's documentation do not name that call.
     private static readonly string[] Free = ["GET zone", "GET operation/*"];
 
-    public void Demand(string? key, Route route)
+    public void Demand(string? key, Route route, string zone)
     {
         if (key == ownKey || Free.Contains(route.Pattern))
             return;
         var issued = state.ApiKeys.Find(key ?? "") ?? throw new Refusal(403, "Invalid request signature");
         if (route.Operation is null
             || !Expressions(state.IamRoles.Find(issued.RoleId)!.Policy)
+                .Where(text => HoldsIn(text, zone))
                 .Any(text => text.Contains($"'{route.Operation}'", StringComparison.Ordinal)))
             throw new Refusal(403, $"Forbidden by role policy: {route.Operation ?? route.Pattern}");
     }
+
+    private static bool HoldsIn(string expression, string zone) =>
+        !expression.StartsWith("zone ==", StringComparison.Ordinal)
+        || expression.StartsWith($"zone == '{zone}' &&", StringComparison.Ordinal);
 
     private static IEnumerable<string> Expressions(JsonElement policy) =>
         policy.GetProperty("services").EnumerateObject().SelectMany(service => service.Value.GetProperty("rules").EnumerateArray())
