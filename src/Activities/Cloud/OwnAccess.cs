@@ -22,7 +22,9 @@ internal static class OwnAccess
         var faults = new List<ConfigurationFault>();
         foreach (var (field, port) in narrowed)
         {
-            var staying = planned.Rules.Where(rule => rule.Protocol == "tcp" && rule.StartPort == port).Select(rule => rule.Network);
+            var staying = planned.Rules
+                .Where(rule => rule is { Protocol: "tcp", IsEgress: false } && rule.StartPort == port)
+                .Select(rule => rule.Network);
             if (Admit(Networks(surplus, port), own) && !Admit(staying, own))
                 faults.Add(new(field, $"The nodes see Masterplan at {own}, which this list would shut out. Add {own}/32 to it."));
         }

@@ -21,10 +21,22 @@ public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
         var group = await SecurityGroupLookup.FindWithRulesAsync(scope, planned.Name)
             ?? throw new ConfigurationException($"Security group '{planned.Name}'", "", "It does not exist; create it before its rules.");
         var (missing, surplus) = SecurityRules.Compare(planned, [.. group.Rules.Where(rule => !SecurityRules.IsOfService(rule))]);
-        if (await SecurityGroupLookup.AddAsync(scope, group, missing) is { IsSettled: false } adding)
-            return adding;
+
+        // The rules that keep outgoing traffic open come first, and go last.
+        foreach (var rules in missing.GroupBy(FirewallRules.OpenEgress.Contains).OrderByDescending(rules => rules.Key))
+        {
+            if (await SecurityGroupLookup.AddAsync(scope, group, [.. rules]) is { IsSettled: false } adding)
+                return adding;
+        }
+
         await OwnAccess.DemandAsync(scope, planned, surplus);
-        return await SecurityGroupLookup.RemoveAsync(scope, [.. surplus.Select(rule => (group, rule))]);
+        foreach (var rules in surplus.GroupBy(SecurityRules.OpensEgress, rule => (group, rule)).OrderBy(rules => rules.Key))
+        {
+            if (await SecurityGroupLookup.RemoveAsync(scope, [.. rules]) is { IsSettled: false } removing)
+                return removing;
+        }
+
+        return CloudStep.Settled;
     }
 }
 
@@ -73,6 +85,7 @@ internal static class SecurityGroupLookup
 
         NewSecurityGroupRule New(PlannedRule rule) => new()
         {
+            FlowDirection = SecurityRules.Direction(rule),
             Protocol = SecurityRules.Protocol(rule),
             Description = rule.Description,
             StartPort = rule.StartPort,
@@ -118,8 +131,12 @@ public static class SecurityRules
         return (missing, unmatched);
     }
 
+    internal static bool OpensEgress(SecurityGroupRule rule) => FirewallRules.OpenEgress.Any(open => IsSame(open, rule));
+
+    internal static FlowDirection Direction(PlannedRule rule) => rule.IsEgress ? FlowDirection.Egress : FlowDirection.Ingress;
+
     private static bool IsSame(PlannedRule planned, SecurityGroupRule actual) =>
-        actual.FlowDirection == FlowDirection.Ingress
+        actual.FlowDirection == Direction(planned)
         && actual.Protocol == Protocol(planned)
         && actual.StartPort == planned.StartPort
         && actual.EndPort == planned.EndPort

@@ -18,19 +18,33 @@ public sealed record FirewallRuleSpec : SpecItem
     [Description("The networks from which the ports can be reached. 0.0.0.0/0 is everybody.")]
     public IReadOnlyList<string> Cidrs { get; init; } = [];
 
-    public override string Identity() => $"{Nodes} {Protocol} {string.Join(',', Ports)} from {string.Join(',', Cidrs)}";
+    [Description("Whether the rule is for outgoing traffic to these ports and networks. It restricts no other outgoing traffic.")]
+    public bool Egress { get; init; }
+
+    public override string Identity() => $"{Nodes} {Protocol} {string.Join(',', Ports)} {Peer(string.Join(',', Cidrs))}";
+
+    internal string Peer(string network) => Egress ? $"to {network}" : $"from {network}";
 }
 
 /// <summary>Checks the spec's own firewall rules, and turns them into rules of the security groups.</summary>
 internal static partial class FirewallRules
 {
     private const string Path = "access.firewallRules";
+    private const string Everybody = "0.0.0.0/0";
 
     /// <summary>Each port or range takes one rule for each network.</summary>
     private const int MostRules = 100;
 
     private static readonly int[] ClosedOnWorkers = [IngressPorts.Http, IngressPorts.Https];
     private static readonly int[] ClosedOnMasters = [2379, 2380, 12379, 12380, .. ClosedOnWorkers];
+
+    /// <summary>With its first egress rule, a group blocks all other outgoing traffic, unless it has these.</summary>
+    public static IReadOnlyList<PlannedRule> OpenEgress { get; } =
+    [
+        new("all outgoing TCP", "tcp", 1, IPEndPoint.MaxPort, Everybody) { IsEgress = true },
+        new("all outgoing UDP", "udp", 1, IPEndPoint.MaxPort, Everybody) { IsEgress = true },
+        new("outgoing ping", "icmp", null, null, Everybody) { IsEgress = true },
+    ];
 
     public static IEnumerable<ConfigurationFault> Faults(ClusterSpec spec)
     {
@@ -47,17 +61,18 @@ internal static partial class FirewallRules
         where rule.Nodes == "all" || rule.Nodes == $"{ClusterPlan.Word(role)}s"
         from cidr in rule.Cidrs
         from planned in Plan(rule, role, cidr)
-        select planned;
+        select planned with { IsEgress = rule.Egress };
 
     private static IEnumerable<PlannedRule> Plan(FirewallRuleSpec rule, NodeRole role, string cidr)
     {
         if (rule.Protocol == "icmp")
-            return [new($"ping from {cidr}", "icmp", null, null, Network: cidr)];
+            return [new($"ping {rule.Peer(cidr)}", "icmp", null, null, Network: cidr)];
         return
             from text in rule.Ports
-            from range in OpenRanges(text, rule.Protocol, role)
+            from range in OpenRanges(text, rule, role)
             let ports = range.First == range.Last ? $"{range.First}" : $"{range.First}-{range.Last}"
-            select new PlannedRule($"{rule.Protocol.ToUpperInvariant()} {ports} from {cidr}", rule.Protocol, range.First, range.Last, cidr);
+            let description = $"{rule.Protocol.ToUpperInvariant()} {ports} {rule.Peer(cidr)}"
+            select new PlannedRule(description, rule.Protocol, range.First, range.Last, cidr);
     }
 
     private static IEnumerable<ConfigurationFault> Faults(FirewallRuleSpec rule, string path)
@@ -83,17 +98,17 @@ internal static partial class FirewallRules
         {
             if (Range(text) is null)
                 yield return new($"{path}.ports[{index}]", $"'{text}' is no port from 1 to 65535, and no range such as 30000-32767.");
-            else if (!OpenRanges(text, rule.Protocol, role).Any())
+            else if (!OpenRanges(text, rule, role).Any())
                 yield return new($"{path}.ports[{index}]", $"'{text}' belongs to etcd or the ingress controller, and stays closed.");
         }
     }
 
-    private static IEnumerable<(int First, int Last)> OpenRanges(string text, string protocol, NodeRole role)
+    private static IEnumerable<(int First, int Last)> OpenRanges(string text, FirewallRuleSpec rule, NodeRole role)
     {
         if (Range(text) is not var (first, last))
             yield break;
         var closed = role == NodeRole.Master ? ClosedOnMasters : ClosedOnWorkers;
-        var gaps = closed.Where(port => protocol == "tcp" && port >= first && port <= last).ToList();
+        var gaps = closed.Where(port => rule is { Protocol: "tcp", Egress: false } && port >= first && port <= last).ToList();
         foreach (var next in gaps.Append(last + 1))
         {
             if (first < next)

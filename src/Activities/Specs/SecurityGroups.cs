@@ -16,7 +16,11 @@ internal static class SecurityGroups
     /// <summary>The cloud refuses a rule that the group has already.</summary>
     private static PlannedGroup WithOwnRules(PlannedGroup group, ClusterSpec spec)
     {
-        var own = FirewallRules.Plan(spec, group.Role).ExceptBy(group.Rules.Select(Effect), Effect);
+        var written = FirewallRules.Plan(spec, group.Role).ToList();
+        if (written.Exists(rule => rule.IsEgress))
+            written.InsertRange(0, FirewallRules.OpenEgress);
+
+        var own = written.ExceptBy(group.Rules.Select(Effect), Effect);
         return group with { Rules = [.. group.Rules, .. own] };
 
         static PlannedRule Effect(PlannedRule rule) => rule with { Description = "" };
@@ -131,7 +135,10 @@ public sealed record PlannedGroup(string Name, NodeRole Role, IReadOnlyList<Plan
 
 /// <summary>Exactly one of <paramref name="Network"/> and <paramref name="SourceGroup"/> is set.</summary>
 public sealed record PlannedRule(string Description, string Protocol, int? StartPort, int? EndPort, string? Network = null,
-    string? SourceGroup = null);
+    string? SourceGroup = null)
+{
+    internal bool IsEgress { get; init; }
+}
 
 public static class ServiceNetwork
 {
