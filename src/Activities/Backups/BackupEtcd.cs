@@ -33,15 +33,21 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
         var own = runs.FirstOrDefault(run => run.Id == scope.Run && run.IsBackup);
         var suffix = own is null ? "" : $".{own.Workflow}";
 
+        // Nobody attends a scheduled backup, so one master's lasting fault must not suspend it.
+        await TakeAsync(scope, suffix, scope.Context.Get(BeforeRestore), triesAll: scope.Context.Get(MayFail));
+        return Progress.Done;
+    }
+
+    internal static async Task TakeAsync(ClusterScope scope, string suffix, bool isBeforeRestore, bool triesAll)
+    {
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
         var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
         var version = cluster!.Version;
-        var isBeforeRestore = scope.Context.Get(BeforeRestore);
         var id = await backups.BeginAsync(scope.Cluster, scope.Run, version, isBeforeRestore, scope.CancellationToken);
 
         var snapshots = new List<EtcdSnapshot>();
         foreach (var etcd in EtcdCluster.All)
-            snapshots.Add(await TakeAsync(scope, backups, id, etcd, etcd.SnapshotFile + suffix));
+            snapshots.Add(await TakeAsync(scope, backups, id, etcd, etcd.SnapshotFile + suffix, triesAll));
 
         await backups.CompleteAsync(scope.Cluster, id, snapshots, scope.CancellationToken);
         if (!isBeforeRestore)
@@ -49,7 +55,6 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
 
         scope.Context.JournalData["Backup"] = id;
         scope.Context.JournalData["Snapshots"] = string.Join("; ", snapshots.Select(Describe));
-        return Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.DescribeAsync(Effect);
@@ -58,13 +63,10 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
         $"{snapshot.Etcd}-etcd: {snapshot.Keys} keys at revision {snapshot.Revision}, {snapshot.Size} bytes, from {snapshot.Master}";
 
     /// <summary>Skips a member that is cut off from the others: it may be behind them.</summary>
-    private async Task<EtcdSnapshot> TakeAsync(
-        ClusterScope scope, EtcdBackups backups, string id, EtcdCluster etcd, string file)
+    private static async Task<EtcdSnapshot> TakeAsync(
+        ClusterScope scope, EtcdBackups backups, string id, EtcdCluster etcd, string file, bool triesAll)
     {
         var faults = new List<string>();
-
-        // Nobody attends a scheduled backup, so one master's lasting fault must not suspend it.
-        var triesAll = scope.Context.Get(MayFail);
         var resources = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
         foreach (var master in resources.MasterAddresses(scope.Plan))
         {

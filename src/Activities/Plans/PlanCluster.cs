@@ -1,3 +1,5 @@
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle;
@@ -43,7 +45,16 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         var name = ClusterOf(context);
         var registry = context.GetRequiredService<ClusterRegistry>();
         var known = await registry.FindAsync(name, cancellationToken);
-        await registry.AcceptAsync(Revise(context, known), cancellationToken);
+        var next = Revise(context, known);
+        if (AsksForChange(context))
+        {
+            if (known?.ReadSpec().LastKnown is { } current)
+                await EtcdUpgrade.PrepareAsync(new(context, new ClusterPlan(current), cancellationToken), next.Spec);
+            foreach (var doubt in SpecWarnings.Of(next.Spec))
+                context.AddExecutionLogEntry("Warning", doubt);
+        }
+
+        await registry.AcceptAsync(next, cancellationToken);
 
         if (known is not null && StoredSpec.SupportWarning(name, known.Version) is { } warning)
             context.AddExecutionLogEntry("Warning", warning);
@@ -58,14 +69,16 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     {
         var (context, preview) = (scope.Context, scope.Preview!);
         var known = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
-        var asksForChange = context.Get(Spec) is { Length: > 0 }
-            || context.Get(Workers) != 0
-            || context.Get(AdoptDefaults);
-        if (asksForChange)
+        if (AsksForChange(context))
             preview.Accept(Revise(context, known).Spec);
+        if (preview.Stored is { } stored && await EtcdUpgrade.IsDueAsync(scope, stored, preview.Plan.Spec))
+            await scope.DescribeAsync(BackupEtcd.Effect);
 
         await AnswerAsync(new(context, preview, scope.CancellationToken), known);
     }
+
+    private bool AsksForChange(ActivityExecutionContext context) =>
+        context.Get(Spec) is { Length: > 0 } || context.Get(Workers) != 0 || context.Get(AdoptDefaults);
 
     private ResolvedSpec Revise(ActivityExecutionContext context, ClusterRow? known)
     {

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
 
@@ -63,6 +64,7 @@ internal static class SpecGuards
             yield return () => ReconcileSecurityRules.AdvanceAsync(scope, group);
         yield return () => ChangedMachines.FindAsync(scope, plan.Masters);
         yield return () => CheckImageAsync(scope, current);
+        yield return () => EtcdUpgrade.CheckAsync(scope, current, plan.Spec);
     }
 
     /// <summary>A fault without a field needs its subject.</summary>

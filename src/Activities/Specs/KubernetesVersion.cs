@@ -40,7 +40,7 @@ public static class SupportedVersions
     public const string Flannel = "v0.28.11";
     public const string CniPlugins = "v1.9.1";
     public const string FlannelCniPlugin = "v1.9.1-flannel3";
-    public const string Helm = "v4.2.0";
+    public const string Helm = "v4.2.4";
 
     /// <summary>Installed with every Kubernetes version, although F5 tested it only up to 1.36.</summary>
     public const string NginxIngress = "5.5.4";

@@ -22,6 +22,8 @@ internal static class UpgradeCheckCommand
             parsed.Print(new { workload }, Printable.Line($"{workload}"));
         foreach (var loss in losses)
             parsed.Print(new { loss }, $"Loss: {loss}");
+        foreach (var warning in outlook.Warnings)
+            parsed.Print(new { warning }, $"Warning: {warning}");
         foreach (var finding in findings)
             parsed.Print(new { finding }, finding);
         if (findings.Count == 0 && !parsed.GetValue(CommonOptions.Json))

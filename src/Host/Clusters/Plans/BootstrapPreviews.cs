@@ -51,6 +51,7 @@ internal sealed class BootstrapPreviews(
             [
                 .. problems,
                 .. after.Warnings(),
+                .. SpecWarnings.Of(plan.Spec),
                 .. UpdateWarnings(current, plan.Spec),
                 .. Warnings(plan, found.Replaced, policies),
             ],

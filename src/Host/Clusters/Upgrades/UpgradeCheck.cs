@@ -22,7 +22,7 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             findings.Add($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}.");
 
-        return new(findings, report.Losses) { Workloads = report.Workloads };
+        return new(findings, report.Losses) { Workloads = report.Workloads, Warnings = [.. SpecWarnings.OfHelm(plan.Spec, version)] };
     }
 }
 
@@ -33,4 +33,7 @@ internal sealed record UpgradeOutlook(IReadOnlyList<string> Findings, IReadOnlyL
 {
     /// <summary>What the drains do to each workload.</summary>
     public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
+
+    /// <summary>These need no fix before the upgrade.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }
