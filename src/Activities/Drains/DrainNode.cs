@@ -82,6 +82,9 @@ internal static class NodeDrain
             .Where(pod => pod.Metadata.DeletionTimestamp is null)
             .Where(pod => !held.ContainsKey(WorkloadId.Of(pod)));
         var (evicted, refusal) = await EvictAsync(scope, api, name, due);
+        if (evicted.Count > 0)
+            DurableActivity.RenewDeadline(scope.Context);
+
         refusal ??= held.Values.FirstOrDefault();
         if (refusal is null && forGood && !node.IsReady())
         {

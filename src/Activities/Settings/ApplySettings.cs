@@ -145,6 +145,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed
         if (failed.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", [.. failed.Select(FaultOf)]);
 
+        RenewDeadline(scope.Context);
         return Progress.NotYet($"Node '{trials[^1].Node}' is healthy with its new settings", TimeSpan.Zero);
     }
 

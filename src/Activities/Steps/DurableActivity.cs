@@ -7,6 +7,7 @@ namespace Masterplan.Activities.Steps;
 public abstract partial class DurableActivity : Activity
 {
     private const string StateProperty = "Attempts";
+    private const string AdvancedProperty = "Advanced";
     private static readonly TimeSpan DiagnosisPeriod = TimeSpan.FromMinutes(1);
     private static readonly Meter Meter = new("Masterplan.Activities");
     private static readonly Counter<long> Retries = Meter.CreateCounter<long>("masterplan.step.retries", null,
@@ -68,6 +69,12 @@ public abstract partial class DurableActivity : Activity
         var began = clock.GetTimestamp();
         var (progress, failure) = await TryAsync(context, clock);
         state = state with { Spent = state.Spent + Tempo.Of(context).CostOf(clock.GetElapsedTime(began)) };
+        if (context.GetProperty<bool>(AdvancedProperty))
+        {
+            state = state with { ItemBeganAt = state.Spent };
+            context.SetProperty(AdvancedProperty, false);
+        }
+
         if (progress?.IsDone != true || state.Attempt > 1)
             context.JournalData["Attempt"] = state.Attempt;
         if (progress?.IsDone != true)
@@ -114,7 +121,7 @@ public abstract partial class DurableActivity : Activity
             context.Get(FirstDelay), context.Get(Factor), context.Get(Ceiling), context.Get(Jitter),
             Math.Max(state.Failures, state.Waits) - 1, Surroundings.Current.Random.NextDouble());
         var deadline = context.Get(Deadline);
-        var isExpired = HasDeadline && state.Spent + delay > deadline;
+        var isExpired = HasDeadline && state.Spent - state.ItemBeganAt + delay > deadline;
         state = await DiagnoseAsync(context, state, isExpired);
         if (isExpired)
             return await ExpireAsync(context, state.Shown, deadline, failure, context.CancellationToken);
@@ -153,7 +160,10 @@ public abstract partial class DurableActivity : Activity
             context.AddExecutionLogEntry("Waiting", state.Shown, payload: context.JournalData.ToDictionary());
     }
 
-    /// <summary>How much of its deadline the step has used before this attempt.</summary>
+    /// <summary>A step that works through a list has finished an item. The next one gets the whole deadline.</summary>
+    internal static void RenewDeadline(ActivityExecutionContext context) => context.SetProperty(AdvancedProperty, true);
+
+    /// <summary>How long the step has taken before this attempt.</summary>
     internal static TimeSpan Spent(ActivityExecutionContext context) => Read(context)?.Spent ?? TimeSpan.Zero;
 
     private static AttemptState? Read(ActivityExecutionContext context) =>
@@ -175,6 +185,9 @@ internal sealed record AttemptState(TimeSpan Spent, int Failures, int Waits, str
     public string Diagnosis { get; init; } = "";
 
     public TimeSpan DiagnosedAt { get; init; }
+
+    /// <summary>The deadline counts from this value of Spent.</summary>
+    public TimeSpan ItemBeganAt { get; init; }
 
     [JsonIgnore]
     public string Shown => Diagnosis.Length == 0 ? Last : $"{Last.TrimEnd('.')}. {Diagnosis}";
