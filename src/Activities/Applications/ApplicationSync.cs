@@ -6,6 +6,8 @@ namespace Masterplan.Activities.Applications;
 /// <summary>Brings the manifests and charts of a cluster to its spec. It throws <see cref="NotYetException"/> while it waits.</summary>
 internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IReadOnlyList<Inventory> inventories)
 {
+    private const string FinishedProperty = "FinishedEntries";
+
     private readonly ClusterObjects _objects = new(scope, api);
     private readonly List<ApplicationSpec> _entries = ApplicationRules.InOrder(scope.Plan.Spec);
     private readonly Dictionary<string, List<JsonObject>> _manifests = new(StringComparer.Ordinal);
@@ -18,7 +20,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             await new ApplicationSync(scope, api, inventories).AdvanceAsync();
     }
 
-    /// <summary>Throws <see cref="ConfigurationException"/> for a secret that is not stored, or a new address with a wrong file.</summary>
+    /// <summary>Throws <see cref="ConfigurationException"/> for a missing secret, a wrong file, or a name that somebody else has.</summary>
     public static async Task CheckAsync(ClusterScope scope, ClusterSpec? current)
     {
         var known = ApplicationRules.Entries(current ?? new()).Select(item => (item.Entry.Url, item.Entry.Sha256)).ToHashSet();
@@ -29,8 +31,48 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
                 faults.Add(new($"{path}.url", fault));
         }
 
+        if (faults.Count == 0 && current is not null && HaveChanged(current, scope.Plan.Spec))
+            faults.AddRange(await TakenNamesAsync(scope));
+
         Refuse(scope, faults);
     }
+
+    private static bool HaveChanged(ClusterSpec current, ClusterSpec next) =>
+        SpecChanges.Between(current, current with { Manifests = next.Manifests, Charts = next.Charts }).Count > 0;
+
+    private static async Task<List<ConfigurationFault>> TakenNamesAsync(ClusterScope scope)
+    {
+        try
+        {
+            var api = await scope.AnyApiServerAsync();
+            var inventories = await Inventory.ListAsync(api, scope.CancellationToken);
+            return await new ApplicationSync(scope, api, inventories).TakenNamesAsync();
+        }
+        catch (Exception exception) when (exception is MasterplanException || Transience.IsTransient(exception))
+        {
+            // The run may bring the API server back, and checks again.
+            return [];
+        }
+    }
+
+    private async Task<List<ConfigurationFault>> TakenNamesAsync()
+    {
+        var (secrets, owners) = (new OwnSecrets(scope), new Owners(_entries, inventories));
+        var faults = new List<ConfigurationFault>();
+        foreach (var (path, entry) in ApplicationRules.Entries(scope.Plan.Spec))
+        {
+            if (entry is ManifestSpec manifest)
+                await LoadAsync(manifest, secrets);
+
+            var refusals = await RefusalsAsync(entry, InventoryOf(entry), owners);
+            faults.AddRange(refusals.Select(refusal => new ConfigurationFault($"{path}.adopt", refusal)));
+        }
+
+        return faults;
+    }
+
+    private Task<List<string>> RefusalsAsync(ApplicationSpec entry, Inventory inventory, Owners owners) =>
+        new Adoption(scope, _objects, owners).RefusalsAsync(entry, inventory, _manifests.GetValueOrDefault(entry.Name, []));
 
     private static async Task<string?> FaultOfFileAsync(ClusterScope scope, ApplicationSpec entry)
     {
@@ -59,24 +101,49 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", faults);
     }
 
-    /// <summary>Removals come first and in reverse, so that an object goes before the controller that releases it.</summary>
+    /// <summary>Nothing is deleted before all entries are available, because one of them may be its successor.</summary>
     private async Task AdvanceAsync()
     {
         Refuse(scope, MissingSecrets(scope));
         var secrets = new OwnSecrets(scope);
         foreach (var manifest in _entries.OfType<ManifestSpec>())
             await NamingAsync(InventoryOf(manifest), secrets, () => LoadAsync(manifest, secrets));
-        var pruner = new Pruner(scope, _objects);
-        pruner.Spare(_entries.SelectMany(WantedBy));
-        foreach (var gone in inventories.Where(held => !_entries.Exists(held.IsOf)).OrderByDescending(held => held.Position))
-            await NamingAsync(gone, secrets, () => RemoveAsync(gone, pruner));
+
+        var owners = new Owners(_entries, inventories);
+        owners.Want(_entries.SelectMany(WantedBy));
+        var pruner = new Pruner(scope, _objects, owners);
+        var staying = _entries.ConvertAll(InventoryOf);
+        await InstallAsync(staying, secrets, owners);
+
+        // In reverse, so that an object goes before the controller that releases it.
+        foreach (var gone in owners.Leaving.OrderByDescending(held => held.Position))
+            await NamingAsync(gone, secrets, () => pruner.RemoveAsync(gone));
+        foreach (var inventory in staying.Where(held => held.Stale.Count > 0).Reverse())
+            await NamingAsync(inventory, secrets, () => pruner.PruneStaleAsync(inventory));
+    }
+
+    /// <summary>An attempt continues at the entry for which the last one has waited.</summary>
+    private async Task InstallAsync(List<Inventory> staying, OwnSecrets secrets, Owners owners)
+    {
+        var finished = scope.Preview is null ? scope.Context.GetProperty<int>(FinishedProperty) : 0;
         foreach (var (position, entry) in _entries.Index())
         {
-            var inventory = InventoryOf(entry);
+            var inventory = staying[position];
+            if (position < finished && inventory.IsReady)
+            {
+                owners.Want(inventory.Objects);
+                continue;
+            }
+
             inventory.Position = position;
             inventory.IsOnce = entry.Mode == ApplicationSpec.Once;
             inventory.DeletesData = entry.DeleteData;
-            await NamingAsync(inventory, secrets, () => SyncAsync(entry, inventory, secrets, pruner));
+            await NamingAsync(inventory, secrets, () => SyncAsync(entry, inventory, secrets, owners));
+            if (scope.Preview is null && position >= finished)
+            {
+                scope.Context.SetProperty(FinishedProperty, position + 1);
+                DurableActivity.RenewDeadline(scope.Context);
+            }
         }
     }
 
@@ -116,14 +183,13 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             return;
         if (manifest.Url.Length == 0)
         {
-            _manifests[manifest.Name] = [.. ManifestText.ReadContent(manifest.Content).Objects.Select(secrets.Expand)];
+            _manifests[manifest.Name] = [.. Whole(ManifestText.ReadContent(manifest.Content)).Select(secrets.Expand)];
             return;
         }
 
         try
         {
-            var (objects, faults) = ManifestText.ReadFile(await scope.DownloadAsync(manifest));
-            _manifests[manifest.Name] = faults.Count == 0 ? objects : throw new ApplicationFailedException(faults[0], isTransient: false);
+            _manifests[manifest.Name] = Whole(ManifestText.ReadFile(await scope.DownloadAsync(manifest)));
         }
         catch (DownloadException fault) when (InventoryOf(manifest) is { IsReady: true } held && held.Digest == secrets.DigestOf(manifest))
         {
@@ -132,17 +198,21 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
         }
     }
 
-    private async Task SyncAsync(ApplicationSpec entry, Inventory inventory, OwnSecrets secrets, Pruner pruner)
+    /// <summary>An object that cannot be read would count as one that has left the spec.</summary>
+    private static List<JsonObject> Whole((List<JsonObject> Objects, List<string> Faults) read) =>
+        read.Faults is [var fault, ..] ? throw new ApplicationFailedException(fault, isTransient: false) : read.Objects;
+
+    private async Task SyncAsync(ApplicationSpec entry, Inventory inventory, OwnSecrets secrets, Owners owners)
     {
         if (!IsHandedOver(entry) && (entry is ChartSpec || _manifests.ContainsKey(entry.Name)))
         {
-            var wanted = entry is ChartSpec chart
-                ? await new ChartInstaller(scope, _objects, inventory, pruner).SyncAsync(chart, secrets)
-                : await new ManifestInstaller(scope, _objects, inventory).SyncAsync(entry, _manifests[entry.Name], secrets.DigestOf(entry));
-            if (wanted is null)
+            if (await RefusalsAsync(entry, inventory, owners) is { Count: > 0 } refusals)
+                throw new ApplicationFailedException(string.Join(' ', refusals), isTransient: false);
+            if (await ApplyAsync(entry, inventory, secrets, owners) is not { } wanted)
                 return;
-            if (!inventory.IsOnce)
-                await pruner.PruneAsync(inventory, [.. inventory.Objects.Except(wanted)]);
+
+            var earlier = inventory.IsOnce ? [] : inventory.Stale.Union(inventory.Objects);
+            inventory.Stale = [.. earlier.Where(key => !owners.Wants(key))];
             inventory.Objects = wanted;
             await inventory.SaveAsync(scope, api);
             if (!inventory.IsReady && entry.Wait && scope.Preview is null && scope.Plan.Workers.Count > 0)
@@ -153,24 +223,12 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
         await inventory.SaveAsync(scope, api);
     }
 
-    private async Task RemoveAsync(Inventory inventory, Pruner pruner)
+    private async Task<List<ObjectKey>?> ApplyAsync(ApplicationSpec entry, Inventory inventory, OwnSecrets secrets, Owners owners)
     {
-        if (inventory.IsOnce)
-            scope.Warn($"The objects of {inventory.Title} stay, because its mode was once.");
-        else if (inventory.IsChart)
-            await new ChartInstaller(scope, _objects, inventory, pruner).RemoveAsync();
-        else
-            await pruner.PruneAsync(inventory, inventory.Objects);
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting the inventory of {inventory.Title}")],
-            () => api.DeleteAsync(inventory.Path, scope.CancellationToken));
+        if (entry is ChartSpec chart)
+            return await new ChartInstaller(scope, _objects, inventory, owners).SyncAsync(chart, secrets);
+
+        var installer = new ManifestInstaller(scope, _objects, inventory, owners);
+        return await installer.SyncAsync(entry, _manifests[entry.Name], secrets.DigestOf(entry));
     }
-}
-
-internal static class ApplicationDownloads
-{
-    public static Task<byte[]> DownloadAsync(this ClusterScope scope, ApplicationSpec entry) =>
-        scope.Service<PinnedDownloads>().ReadAsync(entry.Url, entry.Sha256, scope.LoginAt(entry.Url), scope.CancellationToken);
-
-    public static RegistryLogin? LoginAt(this ClusterScope scope, string url) =>
-        scope.Secrets.RegistryLogins(scope.Cluster).GetValueOrDefault(new Uri(url).Authority);
 }

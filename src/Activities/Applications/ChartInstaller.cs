@@ -1,25 +1,34 @@
+using Masterplan.Activities.Nodes.Artifacts;
+
 namespace Masterplan.Activities.Applications;
 
 /// <summary>Runs Helm only for a change of the chart or its values. Drift is repaired from the release, so that no hook runs.</summary>
-internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects, Inventory inventory, Pruner pruner)
+internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects, Inventory inventory, Owners owners)
 {
+    private const string Manager = "helm";
+
     private readonly Helm _helm = new(scope, inventory);
 
-    /// <summary>Returns the keys of the release's objects. Null in a preview of a change, because only Helm knows them.</summary>
+    /// <summary>
+    /// Returns the keys of the release's objects.
+    /// Null for somebody else's release, and in a preview of a change, because only Helm knows them.
+    /// </summary>
     public async Task<List<ObjectKey>?> SyncAsync(ChartSpec chart, OwnSecrets secrets)
     {
         var (history, digest) = (await SettledHistoryAsync(), secrets.DigestOf(chart));
         var isCurrent = history is [.., { IsDeployed: true } last]
             && (inventory.IsOnce || (inventory.Digest == digest && inventory.Revision == last.Revision));
+        if (isCurrent && !inventory.IsStored && !chart.Adopt)
+            return null;
         if (!isCurrent)
         {
             var verb = history.Exists(release => release.WasDeployed) ? "Upgrading" : "Installing";
-            var source = chart.Url.Length > 0 ? chart.Url : $"{chart.ChartName()} {chart.Version}";
+            var source = chart.Url.Length > 0 ? PinnedDownloads.Shown(chart.Url) : $"{chart.ChartName()} {chart.Version}";
             await scope.ChangeAsync([new(ChangeKind.Api, $"{verb} {inventory.Title} in namespace {chart.Namespace}: {source}")],
                 () => InstallAsync(chart, secrets.Expand(chart.Values.ToJson()), history));
             objects.Rediscover();
             if (scope.Preview is not null)
-                return Previewed(history);
+                return Previewed(chart, history);
             history = await HistoryAsync();
             (inventory.Digest, inventory.Revision) = (digest, history[^1].Revision);
             inventory.Objects = [.. history[^1].Keys.Union(inventory.Objects)];
@@ -30,33 +39,46 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
             await RepairAsync(history[^1]);
         }
 
-        pruner.Spare([.. history[^1].Keys, .. history[^1].Kept]);
+        owners.Want([.. history[^1].Keys, .. history[^1].Kept]);
         return [.. history[^1].Keys];
     }
 
-    public async Task RemoveAsync()
+    /// <summary>Leaves the objects that hold data, and those that a successor has now.</summary>
+    public async Task UninstallAsync()
     {
-        if (await SettledHistoryAsync() is [.., var last] history)
+        if (await SettledHistoryAsync() is not [.., var last] history)
+            return;
+
+        scope.Preview?.Losses.Enqueue($"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.");
+        var doomed = new HashSet<ObjectKey>();
+        foreach (var key in last.Keys.Where(key => !key.HoldsData()))
         {
-            scope.Preview?.Losses.Enqueue($"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.");
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Removing {inventory.Title} from namespace {inventory.Namespace}")], async () =>
-            {
-                await BeginAsync(history);
-                await last.DisownDataAsync(objects.Api, scope.CancellationToken);
-                await _helm.UninstallAsync();
-            });
+            if (await objects.FindAsync(key) is not { } found || owners.HasSuccessor(inventory, found))
+                continue;
+
+            doomed.Add(key);
+            await DependentData.PreviewAsync(scope, objects.Api, found);
+            if (key is { Group: "", Kind: "Secret" })
+                scope.Preview?.Losses.Enqueue($"{key} of {inventory.Title} is deleted.");
         }
 
-        await pruner.PruneAsync(inventory, [.. inventory.Objects.Where(key => scope.Preview is null || key.HoldsData())]);
+        await scope.ChangeAsync([new(ChangeKind.Api, $"Removing {inventory.Title} from namespace {inventory.Namespace}")], async () =>
+        {
+            await BeginAsync(history);
+            await last.ListOnlyAsync(doomed, objects.Api, scope.CancellationToken);
+            await _helm.UninstallAsync();
+        });
     }
 
-    private List<ObjectKey>? Previewed(List<HelmRelease> history)
+    private List<ObjectKey>? Previewed(ChartSpec chart, List<HelmRelease> history)
     {
+        if (chart.Adopt)
+            scope.Warn($"Chart '{chart.Name}' has adopt: true, so it takes over existing objects with the names of its own.");
         objects.MayGetKinds = true;
         if (inventory.DeletesData && history.Count > 0 && inventory.Objects.Where(key => key.HoldsData()).ToList() is [_, ..] data)
         {
             var titles = string.Join(", ", data.Select(key => $"{key.Kind} {key.Name}"));
-            scope.Preview!.Losses.Enqueue($"These are deleted with their data, if {inventory.Title} no longer has them: {titles}.");
+            scope.Preview!.DurableLosses.Enqueue($"These are deleted with their data, if {inventory.Title} no longer has them: {titles}.");
         }
 
         return null;
@@ -86,7 +108,40 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         foreach (var release in history.Where(release => release.IsUnfinished || !wasDeployed))
             await objects.Api.DeleteAsync(release.Path, scope.CancellationToken);
         await ProtectDataAsync();
-        await _helm.InstallAsync(chart, values);
+
+        var mustLook = owners.HasPredecessors || await MayResetReplicasAsync();
+        var rendered = mustLook ? await _helm.RenderAsync(chart, values) : [];
+        var succeeds = await PrepareAsync(rendered);
+        await _helm.InstallAsync(chart, values, takesOwnership: chart.Adopt || succeeds);
+    }
+
+    private async Task<bool> MayResetReplicasAsync()
+    {
+        foreach (var key in inventory.Objects.Where(KeptReplicas.IsScaled))
+        {
+            if (await objects.FindAsync(key) is { } found && KeptReplicas.Endangered(null, found, Manager) is not null)
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>True if the chart needs objects of its predecessors, and none of anybody else.</summary>
+    private async Task<bool> PrepareAsync(List<JsonObject> rendered)
+    {
+        var others = new List<FoundObject>();
+        foreach (var item in rendered)
+        {
+            if (await objects.FindAsync(item, inventory.Namespace) is not { Live: not null } found)
+                continue;
+
+            if (!Owners.IsOwn(inventory, found))
+                others.Add(found);
+            else if (KeptReplicas.Endangered(item, found, Manager) is { } replicas)
+                await KeptReplicas.HoldAsync(scope, objects, found, replicas);
+        }
+
+        return others.Count > 0 && others.TrueForAll(found => owners.IsOfLeavingChart(found) || owners.IsLeftByManifest(found));
     }
 
     private async Task BeginAsync(List<HelmRelease> history)
@@ -118,7 +173,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
             desired = ClusterObjects.Marked(desired, "annotations", HelmRelease.NameAnnotation, inventory.Name);
             desired = ClusterObjects.Marked(desired, "annotations", HelmRelease.NamespaceAnnotation, inventory.Namespace);
             if (await objects.FindAsync(item, inventory.Namespace) is { } found)
-                await objects.ApplyAsync(desired, found, "helm", inventory.Title, isChanged: false);
+                await objects.ApplyAsync(desired, found, Manager, inventory.Title, isChanged: false);
             else
                 await objects.ApplyUnservedAsync(item, inventory.Title);
         }

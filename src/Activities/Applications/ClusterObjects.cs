@@ -6,6 +6,12 @@ namespace Masterplan.Activities.Applications;
 internal sealed record FoundObject(ObjectKey Key, string Path, JsonObject? Live)
 {
     public string? Annotation(string name) => Live?["metadata"]?["annotations"]?[name]?.ToString();
+
+    public bool IsAppliedBy(string manager)
+    {
+        var managers = Live?["metadata"]?["managedFields"] as JsonArray ?? [];
+        return managers.Any(one => $"{one?["manager"]}" == manager && $"{one?["operation"]}" == "Apply");
+    }
 }
 
 /// <summary>Finds and applies objects of any kind, through the API server's discovery.</summary>
@@ -53,6 +59,7 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
     public async Task ApplyAsync(JsonObject item, FoundObject found, string manager, string owner, bool isChanged)
     {
         var desired = Normalized(item, found.Key);
+        KeptReplicas.Carry(desired, found, manager);
         List<string>? fields = null;
         if (found.Live is { } live)
         {
@@ -61,7 +68,7 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
             if (!isChanged && ObjectDrift.IsAsDesired(desired, live))
                 return;
             // Only the server knows its defaults, and that 0.5 and 500m are the same.
-            var result = await api.ApplyAsAsync(manager, found.Path, desired, isDryRun: true, scope.CancellationToken);
+            var result = await TryUpdateAsync(desired, found, manager);
             fields = [.. Differences(Comparable(result), Comparable(live), "")];
             if (fields.Count == 0)
                 return;
@@ -96,7 +103,7 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
         return marked;
     }
 
-    private static JsonObject Normalized(JsonObject item, ObjectKey key)
+    public static JsonObject Normalized(JsonObject item, ObjectKey key)
     {
         var desired = item.DeepClone().AsObject();
         var metadata = desired["metadata"]!.AsObject();
@@ -134,6 +141,19 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
             left.SelectMany((item, at) => Differences(item, right[at], $"{path}[{at}]")),
         _ => JsonNode.DeepEquals(one, other) ? [] : [path.TrimStart('.')],
     };
+
+    private async Task<JsonObject> TryUpdateAsync(JsonObject desired, FoundObject found, string manager)
+    {
+        try
+        {
+            return await api.ApplyAsAsync(manager, found.Path, desired, isDryRun: true, scope.CancellationToken);
+        }
+        catch (KubernetesException refusal) when (refusal.IsInvalidObject)
+        {
+            var remedy = $"If Kubernetes cannot change that field, give {found.Key} a new name, or delete it with kubectl and retry.";
+            throw new ApplicationFailedException($"{refusal.Message.TrimEnd('.')}. {remedy}", isTransient: false);
+        }
+    }
 
     private async Task<FoundObject?> FindAsync(ObjectKey key, string apiVersion)
     {

@@ -8,6 +8,7 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
 {
     private const string Folder = "/run/masterplan-helm";
     private const string Source = "source";
+    private const string TakeOwnership = "--take-ownership";
     private const string FailuresProperty = "HelmFailures";
     private const int MostFailures = 3;
     private const int LongestError = 1500;
@@ -21,7 +22,24 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
 
     private string Program => $"{NodePaths.Downloads}/helm-{scope.Plan.Spec.HelmVersion}/helm";
 
-    public async Task InstallAsync(ChartSpec spec, JsonObject values)
+    public Task InstallAsync(ChartSpec spec, JsonObject values, bool takesOwnership) =>
+        UpgradeAsync(spec, values, takesOwnership ? [TakeOwnership] : []);
+
+    /// <summary>The objects that an installation would apply. It changes nothing, and runs no hook.</summary>
+    public async Task<List<JsonObject>> RenderAsync(ChartSpec spec, JsonObject values)
+    {
+        // A dry run that works must not make up for an installation that fails.
+        var failures = scope.Context.GetProperty<string>(FailuresProperty) ?? "0";
+        var output = await UpgradeAsync(spec, values, [TakeOwnership, "--dry-run=server", "--output=json"]);
+        scope.Context.SetProperty(FailuresProperty, failures);
+
+        // The client of OCI registries prints what it has pulled.
+        var json = output.Split('\n').Last(line => line.StartsWith('{'));
+        var release = JsonNode.Parse(json, documentOptions: new() { MaxDepth = 256 })!;
+        return ManifestText.Read($"{release["manifest"]}", allowsDuplicateKeys: true).Objects;
+    }
+
+    private async Task<string> UpgradeAsync(ChartSpec spec, JsonObject values, string[] options)
     {
         List<NodeFile> files = [TextFile.Secret($"{Folder}/values.yaml", ManifestText.Write(values)), .. await SourceFilesAsync(spec)];
         string[] source = spec.Url.Length > 0
@@ -30,9 +48,9 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
         string[] upgrade =
         [
             "upgrade", chart.Name, .. source, "--install", "--create-namespace", $"--values={Folder}/values.yaml", "--reset-values",
-            "--server-side=true", "--force-conflicts", "--hide-notes",
+            "--server-side=true", "--force-conflicts", "--hide-notes", .. options,
         ];
-        await RunAsync(files, spec.Url.Length > 0 || spec.IsOci() ? [upgrade] : [["repo", "update", Source], upgrade]);
+        return await RunAsync(files, spec.Url.Length > 0 || spec.IsOci() ? [upgrade] : [["repo", "update", Source], upgrade]);
     }
 
     public Task UninstallAsync() => RunAsync([], [["uninstall", chart.Name, "--ignore-not-found"]]);
@@ -67,7 +85,7 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
         {
             var logins = new JsonObject();
             if (login is not null)
-                logins[new Uri(spec.Repository).Authority] = new JsonObject { ["auth"] = login.Encoded() };
+                logins[ApplicationDownloads.HelmKeyOf(spec.Repository)] = new JsonObject { ["auth"] = login.Encoded() };
             return [Json("registries.json", new() { ["auths"] = logins })];
         }
 
@@ -81,7 +99,7 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
         return [Json("repositories.yaml", new() { ["repositories"] = new JsonArray(repository) })];
     }
 
-    private async Task RunAsync(List<NodeFile> files, string[][] commands)
+    private async Task<string> RunAsync(List<NodeFile> files, string[][] commands)
     {
         var archive = await PrepareNodes.ArtifactAsync(scope, NodeArtifacts.HelmUrl(scope.Plan.Spec), $"{Program}.tar.gz");
         await using var node = await OpenMasterAsync();
@@ -96,6 +114,7 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
             result = await node.RunAsync(new(Arguments(command)) { Limit = NodeLimits.Download }, scope.CancellationToken);
         await node.DeleteAsync([$"{Folder}/"], scope.CancellationToken);
         Judge(node, result);
+        return result.Output;
     }
 
     private string[] Arguments(string[] command) =>

@@ -44,9 +44,9 @@ internal sealed class HelmRelease(JsonObject secret)
     }
 
     /// <summary>`helm uninstall` deletes all that the stored manifest lists, and ignores the annotations of live objects.</summary>
-    public async Task DisownDataAsync(KubernetesApi api, CancellationToken cancellationToken)
+    public async Task ListOnlyAsync(IReadOnlySet<ObjectKey> keys, KubernetesApi api, CancellationToken cancellationToken)
     {
-        var others = Objects.Where(item => !ObjectKey.Of(item, "").HoldsData()).ToList();
+        var others = Objects.Where(item => IsKept(item) || keys.Contains(KeyOf(item))).ToList();
         var release = Decode();
         // An object that cannot be read may hold data too.
         if (others.Count == Objects.Count && ManifestText.Read($"{release["manifest"]}", allowsDuplicateKeys: true).Faults.Count == 0)

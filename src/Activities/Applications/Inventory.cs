@@ -39,9 +39,15 @@ internal sealed class Inventory
     /// <summary>In the order of their creation. An object is listed before it is created.</summary>
     public List<ObjectKey> Objects { get; set; } = [];
 
+    /// <summary>These have left the entry. They are deleted once all entries are available.</summary>
+    public List<ObjectKey> Stale { get; set; } = [];
+
+    [JsonIgnore]
+    public bool IsStored => _stored is not null;
+
     /// <summary>Masterplan began a change, and has not finished it.</summary>
     [JsonIgnore]
-    public bool IsChanging => _stored is not null && Digest.Length == 0;
+    public bool IsChanging => IsStored && Digest.Length == 0;
 
     [JsonIgnore]
     public string Title => $"{(IsChart ? "chart" : "manifest")} '{Name}'";

@@ -2,13 +2,13 @@ using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Applications;
 
-internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objects, Inventory inventory)
+internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objects, Inventory inventory, Owners owners)
 {
     /// <summary>Marks the objects that a manifest created. Those that existed before are never deleted.</summary>
     public const string Annotation = "masterplan/manifest";
 
     /// <summary>Not the manager of add-ons, whose removal takes that manager's objects.</summary>
-    private const string Manager = "masterplan-manifests";
+    public const string Manager = "masterplan-manifests";
 
     /// <summary>Returns the keys of the objects.</summary>
     public async Task<List<ObjectKey>> SyncAsync(ApplicationSpec entry, IReadOnlyList<JsonObject> items, string digest)
@@ -34,12 +34,11 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
 
     private Task ApplyAsync(JsonObject item, FoundObject found, bool isChanged)
     {
-        var managers = found.Live?["metadata"]?["managedFields"] as JsonArray ?? [];
-        var isOfAddOn = managers.Any(one => $"{one?["manager"]}" == KubernetesApi.FieldManager && $"{one?["operation"]}" == "Apply");
+        var isOfAddOn = found.IsAppliedBy(KubernetesApi.FieldManager);
         // In a preview, an add-on that is switched off still exists.
         if (isOfAddOn && !found.Key.IsNamespace() && !IsRemovedFirst(found))
             throw new ApplicationFailedException($"{found.Key} belongs to an add-on. Switch that off, or leave the object out.", false);
-        var creator = found.Live is null ? inventory.Name : found.Annotation(Annotation);
+        var creator = found.Live is null || owners.IsOfLeavingChart(found) ? inventory.Name : found.Annotation(Annotation);
         var desired = creator is null ? item : ClusterObjects.Marked(item, "annotations", Annotation, creator);
         return objects.ApplyAsync(desired, found, Manager, inventory.Title, isChanged);
     }

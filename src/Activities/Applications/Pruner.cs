@@ -1,23 +1,51 @@
 namespace Masterplan.Activities.Applications;
 
 /// <summary>Deletes the objects of an inventory that left the spec, unless another entry has them now.</summary>
-internal sealed class Pruner(ClusterScope scope, ClusterObjects objects)
+internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners owners)
 {
-    private readonly HashSet<ObjectKey> _wanted = [];
+    /// <summary>The whole entry has left the spec.</summary>
+    public async Task RemoveAsync(Inventory inventory)
+    {
+        if (inventory.IsOnce)
+        {
+            scope.Warn($"The objects of {inventory.Title} stay, because its mode was once.");
+        }
+        else
+        {
+            if (inventory.IsChart)
+                await new ChartInstaller(scope, objects, inventory, owners).UninstallAsync();
 
-    /// <summary>Whether a kind has namespaces may be unknown yet, so an object counts with and without one.</summary>
-    public void Spare(IEnumerable<ObjectKey> keys) =>
-        _wanted.UnionWith(keys.SelectMany(key => new[] { key, key with { Namespace = "" } }));
+            // In a preview, the objects that Helm deletes still exist.
+            var left = inventory.Objects.Where(key => !inventory.IsChart || scope.Preview is null || key.HoldsData());
+            await PruneAsync(inventory, [.. left.Union(inventory.Stale)]);
+        }
+
+        await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting the inventory of {inventory.Title}")],
+            () => objects.Api.DeleteAsync(inventory.Path, scope.CancellationToken));
+        if (scope.Preview is null)
+            DurableActivity.RenewDeadline(scope.Context);
+    }
+
+    public async Task PruneStaleAsync(Inventory inventory)
+    {
+        if (!inventory.IsOnce)
+            await PruneAsync(inventory, inventory.Stale);
+
+        inventory.Stale = [];
+        await inventory.SaveAsync(scope, objects.Api);
+        if (scope.Preview is null)
+            DurableActivity.RenewDeadline(scope.Context);
+    }
 
     /// <summary>Deletes in reverse, and waits for each object, because its finalizer may need an earlier one.</summary>
-    public async Task PruneAsync(Inventory inventory, IReadOnlyList<ObjectKey> keys)
+    private async Task PruneAsync(Inventory inventory, IReadOnlyList<ObjectKey> keys)
     {
         var stay = new List<string>();
         foreach (var key in keys.Reverse())
         {
-            if (await objects.FindAsync(key) is not { Live: not null } found || _wanted.Contains(found.Key))
+            if (await objects.FindAsync(key) is not { Live: not null } found || owners.HasSuccessor(inventory, found))
                 continue;
-            if (!IsOwn(inventory, found))
+            if (!Owners.IsOwn(inventory, found))
                 stay.Add($"{found.Key} stays, because {inventory.Title} did not create it.");
             else if (key.HoldsData() && !inventory.DeletesData)
                 stay.Add($"{found.Key} stays, because {inventory.Title} did not have deleteData. Delete it with kubectl if it is unused.");
@@ -28,16 +56,13 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects)
         stay.ForEach(scope.Warn);
     }
 
-    private static bool IsOwn(Inventory inventory, FoundObject found) => inventory.IsChart
-        ? found.Annotation(HelmRelease.NameAnnotation) == inventory.Name
-            && found.Annotation(HelmRelease.NamespaceAnnotation) == inventory.Namespace
-        : found.Annotation(ManifestInstaller.Annotation) is not null;
-
     private async Task DeleteAsync(Inventory inventory, FoundObject found)
     {
         var contents = found.Key.IsDefinition() ? ", with every object of its kind"
             : found.Key.HoldsData() ? ", with all that it holds" : "";
-        scope.Preview?.Losses.Enqueue($"{found.Key} of {inventory.Title} is deleted{contents}.");
+        await DependentData.PreviewAsync(scope, objects.Api, found);
+        var losses = found.Key.HoldsData() ? scope.Preview?.DurableLosses : scope.Preview?.Losses;
+        losses?.Enqueue($"{found.Key} of {inventory.Title} is deleted{contents}.");
         if (found.Live!["metadata"]!["deletionTimestamp"] is null)
         {
             // Without the policy, the pods of a Job would stay.

@@ -202,7 +202,10 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         return response.IsSuccessStatusCode
             ? text
             : throw new KubernetesException($"{what} at {Server} failed with status {(int)response.StatusCode}: {Message(text)}",
-                Steps.Transience.IsTransient(response.StatusCode));
+                Steps.Transience.IsTransient(response.StatusCode))
+            {
+                IsInvalidObject = response.StatusCode == HttpStatusCode.UnprocessableEntity,
+            };
     }
 
     /// <summary>Only the causes name the PodDisruptionBudget that refused an eviction.</summary>
@@ -223,4 +226,7 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 }
 
 public sealed class KubernetesException(string message, bool isTransient, Exception? inner = null)
-    : MasterplanException(message, isTransient, inner, exitCode: 7);
+    : MasterplanException(message, isTransient, inner, exitCode: 7)
+{
+    internal bool IsInvalidObject { get; init; }
+}

@@ -35,6 +35,9 @@ public sealed record BootstrapPlan(
     IReadOnlyList<string> Losses,
     IReadOnlyList<string> Drift)
 {
+    /// <summary>Those of the losses that come before all others.</summary>
+    internal IReadOnlyList<string> DurableLosses { get; init; } = [];
+
     /// <summary>The cloud resources that are missing, each as its kind and name.</summary>
     public IReadOnlyList<string> Created { get; init; } = [];
 

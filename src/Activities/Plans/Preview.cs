@@ -66,6 +66,9 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public ConcurrentQueue<string> Losses { get; } = new();
 
+    /// <summary>Data that was meant to last. A plan lists it first.</summary>
+    public ConcurrentQueue<string> DurableLosses { get; } = new();
+
     public ConcurrentQueue<string> Drift { get; } = new();
 
     public ConcurrentQueue<string> Warnings { get; } = new();

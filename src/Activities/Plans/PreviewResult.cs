@@ -31,8 +31,9 @@ internal sealed class PreviewResult(Preview preview)
         var losses = deleted.Except(KnownLosses).Select(LossOf).Concat(preview.Losses);
         var unreached = preview.Unreached.Select(silent => $"{silent.Key}: {silent.Value}");
 
-        return new(steps, [.. losses.Distinct()], [.. preview.Drift.Distinct()])
+        return new(steps, [.. preview.DurableLosses.Union(losses)], [.. preview.Drift.Distinct()])
         {
+            DurableLosses = [.. preview.DurableLosses],
             Created = [.. inPlanOrder.Select(resource => $"{resource.Kind} {resource.Name}")],
             Replaced = deleted.FindAll(preview.GetsNewMachine),
             Workloads = workloads,

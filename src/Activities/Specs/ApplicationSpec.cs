@@ -33,6 +33,9 @@ public abstract record ApplicationSpec : SpecItem
     [Description("Also delete its CRDs, namespaces, claims, volumes and snapshots when they leave the spec, with all that they hold.")]
     public bool DeleteData { get; init; }
 
+    [Description("Take over a Helm release or objects that exist under the same names, and that Masterplan did not install.")]
+    public bool Adopt { get; init; }
+
     public override string Identity() => Name;
 }
 

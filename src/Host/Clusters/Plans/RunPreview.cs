@@ -49,7 +49,7 @@ internal record RunPreview(string Cluster)
     public RunPreview With(BootstrapPlan found) => this with
     {
         Create = found.Created,
-        Losses = [.. Losses.Union(found.Losses)],
+        Losses = [.. found.DurableLosses.Union(Losses).Union(found.Losses)],
         Workloads = found.Workloads,
         Steps = found.Steps,
         Effects = found.Effects,

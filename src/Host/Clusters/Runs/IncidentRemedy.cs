@@ -79,7 +79,8 @@ internal static class IncidentRemedy
 
     private static readonly Advice Applications = new(
         "Repair what the message names; `kubectl describe` shows why a pod does not start or an object "
-        + $"does not end. If the manifest or chart is wrong, cancel this run and run `masterplan bootstrap {Name} --spec FILE`.",
+        + $"does not end. If the manifest or chart is wrong, cancel this run and run `masterplan bootstrap {Name} --spec FILE`. "
+        + "If it needs a port or volume of an object that has left the spec, first apply a spec that has neither.",
         CorrectSpec);
 
     private static readonly Advice MissingMachine = new(

@@ -12,7 +12,11 @@ internal sealed class HelmCommand(SimulatedMachine machine)
 
     private static readonly Dictionary<string, string[]> FlagsOfVerbs = new(StringComparer.Ordinal)
     {
-        ["upgrade"] = ["version", "install", "create-namespace", "values", "reset-values", "server-side", "force-conflicts", "hide-notes"],
+        ["upgrade"] =
+        [
+            "version", "install", "create-namespace", "values", "reset-values", "server-side", "force-conflicts", "hide-notes",
+            "take-ownership", "dry-run", "output",
+        ],
         ["uninstall"] = ["ignore-not-found"],
         ["repo"] = [],
     };
@@ -23,9 +27,9 @@ internal sealed class HelmCommand(SimulatedMachine machine)
     {
         try
         {
-            Execute([.. invocation.Operands], invocation.Arguments.Where(word => word.StartsWith("--", StringComparison.Ordinal))
+            var output = Execute([.. invocation.Operands], invocation.Arguments.Where(word => word.StartsWith("--", StringComparison.Ordinal))
                 .Select(word => word[2..].Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[^1], StringComparer.Ordinal));
-            return Task.FromResult(Ok());
+            return Task.FromResult(Ok(output));
         }
         catch (Exception e) when (e is RefusalException or ApiException)
         {
@@ -33,7 +37,7 @@ internal sealed class HelmCommand(SimulatedMachine machine)
         }
     }
 
-    private void Execute(string[] operands, Dictionary<string, string> flags)
+    private string Execute(string[] operands, Dictionary<string, string> flags)
     {
         var known = FlagsOfVerbs.GetValueOrDefault(operands.FirstOrDefault("")) ?? throw new RefusalException("unknown command");
         if (flags.Keys.Except([.. known, .. Global]).FirstOrDefault() is { } unknown)
@@ -46,8 +50,10 @@ internal sealed class HelmCommand(SimulatedMachine machine)
             case ["upgrade", var name, var chart]:
                 var values = Yaml.Parse(Files.NeedText(flags["values"])) as JsonObject ?? [];
                 var objects = StandInChart.Render(name, Locate(chart, flags), flags.GetValueOrDefault("version", "0.1.0"), values);
+                if (flags.ContainsKey("dry-run"))
+                    return Json.Of(("name", name), ("manifest", SimulatedRelease.ManifestOf(objects))).ToJsonString();
                 Open(name, flags).Upgrade(objects, flags.ContainsKey("install"), flags.ContainsKey("create-namespace"),
-                    flags.ContainsKey("force-conflicts"));
+                    flags.ContainsKey("force-conflicts"), flags.ContainsKey("take-ownership"));
                 break;
             case ["uninstall", var name]:
                 Open(name, flags).Uninstall(flags.ContainsKey("ignore-not-found"));
@@ -55,6 +61,8 @@ internal sealed class HelmCommand(SimulatedMachine machine)
             default:
                 throw new RefusalException($"\"helm {operands[0]}\" has the wrong number of arguments");
         }
+
+        return "";
     }
 
     private SimulatedRelease Open(string name, Dictionary<string, string> flags)

@@ -11,7 +11,10 @@ internal sealed class SimulatedRelease(ApiCluster cluster, string name, string s
     private List<JsonObject> History => [.. cluster.Objects.List("secrets", space)
         .Where(secret => Label(secret, "owner") == "helm" && Label(secret, "name") == name).OrderBy(RevisionOf)];
 
-    public void Upgrade(IReadOnlyList<JsonObject> objects, bool installs, bool createsNamespace, bool forces)
+    public static string ManifestOf(IEnumerable<JsonObject> objects) =>
+        string.Concat(objects.Select(item => $"---\n# Source: stand-in\n{item.ToJsonString()}\n"));
+
+    public void Upgrade(IReadOnlyList<JsonObject> objects, bool installs, bool createsNamespace, bool forces, bool takesOwnership)
     {
         var history = History;
         var current = history.FindLast(secret => Label(secret, "status") == "deployed") ?? history.LastOrDefault();
@@ -20,7 +23,7 @@ internal sealed class SimulatedRelease(ApiCluster cluster, string name, string s
         if (current is null ? !installs : Label(current, "status") == "uninstalling")
             throw new RefusalException($"UPGRADE FAILED: \"{name}\" has no deployed releases");
         foreach (var item in objects)
-            CheckOwner(item);
+            CheckOwner(item, takesOwnership);
         if (current is null && createsNamespace && cluster.Objects.Find("namespaces", "", space) is null)
             cluster.Objects.Create("namespaces", "", Json.Of(("metadata", Json.Of(("name", space)))));
         var record = Record(history.Count == 0 ? 1 : RevisionOf(history[^1]) + 1, objects);
@@ -69,7 +72,7 @@ internal sealed class SimulatedRelease(ApiCluster cluster, string name, string s
     private JsonObject? Live(JsonObject item) =>
         TypeOf(item) is { } type ? cluster.Objects.Find(type, ScopeOf(type, item), item.Name()) : null;
 
-    private void CheckOwner(JsonObject item)
+    private void CheckOwner(JsonObject item, bool takesOwnership)
     {
         if (TypeOf(item) is null)
         {
@@ -79,7 +82,7 @@ internal sealed class SimulatedRelease(ApiCluster cluster, string name, string s
 
         var annotations = Live(item)?.At("metadata", "annotations");
         var isOwn = annotations.Text("meta.helm.sh/release-name") == name && annotations.Text("meta.helm.sh/release-namespace") == space;
-        if (Live(item) is not null && !isOwn)
+        if (Live(item) is not null && !isOwn && !takesOwnership)
         {
             throw new RefusalException($"{item.Text("kind")} \"{item.Name()}\" exists and cannot be imported into the current release: "
                 + "invalid ownership metadata");
@@ -90,7 +93,7 @@ internal sealed class SimulatedRelease(ApiCluster cluster, string name, string s
     {
         var status = revision == 1 ? "pending-install" : "pending-upgrade";
         var labels = Json.Of(("owner", "helm"), ("name", name), ("version", $"{revision}"), ("status", status));
-        var manifest = string.Concat(objects.Select(item => $"---\n# Source: stand-in\n{item.ToJsonString()}\n"));
+        var manifest = ManifestOf(objects);
         return cluster.Objects.Create("secrets", space, Json.Of(
             ("metadata", Json.Of(("name", $"sh.helm.release.v1.{name}.v{revision}"), ("labels", labels))),
             ("type", "helm.sh/release.v1"),

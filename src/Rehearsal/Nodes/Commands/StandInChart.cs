@@ -27,13 +27,17 @@ internal static class StandInChart
             kind: Deployment
             metadata: {name: "{{release}}"}
             spec:
-              replicas: {{values.Number("replicaCount") ?? 1}}
+              {{Replicas(values)}}
               selector: {matchLabels: {app: "{{release}}"} }
               template:
                 metadata: {labels: {app: "{{release}}"} }
                 spec: {containers: [{name: main, image: "rehearsal.invalid/{{chart}}:{{version.Replace('+', '_')}}"}]}
             """)!,
     ];
+
+    /// <summary>As in the chart that `helm create` writes.</summary>
+    private static string Replicas(JsonObject values) =>
+        values.Flag("autoscaling", "enabled") ? "" : $"replicas: {values.Number("replicaCount") ?? 1}";
 
     private static JsonObject Definition(string[] words) => (JsonObject)Yaml.Parse($$"""
         apiVersion: apiextensions.k8s.io/v1

@@ -1,0 +1,35 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Applications;
+
+/// <summary>The claims that Kubernetes deletes together with another object.</summary>
+internal static class DependentData
+{
+    private const string Policy = "persistentVolumeClaimRetentionPolicy";
+
+    public static async Task PreviewAsync(ClusterScope scope, KubernetesApi api, FoundObject found)
+    {
+        if (scope.Preview is not { } preview || !(found.Key.IsNamespace() || DeletesClaims(found)))
+            return;
+
+        var space = found.Key.IsNamespace() ? found.Key.Name : found.Key.Namespace;
+        var claims = await api.ItemsAsync($"/api/v1/namespaces/{space}/persistentvolumeclaims", scope.CancellationToken);
+        foreach (var name in claims.Select(claim => $"{claim["metadata"]!["name"]}"))
+        {
+            if (found.Key.IsNamespace() || IsClaimOf(found, name))
+                preview.DurableLosses.Enqueue($"PersistentVolumeClaim {space}/{name} goes with {found.Key}, and its data too.");
+        }
+    }
+
+    private static bool DeletesClaims(FoundObject found) =>
+        found.Key is { Group: "apps", Kind: "StatefulSet" } && $"{found.Live?["spec"]?[Policy]?["whenDeleted"]}" == "Delete";
+
+    private static bool IsClaimOf(FoundObject set, string claim)
+    {
+        var templates = set.Live!["spec"]!["volumeClaimTemplates"] as JsonArray ?? [];
+        return templates
+            .Select(template => Regex.Escape($"{template?["metadata"]?["name"]}-{set.Key.Name}"))
+            .Any(prefix => Regex.IsMatch(claim, $"^{prefix}-[0-9]+$"));
+    }
+}
