@@ -13,6 +13,9 @@ public sealed record WorkloadForecast(string Kind, string Namespace, string Name
     /// <summary>Whether it gets an extra replica before a pod is evicted.</summary>
     public bool ExtraReplica { get; init; }
 
+    /// <summary>Masterplan itself refuses the eviction, so a dry run of it shows nothing.</summary>
+    internal bool IsLastBackend { get; init; }
+
     [JsonIgnore]
     internal WorkloadId Id => new(Kind, Namespace, Name);
 
@@ -153,6 +156,9 @@ internal sealed class DrainForecast(
 
         if (Obstacle(workload) is not { } obstacle)
             return WithExtraReplica(workload);
+
+        if (workload.Webhook is { } webhook && (ready.Count == 1 || !HasRoom(workload)))
+            return Blocks(workload, $"{obstacle}, and {WebhookBackend.Reason(webhook)}") with { IsLastBackend = true };
 
         var exposure = ready.Count == 1 ? "it has one replica" : "all its replicas are drained together";
         return Interrupted(workload, $"{exposure}, and {obstacle}");

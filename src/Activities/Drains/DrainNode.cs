@@ -33,7 +33,16 @@ public sealed class DrainNode : NodeActivity, IPreviewed
         return await NodeDrain.AdvanceAsync(scope, api, node, forGood) ?? Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => DrainPreview.Of(scope).AddAsync(scope, NodeOf(scope));
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var name = NodeOf(scope);
+        await DrainPreview.Of(scope).AddAsync(scope, name);
+        if (!scope.Context.Get(ForGood) || await scope.FindApiServerAsync() is not { } api)
+            return;
+
+        foreach (var loss in await DiskData.LossesAsync(api, name, scope.CancellationToken))
+            scope.Preview!.DurableLosses.Enqueue(loss);
+    }
 }
 
 /// <summary>Evicts only the pods that it finds at its start. A pod that tolerates the cordon would return without end.</summary>
@@ -66,7 +75,7 @@ internal static class NodeDrain
         var name = node.Metadata.Name;
         var pods = DrainPlan.Leaving(await api.PodsOnAsync(name, scope.CancellationToken));
         await PendingDrain.SteerAsync(scope, api, node);
-        if (Begin(scope.Context, name, pods) is { } announcing)
+        if (await BeginAsync(scope, api, name, pods, forGood) is { } announcing)
             return announcing;
 
         var leaving = FoundAtStart(scope.Context, pods);
@@ -81,7 +90,7 @@ internal static class NodeDrain
         var due = leaving
             .Where(pod => pod.Metadata.DeletionTimestamp is null)
             .Where(pod => !held.ContainsKey(WorkloadId.Of(pod)));
-        var (evicted, refusal) = await EvictAsync(scope, api, name, due);
+        var (evicted, refusal) = await EvictAsync(scope, api, name, [.. due]);
         if (evicted.Count > 0)
             DurableActivity.RenewDeadline(scope.Context);
 
@@ -118,12 +127,19 @@ internal static class NodeDrain
 
     /// <summary>The refusal is the first one.</summary>
     private static async Task<(List<V1Pod> Evicted, string? Refusal)> EvictAsync(
-        ClusterScope scope, KubernetesApi api, string node, IEnumerable<V1Pod> pods)
+        ClusterScope scope, KubernetesApi api, string node, List<V1Pod> pods)
     {
         var evicted = new List<V1Pod>();
         string? refusal = null;
+        var backends = pods.Exists(Workload.IsReady) ? await WebhookBackend.LastAsync(api, scope.CancellationToken) : [];
         foreach (var pod in pods)
         {
+            if (backends.Count > 0 && backends.TryGetValue(pod.Uid(), out var webhook))
+            {
+                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {WebhookBackend.Reason(webhook)}";
+                continue;
+            }
+
             var refused = await scope.ChangeAsync(
                 [Eviction(pod, node)],
                 () => api.EvictAsync(pod, dryRun: false, scope.CancellationToken),
@@ -139,13 +155,16 @@ internal static class NodeDrain
     }
 
     /// <summary>Notes the pods once. With losses, it returns a wait, so that the warnings are stored before the first eviction.</summary>
-    private static Progress? Begin(ActivityExecutionContext context, string node, IReadOnlyList<V1Pod> pods)
+    private static async Task<Progress?> BeginAsync(
+        ClusterScope scope, KubernetesApi api, string node, IReadOnlyList<V1Pod> pods, bool forGood)
     {
+        var context = scope.Context;
         if (context.GetProperty<string>(FoundProperty) is not null)
             return null;
 
+        var losses = forGood ? await DiskData.LossesAsync(api, node, scope.CancellationToken) : [];
+        losses.AddRange(DrainPlan.Losses(pods));
         context.SetProperty(FoundProperty, JsonSerializer.Serialize(pods.Select(Identity)));
-        var losses = DrainPlan.Losses(pods).ToList();
         if (losses.Count == 0)
             return null;
 
@@ -188,6 +207,9 @@ public static class DrainPlan
             var subject = $"Pod '{pod.Namespace()}/{pod.Name()}' on '{pod.Spec?.NodeName}'";
             if (pod.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true)
                 yield return $"{subject} has no controller, so nothing starts it again.";
+
+            foreach (var volume in (pod.Spec?.Volumes ?? []).Where(volume => volume.Ephemeral is not null))
+                yield return $"{subject} loses the data of its ephemeral volume {volume.Name}.";
 
             var scratch = (pod.Spec?.Volumes ?? [])
                 .Where(volume => volume.EmptyDir is not null)

@@ -71,7 +71,9 @@ internal sealed class DrainPreview
         var token = scope.CancellationToken;
         var nodes = await api.NodesAsync(token);
         var forecast = DrainForecast.WithSpares(scope.Plan, nodes, _leaving.Keys, Spares, AtOnce);
-        var workloads = forecast.Of(await Workload.ReadAsync(api, null, token));
+        var workloads = forecast.Of(await Workload.ReadAllAsync(api, token));
+        foreach (var backend in workloads.Where(workload => workload.IsLastBackend))
+            scope.Warn($"{backend}");
 
         var raised = workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToList();
         foreach (var workload in raised)

@@ -68,7 +68,7 @@ internal static class NodeFit
         return coversEffect && coversKey && coversValue;
     }
 
-    private static bool Matches(V1Node node, V1NodeSelectorTerm term)
+    public static bool Matches(V1Node node, V1NodeSelectorTerm term)
     {
         var labelRules = term.MatchExpressions ?? [];
         var fieldRules = term.MatchFields ?? [];

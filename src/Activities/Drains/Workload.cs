@@ -14,11 +14,21 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
     /// <summary>A claim of its pods that only one node can mount.</summary>
     public string? ExclusiveClaim { get; init; }
 
+    /// <summary>A webhook that only these pods serve, and that their successors need.</summary>
+    public string? Webhook { get; init; }
+
     public int Replicas => (int?)Deployment?["spec"]?["replicas"] ?? Pods.Count;
 
     public Budget? Budget => Budgets is [var only] ? only : null;
 
-    /// <summary>Reads one namespace, or all.</summary>
+    public static async Task<IReadOnlyList<Workload>> ReadAllAsync(KubernetesApi api, CancellationToken cancellationToken)
+    {
+        var workloads = await ReadAsync(api, null, cancellationToken);
+        var backends = await WebhookBackend.ReadAsync(api, cancellationToken);
+        return [.. workloads.Select(one => one with { Webhook = backends.Find(backend => backend.IsOnly(one.Id))?.Webhook })];
+    }
+
+    /// <summary>Reads one namespace, or all. It leaves out webhooks.</summary>
     public static async Task<IReadOnlyList<Workload>> ReadAsync(
         KubernetesApi api, string? space, CancellationToken cancellationToken)
     {
@@ -84,7 +94,7 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
         return modes.Any(mode => $"{mode}" is "ReadWriteMany" or "ReadOnlyMany");
     }
 
-    private static IEnumerable<string> ClaimsOf(V1Pod pod) =>
+    public static IEnumerable<string> ClaimsOf(V1Pod pod) =>
         (pod.Spec?.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>();
 }
 

@@ -211,7 +211,7 @@ public sealed class UpgradeReview(
         if (spares.Shortage is { } shortage)
             report.Warnings.Add(shortage);
 
-        var workloads = await Workload.ReadAsync(api, null, cancellationToken);
+        var workloads = await Workload.ReadAllAsync(api, cancellationToken);
         if (workloads.Count == 0)
             return [];
 
@@ -219,6 +219,7 @@ public sealed class UpgradeReview(
         var atOnce = plan.Spec.Maintenance.MaxUnavailable;
         var forecast = DrainForecast.WithSpares(plan, nodes, drained, spares.Workers, atOnce);
         report.Workloads.AddRange(forecast.Of(workloads));
+        report.Obstacles.AddRange(report.Workloads.Where(one => one.IsLastBackend).Select(one => $"{one}"));
 
         var raised = RaisedIn(report);
         var solved = workloads.Where(workload => workload.Budget is not null && raised.Contains(workload.Id));

@@ -21,19 +21,32 @@ internal static class VitalWrites
     public static bool PassThrough(JsonObject webhook, IReadOnlyDictionary<string, JsonObject> labelsByNamespace)
     {
         var home = (string?)webhook["clientConfig"]?["service"]?["namespace"] ?? "kube-system";
-        Write[] ofBackend =
-        [
-            new("CREATE", "", "pods", home),
-            new("CREATE", "", "pods/binding", home),
-            new("UPDATE", "", "pods/status", home),
-            new("UPDATE", "discovery.k8s.io", "endpointslices", home),
-        ];
-        return Selects(webhook["objectSelector"], []) && OfControlPlane.Concat(ofBackend).Any(Intercepts);
+        return Selects(webhook["objectSelector"], []) && OfControlPlane.Concat(OfBackend(home)).Any(Intercepts);
 
         bool Intercepts(Write write) =>
             Items(webhook["rules"]).Any(rule => Matches(rule, write))
             && (write.Namespace is null || Selects(webhook["namespaceSelector"], labelsByNamespace.GetValueOrDefault(write.Namespace, [])));
     }
+
+    /// <summary>Whether the webhook checks a write that a pod in this namespace needs to start.</summary>
+    public static bool IncludeBackend(JsonObject webhook, JsonObject space)
+    {
+        var metadata = space["metadata"]!;
+        var writes = OfBackend($"{metadata["name"]}");
+        return Selects(webhook["namespaceSelector"], metadata["labels"] as JsonObject ?? [])
+            && Items(webhook["rules"]).Any(rule => writes.Any(write => Matches(rule, write)));
+    }
+
+    public static bool SelectsObject(JsonObject webhook, IDictionary<string, string>? labels) =>
+        Selects(webhook["objectSelector"], JsonSerializer.SerializeToNode(labels) as JsonObject ?? []);
+
+    private static Write[] OfBackend(string home) =>
+    [
+        new("CREATE", "", "pods", home),
+        new("CREATE", "", "pods/binding", home),
+        new("UPDATE", "", "pods/status", home),
+        new("UPDATE", "discovery.k8s.io", "endpointslices", home),
+    ];
 
     private static bool Matches(JsonNode rule, Write write) =>
         Has(rule["operations"], write.Operation)

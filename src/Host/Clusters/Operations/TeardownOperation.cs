@@ -55,8 +55,9 @@ internal sealed class TeardownOperation : Operation
         [
             $"Every instance of cluster '{plan.Name}' is deleted with its disk ({instances} in all).",
             $"Its addresses, keys and backups ({backups}) are deleted too. This cannot be undone.",
-            .. await VolumesAsync(scope, plan),
         ];
+        var place = scope.Input.Flag(DeleteVolumes) ? 0 : losses.Count;
+        losses.InsertRange(place, await VolumesAsync(scope, plan));
         if (plan.Spec.Backup.Bucket.Length > 0)
             losses.Add($"The copies in bucket '{plan.Spec.Backup.Bucket}' stay.");
 

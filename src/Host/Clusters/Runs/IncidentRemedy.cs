@@ -65,9 +65,10 @@ internal static class IncidentRemedy
 
     private static readonly Advice Drain = new(
         "If a PodDisruptionBudget refuses, add a replica or relax the budget. "
+        + "If a webhook would lose its last backend, add a replica or exempt its namespace. "
         + "If a pod does not end, `kubectl describe pod` shows its finalizers and grace period. "
         + "If the node's kubelet or static pods do not start, repair what their errors name.",
-        RelaxBudget, Remedy.RepairUnit);
+        RelaxBudget, RepairWebhook, Remedy.RepairUnit);
 
     private const string Downloads = "Check that the nodes and this host reach the registries, or the mirror of the spec. "
         + $"`masterplan artifacts list {Name}` shows what they must serve.";

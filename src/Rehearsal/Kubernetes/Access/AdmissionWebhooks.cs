@@ -5,8 +5,14 @@ public static class AdmissionWebhooks
 {
     private static readonly string[] Configurations = ["mutatingwebhookconfigurations", "validatingwebhookconfigurations"];
 
-    /// <summary>The name of a webhook that fails closed on this request, or null.</summary>
-    public static string? Failing(ApiCluster cluster, AccessRequest request)
+    /// <summary>The name of a webhook that fails closed on this request, or null. The object is taken to have no labels.</summary>
+    public static string? Failing(ApiCluster cluster, AccessRequest request) => Failing(cluster, request, labels: null);
+
+    /// <summary>Controllers create their pods through the API server too.</summary>
+    internal static bool RefusePod(ApiCluster cluster, string scope, JsonObject labels) =>
+        Failing(cluster, new("create", "", "pods", "", scope, ""), labels) is not null;
+
+    private static string? Failing(ApiCluster cluster, AccessRequest request, JsonObject? labels)
     {
         var operation = request.Verb switch
         {
@@ -20,7 +26,7 @@ public static class AdmissionWebhooks
         return Configurations.SelectMany(plural => cluster.Objects.List(plural)).SelectMany(found => found.Items("webhooks"))
             .Where(webhook => webhook.Text("failurePolicy") != "Ignore")
             .Where(webhook => webhook.Items("rules").Any(rule => Matches(rule, operation, request)))
-            .Where(webhook => Selects(cluster, webhook, request.Scope))
+            .Where(webhook => Holds(webhook.At("objectSelector"), labels) && Selects(cluster, webhook, request.Scope))
             .FirstOrDefault(webhook => !HasBackend(cluster, webhook.At("clientConfig")))?.Text("name");
     }
 
@@ -41,11 +47,8 @@ public static class AdmissionWebhooks
             && rule.Text("scope") != otherScope;
     }
 
-    /// <summary>The object is taken to have no labels.</summary>
     private static bool Selects(ApiCluster cluster, JsonObject webhook, string scope)
     {
-        if (!Holds(webhook.At("objectSelector"), null))
-            return false;
         if (scope.Length == 0)
             return true;
         var labels = cluster.Objects.Find("namespaces", "", scope).At("metadata", "labels") as JsonObject;

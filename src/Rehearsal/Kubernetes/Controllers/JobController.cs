@@ -22,6 +22,8 @@ public sealed class JobController(ApiCluster cluster)
         var template = job.At("spec", "template")!.DeepClone().AsObject();
         var labels = template.Make("metadata", "labels").Clone();
         labels["job-name"] = job.Name();
+        if (AdmissionWebhooks.RefusePod(cluster, job.Namespace(), labels))
+            return;
         var owner = Json.Of(("apiVersion", "batch/v1"), ("kind", "Job"), ("name", job.Name()), ("uid", job.Uid()), ("controller", true));
         var metadata = Json.Of(("generateName", $"{job.Name()}-"), ("labels", labels), ("ownerReferences", new JsonArray(owner)));
         cluster.Objects.Create("pods", job.Namespace(), Json.Of(("metadata", metadata), ("spec", template.Make("spec").Clone())));

@@ -181,6 +181,8 @@ public sealed class ReplicaControllers(ApiCluster cluster)
         var labels = template.Make("metadata", "labels").Clone();
         foreach (var (key, value) in metadata.Map("labels"))
             labels[key] = value;
+        if (AdmissionWebhooks.RefusePod(cluster, owner.Namespace(), labels))
+            return;
         metadata["labels"] = labels;
         if (template.At("metadata", "annotations") is { } annotations)
             metadata["annotations"] = annotations.DeepClone();

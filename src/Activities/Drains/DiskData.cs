@@ -1,0 +1,61 @@
+using k8s;
+using k8s.Models;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+/// <summary>The data that survives a drain, but not the deletion of the node's machine.</summary>
+internal static class DiskData
+{
+    /// <summary>Agents mount these to reach the system, not to store data.</summary>
+    private static readonly string[] SystemFolders =
+        ["/dev/", "/etc/", "/lib/", "/proc/", "/run/", "/sys/", "/usr/", "/var/lib/kubelet/", "/var/log/", "/var/run/"];
+
+    /// <summary>One sentence for each volume and folder.</summary>
+    public static async Task<List<string>> LossesAsync(KubernetesApi api, string name, CancellationToken cancellationToken)
+    {
+        if (await api.NodeAsync(name, cancellationToken) is not { } node)
+            return [];
+
+        var pods = await api.PodsOnAsync(name, cancellationToken);
+        var volumes = await api.ItemsAsync("/api/v1/persistentvolumes", cancellationToken);
+        var local = volumes
+            .Where(volume => (volume["spec"]?["local"] ?? volume["spec"]?["hostPath"]) is not null)
+            .Select(volume => KubernetesJson.Deserialize<V1PersistentVolume>(volume.ToJsonString()))
+            .Where(volume => IsOn(node, volume, pods));
+
+        return [.. local.Select(volume => LossOf(volume, name)), .. pods.SelectMany(LossesOf)];
+    }
+
+    private static bool IsOn(V1Node node, V1PersistentVolume volume, IEnumerable<V1Pod> pods)
+    {
+        if (volume.Spec.NodeAffinity?.Required?.NodeSelectorTerms is { } terms)
+            return terms.Any(term => NodeFit.Matches(node, term));
+
+        return volume.Spec.ClaimRef is { } claim
+            && pods.Any(pod => pod.Namespace() == claim.NamespaceProperty && Workload.ClaimsOf(pod).Contains(claim.Name));
+    }
+
+    private static string LossOf(V1PersistentVolume volume, string node)
+    {
+        var owner = volume.Spec.ClaimRef is { } claim ? $" of claim '{claim.NamespaceProperty}/{claim.Name}'" : "";
+        return $"PersistentVolume '{volume.Name()}'{owner} loses its data, which is on the disk of '{node}'.";
+    }
+
+    private static IEnumerable<string> LossesOf(V1Pod pod)
+    {
+        var isSystemAgent = pod.Namespace() == "kube-system" && DrainPlan.Leaving([pod]).Count == 0;
+        if (isSystemAgent)
+            return [];
+
+        var mounts = (pod.Spec.Containers ?? []).SelectMany(container => container.VolumeMounts ?? []).ToLookup(mount => mount.Name);
+        return
+            from volume in pod.Spec.Volumes ?? []
+            where volume.HostPath is { } folder && MayHoldData(folder.Path)
+            where mounts[volume.Name].DefaultIfEmpty().Any(mount => mount?.ReadOnlyProperty != true)
+            let path = volume.HostPath.Path
+            select $"Pod '{pod.Namespace()}/{pod.Name()}' loses the data of its hostPath {path} on '{pod.Spec.NodeName}'.";
+    }
+
+    private static bool MayHoldData(string path) =>
+        !SystemFolders.Any(folder => $"{path}/".StartsWith(folder, StringComparison.Ordinal));
+}
