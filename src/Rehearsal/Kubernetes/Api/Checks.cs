@@ -32,7 +32,7 @@ public static partial class Checks
         if (size < old && size <= before.Gib("status", "capacity", "storage"))
             throw ApiException.Invalid(type.Kind, after.Name(), string.Join('.', path),
                 "Forbidden: field can not be less than status.capacity");
-        if (size > old && before.Text("status", "phase") != "Bound")
+        if (size != old && before.Text("status", "phase") != "Bound")
             throw Forbidden("Only bound persistent volume claims can be expanded");
         if (size > old && !cluster.Objects.Find("storageclasses", "", after.Text("spec", "storageClassName") ?? "")
             .Flag("allowVolumeExpansion"))

@@ -36,6 +36,13 @@ public static class Defaults
         }
     }
 
+    /// <summary>A field that an update removes gets its default again.</summary>
+    internal static void Reapply(ApiCluster cluster, ResourceType type, JsonObject value)
+    {
+        if (type.Group == "apps" || type.Plural == "secrets")
+            Apply(cluster, type, value);
+    }
+
     public static JsonObject Condition(string type, string status, string reason, string message, DateTimeOffset at) =>
         Json.Of(("type", type), ("status", status), ("lastTransitionTime", Json.Stamp(at)), ("reason", reason), ("message", message));
 

@@ -72,6 +72,12 @@ public sealed class Registry(ApiCluster cluster)
         CheckIdentity(type, scope, after);
         if (after.Name() != name)
             throw ApiException.BadRequest($"the name of the object ({after.Name()}) does not match the name on the URL ({name})");
+        if (options.Subresource.Length == 0 && (options.IsApply || options.Manager is not null))
+        {
+            Defaults.Reapply(cluster, type, after);
+            ImmutableFields.Check(type, before, after);
+        }
+
         Preserve(type, before, after, options);
         Checks.Change(cluster, type, before, after);
         Checks.Content(type, after);
