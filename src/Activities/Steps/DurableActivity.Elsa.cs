@@ -14,7 +14,10 @@ public abstract partial class DurableActivity
         }
 
         foreach (var input in context.ActivityDescriptor.Inputs.Where(input => inputs.ContainsKey(input.Name)))
-            context.ExpressionExecutionContext.Set(((Input)input.ValueGetter(context.Activity)!).MemoryBlockReference(),
-                inputs[input.Name]);
+        {
+            // A retired input that the definition leaves out has a state, but no object.
+            if (input.ValueGetter(context.Activity) is Input given)
+                context.ExpressionExecutionContext.Set(given.MemoryBlockReference(), inputs[input.Name]);
+        }
     }
 }

@@ -51,27 +51,45 @@ public sealed class BulkDispatchWorkflows : Elsa.Workflows.Runtime.Activities.Bu
 {
     /// <summary>The events that Elsa raises for this activity carry the child's ID.</summary>
     private const string ChildEnded = "Elsa.DispatchWorkflow";
+    private const string NextProperty = "NextItem";
+    private const string ItemsProperty = "AllItems";
+
+    [Input(Description = "The maximum number of concurrent runs. 0 means no limit.")]
+    public Input<int?>? MaxConcurrency { get; set; }
 
     protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
         var items = await context.GetItemSource<object>(Items).ToListAsync(context.CancellationToken);
         var isPlain = ChildCompleted is null && ChildFaulted is null && context.Get(ChannelName) is null && !context.Get(StartNewTrace);
+        var limit = context.Get(MaxConcurrency) is > 0 and var most ? most : items.Count;
+        if (!isPlain && limit < items.Count && context.Get(WaitForCompletion))
+            throw new InvalidOperationException("On Elsa, maxConcurrency does not work with a channel, a new trace or steps for a child.");
+
         if (items.Count == 0 || !isPlain || !context.Get(WaitForCompletion))
         {
             await base.ExecuteAsync(context);
             return;
         }
 
-        var workflow = await ChildWorkflows.PublishedAsync(context, context.Get(WorkflowDefinitionId)!);
-        foreach (var item in items)
+        if (limit < items.Count)
         {
-            var child = await DispatchAsync(context, workflow, item);
-            context.CreateBookmark(new CreateBookmarkArgs
-            {
-                BookmarkName = ChildEnded, Stimulus = new DispatchWorkflowStimulus(child), Callback = OnChildEndedAsync,
-                IncludeActivityInstanceId = false,
-            });
+            context.SetProperty(ItemsProperty, JsonSerializer.Serialize(items));
+            context.SetProperty(NextProperty, limit);
         }
+
+        foreach (var item in items.Take(limit))
+            await StartAsync(context, item);
+    }
+
+    private async Task StartAsync(ActivityExecutionContext context, object item)
+    {
+        var workflow = await ChildWorkflows.PublishedAsync(context, context.Get(WorkflowDefinitionId)!);
+        var child = await DispatchAsync(context, workflow, item);
+        context.CreateBookmark(new CreateBookmarkArgs
+        {
+            BookmarkName = ChildEnded, Stimulus = new DispatchWorkflowStimulus(child), Callback = OnChildEndedAsync,
+            IncludeActivityInstanceId = false,
+        });
     }
 
     private async Task<string> DispatchAsync(ActivityExecutionContext context, Workflow child, object item)
@@ -95,8 +113,26 @@ public sealed class BulkDispatchWorkflows : Elsa.Workflows.Runtime.Activities.Bu
         return request.InstanceId;
     }
 
+    private static object? Plain(JsonNode? node) => node?.GetValueKind() switch
+    {
+        JsonValueKind.Object => node.AsObject().ToDictionary(field => field.Key, field => Plain(field.Value)),
+        JsonValueKind.Array => node.AsArray().Select(Plain).ToList(),
+        JsonValueKind.String => (string?)node,
+        JsonValueKind.Number => (double)node,
+        _ => (bool?)node,
+    };
+
     private async ValueTask OnChildEndedAsync(ActivityExecutionContext context)
     {
+        var items = JsonNode.Parse(context.GetProperty<string>(ItemsProperty) ?? "[]")!.AsArray();
+        var next = context.GetProperty<int>(NextProperty);
+        if (next < items.Count)
+        {
+            context.SetProperty(NextProperty, next + 1);
+            await StartAsync(context, Plain(items[next])!);
+            return;
+        }
+
         // The bookmark that led here is removed after this method.
         if (context.Bookmarks.Count() == 1)
             await context.CompleteActivityWithOutcomesAsync("Completed", "Done");

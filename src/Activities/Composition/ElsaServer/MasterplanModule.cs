@@ -8,6 +8,8 @@ namespace Masterplan.Activities.Composition.ElsaServer;
 
 public static class MasterplanModule
 {
+    private static readonly Type[] Replacements = [typeof(BulkDispatchWorkflows), typeof(Cron), typeof(ExecuteWorkflow)];
+
     /// <summary>The SQLite file of clusters and secrets is created if needed. Keep the folder of keys away from it.</summary>
     public static IModule UseMasterplan(this IModule elsa, CloudEndpoint cloud, string database, string keys)
     {
@@ -22,8 +24,11 @@ public static class MasterplanModule
             .AddSingleton<IClusterRuns, ElsaRuns>()
             .AddWorkflowsProvider<ShippedWorkflows>()
             .AddNotificationHandler<CancelledRuns>()
-            .PostConfigure<ManagementOptions>(
-                options => options.ActivityTypes.ExceptWith([typeof(BulkDispatchWorkflows).BaseType!, typeof(ExecuteWorkflow).BaseType!]));
-        return elsa.UseScheduling().UseJavaScript().AddActivitiesFrom<LaunchCoreOsNode>();
+            .AddSingleton<ZonedCronParser>()
+            .PostConfigure<ManagementOptions>(options => options.ActivityTypes.ExceptWith(Replacements.Select(type => type.BaseType!)));
+        return elsa
+            .UseScheduling(scheduling => scheduling.CronParser = services => services.GetRequiredService<ZonedCronParser>())
+            .UseJavaScript()
+            .AddActivitiesFrom<LaunchCoreOsNode>();
     }
 }
