@@ -29,7 +29,7 @@ internal sealed record History(
     public static History Of(int seed, int days, ClusterSpec? given)
     {
         var random = new Random(Scramble(seed));
-        var kinds = EventKind.All.Where(kind => random.NextDouble() < kind.Share).ToList();
+        var kinds = EventKind.Striking.Where(kind => random.NextDouble() < kind.Share).ToList();
         var start = SimulatedSpecs.StartOf(given);
         var count = Math.Max(days / DaysPerEpisode, Math.Min(days / 2, 3));
         var leads = kinds.Where(kind => kind.Steps > 0).DefaultIfEmpty(OperationEvents.Backup).ToList();
@@ -44,6 +44,9 @@ internal sealed record History(
         var first = EpisodeOf(random, start, OperationEvents.Bootstrap, kinds, random.Next(2));
         var teardown = EpisodeOf(random, start.AddDays(days), OperationEvents.Teardown, kinds, random.Next(3));
         var spec = given ?? SimulatedSpecs.Choose(random, episodes.ConvertAll(episode => episode.At));
+        if (days >= DaysPerEpisode)
+            AddApplication(new(Scramble(~seed)), episodes, kinds, start, TimeSpan.FromDays(days) / count);
+
         return new(seed, spec, start, days, episodes) { First = first, Teardown = teardown };
     }
 
@@ -61,6 +64,17 @@ internal sealed record History(
         };
 
         Episode Thinned(Episode episode) => episode with { Strikes = [.. episode.Strikes.Where(kept.Contains)] };
+    }
+
+    /// <summary>Two episodes in the gap after another one. They have their own randomness, and change no other choice.</summary>
+    private static void AddApplication(
+        Random random, List<Episode> episodes, List<EventKind> kinds, DateTimeOffset start, TimeSpan slot)
+    {
+        var lead = random.OneOf(ApplicationEvents.All);
+        var index = random.Next(episodes.Count);
+        var installing = EpisodeOf(random, start + (slot * (index + 0.8)), lead, kinds, count: 0);
+        var changing = EpisodeOf(random, start + (slot * (index + 0.9)), lead, kinds, random.Next(1, MostStrikes));
+        episodes.InsertRange(index + 1, [installing, changing]);
     }
 
     /// <summary>The first numbers of neighbouring seeds would be alike.</summary>

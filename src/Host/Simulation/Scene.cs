@@ -29,6 +29,7 @@ internal sealed class Scene : IAsyncDisposable
         Terminal = new(this);
         Internet = new(this);
         Workloads = new(this);
+        Tenants = new(this);
         Portal = new(this);
         Injuries = new(clock);
     }
@@ -56,6 +57,8 @@ internal sealed class Scene : IAsyncDisposable
     public Internet Internet { get; }
 
     public Workloads Workloads { get; }
+
+    public Tenants Tenants { get; }
 
     public Portal Portal { get; }
 

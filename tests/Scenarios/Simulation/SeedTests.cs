@@ -34,6 +34,27 @@ public sealed class SeedTests
     public Task History_that_once_broke_a_promise_keeps_it(int seed, int days) =>
         PlayAsync(History.Of(seed, days, null));
 
+    [Theory]
+    [InlineData("chart-moves")]
+    [InlineData("replicas-leave")]
+    [InlineData("foreign-release")]
+    [InlineData("exported-secret")]
+    [InlineData("lone-webhook")]
+    [InlineData("local-volume")]
+    [Trait("Length", "long")]
+    public async Task Application_is_installed_and_survives_its_change_among_other_events(string kind)
+    {
+        var history = Enumerable.Range(1, 1000)
+            .Select(seed => History.Of(seed, 25, null))
+            .Select(whole => whole with { Episodes = [.. whole.Episodes.Where(episode => episode.Lead!.Kind.Name == kind)] })
+            .First(one => one.Episodes.Count == 2 && one.Spec is { Masters.Count: 1, Workers.Count: 3 });
+
+        var outcome = await Simulating.PlayAsync(history);
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        outcome.Played.Count(played => played.Kind.Name == kind).ShouldBe(2, outcome.Told());
+    }
+
     internal static async Task PlayAsync(History history)
     {
         var outcome = await Simulating.PlayAsync(history);

@@ -109,7 +109,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         Remedy.MostMastersLost => HasLostMostMasters(),
         Remedy.EtcdFull => scene.World.IsEtcdFull,
         Remedy.BudgetBlocks => scene.Workloads.HasStrictBudget || IsShortOfReplicas(),
-        Remedy.WebhookDown => scene.Workloads.HasDeadWebhook,
+        Remedy.WebhookDown => scene.Workloads.HasDeadWebhook || scene.Tenants.HasGate,
         Remedy.QuotaReached => scene.World.World.Faults.IsOn(FaultNames.Quota),
         Remedy.SpecIsWrong => true,
         Remedy.VersionIsUnwanted => HasUnwantedVersion(),
@@ -152,6 +152,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                 break;
             case Remedy.WebhookDown:
                 scene.Workloads.Delete(Workloads.Webhooks, Workloads.Webhook);
+                scene.Workloads.Delete(Workloads.Webhooks, Tenants.Gate);
                 break;
             case Remedy.QuotaReached:
                 scene.World.World.Faults.Set(FaultNames.Quota, isOn: false);
@@ -183,6 +184,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
     private ClusterSpec CorrectedSpec()
     {
         var (spec, original) = (scene.Plan.Spec, scene.History.Spec);
+        spec = spec with { Charts = [.. spec.Charts.Where(chart => chart.Name != Tenants.Release)] };
         return spec with { Kubernetes = spec.Kubernetes with { ApiServer = original.Kubernetes.ApiServer } };
     }
 }

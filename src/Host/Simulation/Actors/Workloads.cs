@@ -116,7 +116,7 @@ internal sealed class Workloads(Scene scene)
     private static JsonObject Get(Registry objects, string plural, string name) =>
         objects.Get(Catalogue.Of(plural), ScopeOf(plural), name);
 
-    private static void Create(Registry objects, string plural, string name, string yaml)
+    public static void Create(Registry objects, string plural, string name, string yaml)
     {
         var type = Catalogue.Of(plural);
         var document = $$"""
@@ -153,7 +153,7 @@ internal sealed class Workloads(Scene scene)
     }
 
     /// <summary>False if kubectl would show an error.</summary>
-    private bool Try(Action<Registry> change)
+    public bool Try(Action<Registry> change)
     {
         try
         {

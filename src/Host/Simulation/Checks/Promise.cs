@@ -16,6 +16,10 @@ internal sealed record Promise(string Id, string Text)
 
     public static Promise Foreign { get; } = new("foreign", "Nothing foreign is touched.");
 
+    public static Promise Successor { get; } = new("successor", "No software is stopped before its successor can work.");
+
+    public static Promise Secrets { get; } = new("secrets", "No pasted password reaches the stored spec.");
+
     public static Promise Calendar { get; } =
         new("calendar", "Nothing unattended disrupts in a freeze or outside a window.");
 

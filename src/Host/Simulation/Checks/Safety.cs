@@ -15,6 +15,7 @@ internal sealed class Safety
     private readonly Availability _availability;
     private readonly Unattended _unattended;
     private readonly Possessions _possessions;
+    private readonly Successors _successors;
     private readonly Dictionary<(Guid, string), DateTimeOffset> _badSince = [];
     private IReadOnlyList<NodeState> _nodes = [];
     private TypedCommand? _removal;
@@ -26,6 +27,7 @@ internal sealed class Safety
         _availability = new(scene);
         _unattended = new(scene);
         _possessions = new(scene);
+        _successors = new(scene);
         Goals.Watch(scene);
         scene.Terminal.Accepted += typed =>
         {
@@ -53,6 +55,7 @@ internal sealed class Safety
             .ToList();
         _availability.Check(changes, _nodes);
         _unattended.Check(changes);
+        _successors.Check(_nodes);
     }
 
     /// <summary>Called once a second while the world is awake.</summary>

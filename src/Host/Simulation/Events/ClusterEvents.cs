@@ -48,7 +48,7 @@ internal static class ClusterEvents
     /// <summary>
     /// Without an API server, the owner gives up, and the operator may find the object later.
     /// </summary>
-    private static void Remove(Scene scene, TimeSpan after, string plural, string name, string text) =>
+    public static void Remove(Scene scene, TimeSpan after, string plural, string name, string text) =>
         scene.Agenda.After(after, () =>
         {
             if (scene.Workloads.Delete(plural, name))

@@ -10,7 +10,10 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     {
     }
 
-    public static IReadOnlyList<EventKind> All => field ??=
+    public static IReadOnlyList<EventKind> All => field ??= [.. Striking, .. ApplicationEvents.All];
+
+    /// <summary>These may strike during any episode.</summary>
+    public static IReadOnlyList<EventKind> Striking => field ??=
     [
         .. OperationEvents.All,
         .. SteeringEvents.All,

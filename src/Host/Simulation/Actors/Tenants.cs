@@ -1,0 +1,59 @@
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
+namespace Masterplan.Host.Simulation.Actors;
+
+/// <summary>Another team in the cluster, with software that a careless change would break.</summary>
+internal sealed class Tenants(Scene scene)
+{
+    public const string Release = "tenant-wiki";
+    public const string Gate = "gate";
+
+    private const string Space = Workloads.Space;
+
+    public bool HasGate => scene.Workloads.Find(Workloads.Webhooks, Gate) is not null;
+
+    public IEnumerable<JsonObject> GatePods =>
+        (scene.World.Cluster?.Objects.List("pods", Space) ?? [])
+            .Where(pod => pod.Text("metadata", "labels", "app") == Gate && !pod.IsEnding());
+
+    public bool InstallRelease() => scene.Workloads.Try(objects =>
+    {
+        var record = $$"""
+            metadata:
+              name: sh.helm.release.v1.{{Release}}.v1
+              labels: {owner: helm, name: {{Release}}, version: '1', status: deployed}
+            """;
+        objects.Create("secrets", Space, Yaml.Parse(record)!.AsObject());
+    });
+
+    /// <summary>Its strategy rules out an extra replica.</summary>
+    public bool DeployGate() => scene.Workloads.Try(objects =>
+    {
+        Workloads.Create(objects, "services", Gate, "spec: {selector: {app: gate}, ports: [{port: 443}]}");
+        Workloads.Create(objects, "deployments", Gate, """
+            spec:
+              strategy: {type: Recreate}
+              selector: {matchLabels: {app: gate}}
+              template:
+                metadata: {labels: {app: gate}}
+                spec: {containers: [{name: app, image: example.org/gate}]}
+            """);
+    });
+
+    public bool RegisterGate() => scene.Workloads.Try(objects => Workloads.Create(objects, Workloads.Webhooks, Gate, $$"""
+        webhooks:
+        - name: gate.example.org
+          clientConfig: {service: {namespace: {{Space}}, name: gate} }
+          objectSelector: {matchLabels: {app: gate} }
+          rules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]
+        """));
+
+    public bool AddLocalVolume(string node) => scene.Workloads.Try(objects => Workloads.Create(objects, "persistentvolumes", node, $$"""
+        spec:
+          local: {path: /srv/data}
+          nodeAffinity:
+            required:
+              nodeSelectorTerms:
+              - matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [{{node}}]}]
+        """));
+}
