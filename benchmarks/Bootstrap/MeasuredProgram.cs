@@ -32,6 +32,8 @@ internal sealed class MeasuredProgram : IAsyncDisposable
         return (measured, summary.GetProperty("events").GetInt32());
     }
 
+    public void AddToSpec(IEnumerable<string> lines) => File.AppendAllLines(spec, lines);
+
     public Task StopRehearsalAsync() => RunAsync("rehearsal", "stop", "--data", Data);
 
     private static int ChangesOfRun(JsonElement summary) => summary.GetProperty("changes").GetInt32();
