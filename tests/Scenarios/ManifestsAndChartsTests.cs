@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Masterplan.Rehearsals.Harness;
+using static Masterplan.Rehearsals.Harness.Applications;
 
 namespace Masterplan.Scenarios;
 
@@ -187,28 +188,5 @@ public sealed class ManifestsAndChartsTests
         await stage.ShouldHaveNothingToDoAsync();
     }
 
-    private static string Spec(Stage stage, string own) => stage.Spec(
-        more: $"addOns: {{ coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }}\n{own}");
-
-    private static Task<Ended> ApplyAsync(Stage stage, string own) => stage.ShouldRunAsPlannedAsync("--spec", Spec(stage, own));
-
-    private static string Manifest(string name, string fields, params string[] objects) =>
-        $"{{name: {name}, {fields} content: \"{string.Join(@"\n---\n", objects)}\"}}";
-
-    private static string Chart(string fields, params string[] objects) =>
-        $"{{name: web, {fields} repository: 'https://charts.example.org', version: 1.0.0, values: {{extraObjects: [{string.Join(", ", objects)}]}}}}";
-
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
-
-    private static async Task SetAsync(Stage stage, string value) =>
-        (await stage.PipeAsync($"{value}\n", "secrets", "set", "demo", "password")).ShouldSucceed();
-
-    private static async Task<string> ReadAsync(Stage stage, string what, string field) =>
-        (await stage.KubectlAsync(["get", .. what.Split(' '), "-o", $"jsonpath={{.{field}}}"])).ShouldSucceed().Output;
-
-    private static async Task ShouldExistAsync(Stage stage, params string[] objects) =>
-        (await stage.KubectlAsync(["get", .. objects])).ShouldSucceed();
-
-    private static async Task ShouldBeGoneAsync(Stage stage, params string[] objects) =>
-        (await stage.KubectlAsync(["get", .. objects, "--ignore-not-found", "-o", "name"])).ShouldSucceed().Output.ShouldBeEmpty();
 }

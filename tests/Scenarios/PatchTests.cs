@@ -123,7 +123,7 @@ public sealed class PatchTests
         (await stage.RunAsync("bootstrap", "staging", "--spec", stage.Spec())).ShouldSucceed();
         var remote = await stage.ServeAsync(Token);
         remote.Host.Use(remote.Key!);
-        using var order = new StringContent("""{"staging": "staging", "production": "demo", "version": "v1.36.6", "watch": "00:02:00"}""", null, "application/json");
+        using var order = new StringContent("""{"staging": "staging", "production": "demo", "version": "v1.36.6", "watch": "2m"}""", null, "application/json");
         using var started = await remote.Host.Http.PostAsync("workflows/staged-upgrade", order, Token);
         var run = $"{JsonNode.Parse(await started.Content.ReadAsStringAsync(Token))!["workflowInstanceId"]}";
 

@@ -53,7 +53,8 @@ internal sealed class Adoption(ClusterScope scope, ClusterObjects objects, Owner
             return [];
 
         var taken = new List<Taken>();
-        foreach (var item in items.ExceptBy(inventory.Objects, item => ObjectKey.Of(item, entry.Namespace)))
+        var known = inventory.HasLeftObjectsAlone ? [] : inventory.Objects;
+        foreach (var item in items.ExceptBy(known, item => ObjectKey.Of(item, entry.Namespace)))
         {
             if (await objects.FindAsync(item, entry.Namespace) is not { Live: not null } found || !IsForeign(found))
                 continue;

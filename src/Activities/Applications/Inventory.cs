@@ -45,6 +45,10 @@ internal sealed class Inventory
     [JsonIgnore]
     public bool IsStored => _stored is not null;
 
+    /// <summary>It was stored with the mode once, so it may list objects of others.</summary>
+    [JsonIgnore]
+    public bool HasLeftObjectsAlone { get; private set; }
+
     /// <summary>Masterplan began a change, and has not finished it.</summary>
     [JsonIgnore]
     public bool IsChanging => IsStored && Digest.Length == 0;
@@ -93,6 +97,7 @@ internal sealed class Inventory
             var json = Encoding.UTF8.GetString(Convert.FromBase64String($"{secret["data"]?["inventory"]}"));
             var inventory = JsonSerializer.Deserialize<Inventory>(json) ?? throw new JsonException();
             inventory._stored = json;
+            inventory.HasLeftObjectsAlone = inventory.IsOnce;
             return inventory;
         }
         catch (JsonException)

@@ -60,6 +60,10 @@ public sealed class SupportBundleTests
     [InlineData("Get \"https://127.0.0.1:6443/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/demo?timeout=10s\": EOF")]
     public void Ordinary_lines_stay_readable(string line) => new Redactor([]).Clean(line).ShouldBe(line);
 
+    [Fact]
+    public void Address_loses_its_query() =>
+        new Redactor([]).Clean("https://shop.example.org/healthz?k=abc&b=c").ShouldBe("https://shop.example.org/healthz?[redacted]");
+
     private static void Leak(IServiceCollection services, StringBuilder leak)
     {
         var real = services.Single(service => service.ServiceType == typeof(INodeConnector));
