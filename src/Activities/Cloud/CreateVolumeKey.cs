@@ -1,5 +1,3 @@
-using Masterplan.Exoscale.Iam;
-
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Creates the API key with which the cluster manages its volumes, "

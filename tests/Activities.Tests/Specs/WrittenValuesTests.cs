@@ -70,7 +70,7 @@ public sealed class WrittenValuesTests
     }
 
     [Fact]
-    public void File_has_an_object_or_a_fault() => Gen.OneOfConst("", "# a\n", "---\n", "{", "}", "null", "\0", "\"\\ud800\"", Json, Yaml).Array[0, 4].Sample(parts =>
+    public void File_has_an_object_or_a_fault() => Gen.OneOf<string>("", "# a\n", "---\n", "{", "}", "null", "\0", "\"\\ud800\"", Json, Yaml).Array[0, 4].Sample(parts =>
     {
         var (objects, faults) = ManifestText.ReadFile(Encoding.Latin1.GetBytes(string.Concat(parts)));
         (objects.Count + faults.Count).ShouldBePositive();

@@ -16,7 +16,7 @@ public sealed class SecretMaskTests
     public void Any_long_part_of_any_encoding_is_hidden()
     {
         string[] forms = [Token, Uri.EscapeDataString(Token), Convert.ToBase64String(Encoding.UTF8.GetBytes(Token))];
-        Gen.Select(Gen.OneOfConst(forms), Gen.Int[0, 150], Gen.Int[16, 150]).Sample(
+        Gen.Select(Gen.OneOf<string>(forms), Gen.Int[0, 150], Gen.Int[16, 150]).Sample(
             (form, start, length) => Mask.Hide($"denied: {form.Substring(start, length)}…").ShouldBe("denied: ***…"), seed: "0000000000000", iter: 300);
     }
 

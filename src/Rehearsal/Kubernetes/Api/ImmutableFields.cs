@@ -52,7 +52,7 @@ internal static class ImmutableFields
         ApiException Refusal(string field, string why) => ApiException.Invalid(type.Kind, after.Name(), field, why);
     }
 
-    private static IEnumerable<string> Conditional(string plural, JsonObject before, JsonObject after)
+    private static string[] Conditional(string plural, JsonObject before, JsonObject after)
     {
         if (plural is "configmaps" or "secrets" && before.Flag("immutable"))
             return ["immutable", "data", "binaryData"];
