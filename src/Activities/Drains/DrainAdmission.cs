@@ -36,7 +36,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     private async Task<string?> ClaimAsync()
     {
         var situation = await scope.SituationAsync();
-        if (!CostsAvailability(situation))
+        if (!await CostsAvailabilityAsync(situation))
             return null;
 
         var ended = await EndedAsync(situation);
@@ -63,12 +63,13 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     }
 
     /// <summary>Not if the node is out of service already, is a spare one, or leaves at a person's request.</summary>
-    private bool CostsAvailability(Situation situation)
+    private async Task<bool> CostsAvailabilityAsync(Situation situation)
     {
         if (!node.IsReady() || (node.IsCordoned() && !HasOurCordon(node)))
             return false;
 
-        var workflow = situation.Find(scope.Run)?.Workflow;
+        var workflow = situation.Find(scope.Run)?.Workflow
+            ?? await scope.Service<IClusterRuns>().WorkflowOfAsync(scope.Run, scope.CancellationToken);
         var isRemoval = workflow is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove;
         return !isRemoval && scope.Plan.SpareCalled(node.Name()) is null;
     }

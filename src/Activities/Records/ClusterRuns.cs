@@ -14,6 +14,9 @@ public interface IClusterRuns
     Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<ActiveRun>>([]);
 
+    /// <summary>For an engine that cannot describe its runs.</summary>
+    internal Task<string?> WorkflowOfAsync(string run, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
     /// <summary>This workflow's runs with an open incident, of all clusters. Empty on an engine that cannot describe them.</summary>
     Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<SuspendedRun>>([]);

@@ -29,6 +29,14 @@ internal sealed class ElsaRuns(IServiceScopeFactory scopes) : IClusterRuns
         var filter = new WorkflowInstanceFilter { CorrelationId = cluster, WorkflowStatus = WorkflowStatus.Running };
         return await scope.ServiceProvider.GetRequiredService<IWorkflowInstanceStore>().CountAsync(filter, cancellationToken) > 0;
     }
+
+    async Task<string?> IClusterRuns.WorkflowOfAsync(string run, CancellationToken cancellationToken)
+    {
+        await using var scope = scopes.CreateAsyncScope();
+        var store = scope.ServiceProvider.GetRequiredService<IWorkflowInstanceStore>();
+        var found = await store.SummarizeManyAsync(new WorkflowInstanceFilter { Id = run }, cancellationToken);
+        return found.FirstOrDefault()?.DefinitionId;
+    }
 }
 
 internal sealed class CancelledRuns(RunCleanup cleanup, ClusterRegistry registry, DrainLeftovers leftovers)
