@@ -230,7 +230,7 @@ manifests: []
 charts: []
 
 # The version of Helm 4 that installs the charts. A master downloads it when it is first needed.
-helmVersion: v4.2.0
+helmVersion: v4.2.4
 
 # Where nodes download binaries and images from.
 artifacts:

@@ -47,13 +47,13 @@ internal static class DiskData
         if (isSystemAgent)
             return [];
 
-        var mounts = (pod.Spec.Containers ?? []).SelectMany(container => container.VolumeMounts ?? []).ToLookup(mount => mount.Name);
+        var mounts = (pod.Spec?.Containers ?? []).SelectMany(container => container.VolumeMounts ?? []).ToLookup(mount => mount.Name);
         return
-            from volume in pod.Spec.Volumes ?? []
+            from volume in pod.Spec?.Volumes ?? []
             where volume.HostPath is { } folder && MayHoldData(folder.Path)
             where mounts[volume.Name].DefaultIfEmpty().Any(mount => mount?.ReadOnlyProperty != true)
             let path = volume.HostPath.Path
-            select $"Pod '{pod.Namespace()}/{pod.Name()}' loses the data of its hostPath {path} on '{pod.Spec.NodeName}'.";
+            select $"Pod '{pod.Namespace()}/{pod.Name()}' loses the data of its hostPath {path} on '{pod.Spec?.NodeName}'.";
     }
 
     private static bool MayHoldData(string path) =>

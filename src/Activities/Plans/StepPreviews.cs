@@ -17,7 +17,7 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
             return;
         }
 
-        if (((NamedClusterActivity)context.Activity).ClusterOf(context) != preview.Plan.Name)
+        if (context.Activity is NamedClusterActivity named && named.ClusterOf(context) != preview.Plan.Name)
         {
             preview.NotPreviewed.Enqueue($"{step}, for another cluster");
             (context.Activity as ISucceedsInPreview)?.Succeed(context);

@@ -9,12 +9,12 @@ internal sealed class SecretMask
     private const int ShortestSecret = 4;
     private const int ShortestPart = 16;
 
-    /// <summary>Of each form. In a longer one, the indexed parts begin further apart.</summary>
-    private const int MostParts = 4096;
+    /// <summary>A longer form has fewer of its parts indexed, to save memory.</summary>
+    private const int LongForm = 8192;
 
     private readonly string _mark;
     private readonly List<string> _forms;
-    private readonly Dictionary<string, (string Form, int Start)> _parts = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _parts = new(StringComparer.Ordinal);
 
     public SecretMask(IEnumerable<string> secrets, string mark)
     {
@@ -25,9 +25,9 @@ internal sealed class SecretMask
         _forms = [.. forms.Distinct().OrderByDescending(form => form.Length)];
         foreach (var form in _forms)
         {
-            var stride = 1 + (form.Length / MostParts);
+            var stride = form.Length > LongForm ? ShortestPart / 2 : 1;
             for (var start = 0; start + ShortestPart <= form.Length; start += stride)
-                _parts.TryAdd(form.Substring(start, ShortestPart), (form, start));
+                _parts.Add(form.Substring(start, ShortestPart));
         }
     }
 
@@ -55,16 +55,13 @@ internal sealed class SecretMask
         var copied = 0;
         for (var at = 0; at + ShortestPart <= text.Length; at++)
         {
-            if (!parts.TryGetValue(text.AsSpan(at, ShortestPart), out var found))
+            if (!parts.Contains(text.AsSpan(at, ShortestPart)))
                 continue;
 
-            var (form, start) = found;
-            while (at > copied && start > 0 && text[at - 1] == form[start - 1])
-                (at, start) = (at - 1, start - 1);
-
-            result.Append(text, copied, at - copied).Append(_mark);
-            copied = at + text.AsSpan(at).CommonPrefixLength(form.AsSpan(start));
-            at = copied - 1;
+            // Parts that overlap get one mark.
+            if (at >= copied)
+                result.Append(text, copied, at - copied).Append(_mark);
+            copied = at + ShortestPart;
         }
 
         return result.Append(text, copied, text.Length - copied).ToString();

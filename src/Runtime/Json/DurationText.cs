@@ -1,11 +1,11 @@
-#if ELSA
+#pragma warning disable IDE0005 // The activities compile this file too, and lack the global using.
 using System.Text.RegularExpressions;
-#endif
+#pragma warning restore IDE0005
 
 namespace Masterplan.Runtime.Json;
 
 /// <summary>Reads the durations of specs, options, forms and workflows.</summary>
-public static class DurationText
+internal static class DurationText
 {
     private const string Number = @"[0-9]{1,9}(\.([0-9]{1,2}|[0-9]{4,7}))?";
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;

@@ -1,7 +1,7 @@
 namespace Masterplan.Runtime.Json;
 
 /// <summary>.NET finds europe/zurich only in a process that has loaded Europe/Zurich before.</summary>
-public static class TimeZoneName
+internal static class TimeZoneName
 {
     private static readonly EnumerationOptions AnyCase = new() { MatchCasing = MatchCasing.CaseInsensitive };
 

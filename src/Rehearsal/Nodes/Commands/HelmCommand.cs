@@ -27,7 +27,8 @@ internal sealed class HelmCommand(SimulatedMachine machine)
     {
         try
         {
-            var output = Execute([.. invocation.Operands], invocation.Arguments.Where(word => word.StartsWith("--", StringComparison.Ordinal))
+            var output = Execute([.. invocation.Operands], invocation.Arguments
+                .Where(word => word.StartsWith("--", StringComparison.Ordinal))
                 .Select(word => word[2..].Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[^1], StringComparer.Ordinal));
             return Task.FromResult(Ok(output));
         }
