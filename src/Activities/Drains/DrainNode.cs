@@ -136,7 +136,8 @@ internal static class NodeDrain
         {
             if (backends.Count > 0 && backends.TryGetValue(pod.Uid(), out var webhook))
             {
-                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {WebhookBackend.Reason(webhook)}";
+                var reason = $"{WebhookBackend.Reason(webhook)}. {WebhookBackend.Remedy}";
+                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {reason}";
                 continue;
             }
 

@@ -72,8 +72,8 @@ internal sealed class DrainPreview
         var nodes = await api.NodesAsync(token);
         var forecast = DrainForecast.WithSpares(scope.Plan, nodes, _leaving.Keys, Spares, AtOnce);
         var workloads = forecast.Of(await Workload.ReadAllAsync(api, token));
-        foreach (var backend in workloads.Where(workload => workload.IsLastBackend))
-            scope.Warn($"{backend}");
+        foreach (var obstacle in WebhookBackend.Obstacles(workloads))
+            scope.Warn(obstacle);
 
         var raised = workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToList();
         foreach (var workload in raised)

@@ -8,9 +8,16 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 /// </summary>
 internal sealed record WebhookBackend(string Webhook, IReadOnlyList<V1Pod> Pods)
 {
+    public const string Remedy = "Add a replica on another node, or exempt its namespace from the webhook";
+
     public static string Reason(string webhook) =>
-        $"it is the last backend of the webhook '{webhook}', which would refuse its successor. "
-        + "Add a replica on another node, or exempt its namespace from the webhook";
+        $"it is the last backend of the webhook '{webhook}', which would refuse its successor";
+
+    /// <summary>The forecast has the causes.</summary>
+    public static IEnumerable<string> Obstacles(IEnumerable<WorkloadForecast> forecasts) =>
+        from forecast in forecasts
+        where forecast.IsLastBackend
+        select $"{forecast.Id} cannot move without stopping its webhook. {Remedy}.";
 
     public static async Task<List<WebhookBackend>> ReadAsync(KubernetesApi api, CancellationToken cancellationToken)
     {

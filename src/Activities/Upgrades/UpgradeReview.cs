@@ -219,7 +219,7 @@ public sealed class UpgradeReview(
         var atOnce = plan.Spec.Maintenance.MaxUnavailable;
         var forecast = DrainForecast.WithSpares(plan, nodes, drained, spares.Workers, atOnce);
         report.Workloads.AddRange(forecast.Of(workloads));
-        report.Obstacles.AddRange(report.Workloads.Where(one => one.IsLastBackend).Select(one => $"{one}"));
+        report.Obstacles.AddRange(WebhookBackend.Obstacles(report.Workloads));
 
         var raised = RaisedIn(report);
         var solved = workloads.Where(workload => workload.Budget is not null && raised.Contains(workload.Id));
