@@ -37,6 +37,33 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    public async Task Add_on_that_succeeds_a_chart_names_and_keeps_their_common_objects()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await ApplyAsync(stage, $"charts: [{Chart("namespace: kube-system,", "{apiVersion: v1, kind: ConfigMap, metadata: {name: coredns}}")}]");
+        var spec = stage.Write(File.ReadAllText(stage.Spec()).Replace("coreDns: false", "coreDns: true"));
+
+        var plan = await stage.ShouldRunAsPlannedAsync("--spec", spec);
+
+        plan.Texts("losses").ShouldContain("ConfigMap kube-system/coredns exists, and is overwritten by the add-on coredns.");
+        await ShouldExistAsync(stage, "-n", "kube-system", "configmap/coredns");
+    }
+
+    [Fact]
+    public async Task Manifest_configures_an_object_of_the_specs_own_chart_without_adopting_it()
+    {
+        const string Map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: notes}, data: {a: first}}";
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var manifest = Manifest("own", "after: [web],", Map.Replace("first", "second"));
+
+        (await stage.ApplyAsync(1, $"charts: [{Chart("mode: once,", Map)}]\nmanifests: [{manifest}]")).ShouldSucceed();
+
+        (await ReadAsync(stage, "configmap notes", "data.a")).ShouldBe("second");
+    }
+
+    [Fact]
     public async Task Nothing_is_deleted_until_its_successor_is_available()
     {
         await using var stage = new Stage();

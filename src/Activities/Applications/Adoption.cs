@@ -72,6 +72,7 @@ internal sealed class Adoption(ClusterScope scope, ClusterObjects objects, Owner
     private bool IsForeign(FoundObject found) =>
         !found.IsAppliedBy(ManifestInstaller.Manager)
         && !found.IsAppliedBy(KubernetesApi.FieldManager)
+        && !owners.IsOfStayingChart(found)
         && !owners.IsOfLeavingChart(found);
 
     private sealed record Taken(string Subject, string Loss);

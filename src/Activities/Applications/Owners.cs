@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes;
+
 namespace Masterplan.Activities.Applications;
 
 /// <summary>Knows which objects the spec wants, and which belong to entries that have left it.</summary>
@@ -25,12 +27,17 @@ internal sealed class Owners(List<ApplicationSpec> entries, IReadOnlyList<Invent
 
     public bool Wants(ObjectKey key) => _wanted.Contains(key);
 
-    /// <summary>An entry wants the object, or another chart of the spec has taken it over.</summary>
+    /// <summary>An entry wants the object, or an add-on or another chart has taken it over.</summary>
     public bool HasSuccessor(Inventory inventory, FoundObject found)
     {
         var otherCharts = entries.Where(entry => entry is ChartSpec && !inventory.IsOf(entry));
-        return Wants(found.Key) || otherCharts.Any(chart => IsOfRelease(found, chart.Name, chart.Namespace));
+        return Wants(found.Key)
+            || found.IsAppliedBy(KubernetesApi.FieldManager)
+            || otherCharts.Any(chart => IsOfRelease(found, chart.Name, chart.Namespace));
     }
+
+    public bool IsOfStayingChart(FoundObject found) =>
+        entries.Exists(entry => entry is ChartSpec && IsOfRelease(found, entry.Name, entry.Namespace));
 
     public bool IsOfLeavingChart(FoundObject found) =>
         Leaving.Exists(held => held is { IsChart: true, IsOnce: false } && IsOwn(held, found));

@@ -35,6 +35,8 @@ internal static class AddOnInstaller
             if (ObjectDrift.IsAsDesired(expected, live))
                 continue;
             var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
+            if (live is not null && !IsOurs(live) && scope.Preview is { Stored: { } stored } preview && !addOn.IsWanted(stored))
+                preview.Losses.Enqueue($"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
             await scope.ChangeAsync([new(ChangeKind.Api, $"Applying {path}") { Fields = fields }],
                 () => api.ApplyAsync(path, expected, scope.CancellationToken));
             hasNewKinds |= isKind;
