@@ -81,7 +81,7 @@ internal static partial class SpecSpellings
         };
     }
 
-    private static TimeSpan? UnitOf(PropertyInfo field) => field.Name switch
+    public static TimeSpan? UnitOf(PropertyInfo field) => field.Name switch
     {
         var name when name.EndsWith("Seconds", StringComparison.Ordinal) => TimeSpan.FromSeconds(1),
         var name when name.EndsWith("Minutes", StringComparison.Ordinal) => TimeSpan.FromMinutes(1),

@@ -141,7 +141,7 @@ internal sealed partial class SpecForm
     private static SpecKind KindOf(PropertyInfo property, string description) => property.PropertyType switch
     {
         var type when type == typeof(bool) => SpecKind.Boolean,
-        var type when type == typeof(int) => SpecKind.Number,
+        var type when type == typeof(int) && SpecSpellings.UnitOf(property) is null => SpecKind.Number,
         var type when type == typeof(IReadOnlyList<int>) => SpecKind.Numbers,
         var type when type == typeof(IReadOnlyList<string>) => SpecKind.Strings,
         var type when type == typeof(IReadOnlyDictionary<string, string>) => SpecKind.Map,
