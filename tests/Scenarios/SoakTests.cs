@@ -50,8 +50,8 @@ public sealed class SoakTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
-        (await stage.RunAsync("upgrade", "demo", "--to", Old, "--soak", "2w")).ShouldExitWith(2).Errors.ShouldSatisfyAllConditions(
-            errors => errors.ShouldContain("'2w' is not a time"), errors => errors.ShouldContain("nothing to soak"));
+        (await stage.RunAsync("upgrade", "demo", "--to", Old, "--soak", "2y")).ShouldExitWith(2).Errors.ShouldSatisfyAllConditions(
+            errors => errors.ShouldContain("'2y' is not a time"), errors => errors.ShouldContain("nothing to soak"));
         (await stage.RunAsync("upgrade", "demo", "--to", New, "--approval")).ShouldExitWith(2).Errors.ShouldContain("--soak");
 
         (await stage.RunAsync("upgrade", "demo", "--to", New, "--soak", "1s")).ShouldSucceed();
