@@ -7,7 +7,9 @@ namespace Masterplan.Activities.Applications;
 internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IReadOnlyList<Inventory> inventories)
 {
     private const string FinishedProperty = "FinishedEntries";
+    private const string AwaitedProperty = "AwaitedInventory";
 
+    private readonly int _finished = scope.Preview is null ? scope.Context.GetProperty<int>(FinishedProperty) : 0;
     private readonly ClusterObjects _objects = new(scope, api);
     private readonly List<ApplicationSpec> _entries = ApplicationRules.InOrder(scope.Plan.Spec);
     private readonly Dictionary<string, List<JsonObject>> _manifests = new(StringComparer.Ordinal);
@@ -15,47 +17,23 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
     public static async Task AdvanceAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
+        await KeepWaitingAsync(scope, api);
+
         var inventories = await Inventory.ListAsync(api, scope.CancellationToken);
         if (inventories.Count + scope.Plan.Spec.Manifests.Count + scope.Plan.Spec.Charts.Count > 0)
             await new ApplicationSync(scope, api, inventories).AdvanceAsync();
     }
 
-    /// <summary>Throws <see cref="ConfigurationException"/> for a missing secret, a wrong file, or a name that somebody else has.</summary>
-    public static async Task CheckAsync(ClusterScope scope, ClusterSpec? current)
+    /// <summary>Most attempts find the same rollout unfinished, and need no look at the other entries.</summary>
+    private static async Task KeepWaitingAsync(ClusterScope scope, KubernetesApi api)
     {
-        var known = ApplicationRules.Entries(current ?? new()).Select(item => (item.Entry.Url, item.Entry.Sha256)).ToHashSet();
-        var faults = MissingSecrets(scope);
-        foreach (var (path, entry) in ApplicationRules.Entries(scope.Plan.Spec))
-        {
-            if (entry.Url.Length > 0 && !known.Contains((entry.Url, entry.Sha256)) && await FaultOfFileAsync(scope, entry) is { } fault)
-                faults.Add(new($"{path}.url", fault));
-        }
-
-        if (faults.Count == 0 && current is not null && HaveChanged(current, scope.Plan.Spec))
-            faults.AddRange(await TakenNamesAsync(scope));
-
-        Refuse(scope, faults);
+        if (scope.Preview is not null || scope.Context.GetProperty<string>(AwaitedProperty) is not { } path)
+            return;
+        if (await Inventory.FindAsync(api, path, scope.CancellationToken) is { IsReady: false } awaited)
+            await NamingAsync(awaited, new(scope), () => Rollouts.WaitAsync(scope, new(scope, api), awaited.Objects));
     }
 
-    private static bool HaveChanged(ClusterSpec current, ClusterSpec next) =>
-        SpecChanges.Between(current, current with { Manifests = next.Manifests, Charts = next.Charts }).Count > 0;
-
-    private static async Task<List<ConfigurationFault>> TakenNamesAsync(ClusterScope scope)
-    {
-        try
-        {
-            var api = await scope.AnyApiServerAsync();
-            var inventories = await Inventory.ListAsync(api, scope.CancellationToken);
-            return await new ApplicationSync(scope, api, inventories).TakenNamesAsync();
-        }
-        catch (Exception exception) when (exception is MasterplanException || Transience.IsTransient(exception))
-        {
-            // The run may bring the API server back, and checks again.
-            return [];
-        }
-    }
-
-    private async Task<List<ConfigurationFault>> TakenNamesAsync()
+    public async Task<List<ConfigurationFault>> TakenNamesAsync()
     {
         var (secrets, owners) = (new OwnSecrets(scope), new Owners(_entries, inventories));
         var faults = new List<ConfigurationFault>();
@@ -74,45 +52,19 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
     private Task<List<string>> RefusalsAsync(ApplicationSpec entry, Inventory inventory, Owners owners) =>
         new Adoption(scope, _objects, owners).RefusalsAsync(entry, inventory, _manifests.GetValueOrDefault(entry.Name, []));
 
-    private static async Task<string?> FaultOfFileAsync(ClusterScope scope, ApplicationSpec entry)
-    {
-        try
-        {
-            var content = await scope.DownloadAsync(entry);
-            return entry is ManifestSpec ? ManifestText.ReadFile(content).Faults.FirstOrDefault() : null;
-        }
-        catch (DownloadException fault)
-        {
-            // The run waits for a server that is down.
-            return fault.IsTransient ? null : fault.Message;
-        }
-    }
-
-    private static List<ConfigurationFault> MissingSecrets(ClusterScope scope) =>
-    [
-        .. SecretReferences.Of(scope.Plan.Spec).Where(secret => scope.Secrets.FindOwn(scope.Cluster, secret.Name) is null)
-            .Select(secret => new ConfigurationFault(secret.Path,
-                $"The secret '{secret.Name}' is not stored. Run `masterplan secrets set {scope.Cluster} {secret.Name}`.")),
-    ];
-
-    private static void Refuse(ClusterScope scope, List<ConfigurationFault> faults)
-    {
-        if (faults.Count > 0)
-            throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", faults);
-    }
-
     /// <summary>Nothing is deleted before all entries are available, because one of them may be its successor.</summary>
     private async Task AdvanceAsync()
     {
-        Refuse(scope, MissingSecrets(scope));
+        ApplicationChecks.DemandSecrets(scope);
         var secrets = new OwnSecrets(scope);
-        foreach (var manifest in _entries.OfType<ManifestSpec>())
+        var staying = _entries.ConvertAll(InventoryOf);
+        var open = _entries.Where((_, position) => !IsFinished(position, staying[position]));
+        foreach (var manifest in open.OfType<ManifestSpec>())
             await NamingAsync(InventoryOf(manifest), secrets, () => LoadAsync(manifest, secrets));
 
         var owners = new Owners(_entries, inventories);
         owners.Want(_entries.SelectMany(WantedBy));
         var pruner = new Pruner(scope, _objects, owners);
-        var staying = _entries.ConvertAll(InventoryOf);
         await InstallAsync(staying, secrets, owners);
 
         // In reverse, so that an object goes before the controller that releases it.
@@ -125,11 +77,10 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
     /// <summary>An attempt continues at the entry for which the last one has waited.</summary>
     private async Task InstallAsync(List<Inventory> staying, OwnSecrets secrets, Owners owners)
     {
-        var finished = scope.Preview is null ? scope.Context.GetProperty<int>(FinishedProperty) : 0;
         foreach (var (position, entry) in _entries.Index())
         {
             var inventory = staying[position];
-            if (position < finished && inventory.IsReady)
+            if (IsFinished(position, inventory))
             {
                 owners.Want(inventory.Objects);
                 continue;
@@ -139,7 +90,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             inventory.IsOnce = entry.Mode == ApplicationSpec.Once;
             inventory.DeletesData = entry.DeleteData;
             await NamingAsync(inventory, secrets, () => SyncAsync(entry, inventory, secrets, owners));
-            if (scope.Preview is null && position >= finished)
+            if (scope.Preview is null && position >= _finished)
             {
                 scope.Context.SetProperty(FinishedProperty, position + 1);
                 DurableActivity.RenewDeadline(scope.Context);
@@ -163,6 +114,8 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
 
     private Inventory InventoryOf(ApplicationSpec entry) => inventories.FirstOrDefault(held => held.IsOf(entry))
         ?? new() { Name = entry.Name, IsChart = entry is ChartSpec, Namespace = entry is ChartSpec ? entry.Namespace : "" };
+
+    private bool IsFinished(int position, Inventory inventory) => position < _finished && inventory.IsReady;
 
     private bool IsHandedOver(ApplicationSpec entry) => entry.Mode == ApplicationSpec.Once && InventoryOf(entry).IsReady;
 
@@ -216,7 +169,11 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             inventory.Objects = wanted;
             await inventory.SaveAsync(scope, api);
             if (!inventory.IsReady && entry.Wait && scope.Preview is null && scope.Plan.Workers.Count > 0)
+            {
+                scope.Context.SetProperty(AwaitedProperty, inventory.Path);
                 await Rollouts.WaitAsync(scope, _objects, wanted);
+            }
+
             inventory.IsReady = true;
         }
 

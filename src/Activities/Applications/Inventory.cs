@@ -64,6 +64,9 @@ internal sealed class Inventory
     public static async Task<List<Inventory>> ListAsync(KubernetesApi api, CancellationToken cancellationToken) =>
         [.. (await api.ItemsAsync($"{Secrets}?labelSelector={Uri.EscapeDataString($"{Label}=true")}", cancellationToken)).Select(Read)];
 
+    public static async Task<Inventory?> FindAsync(KubernetesApi api, string path, CancellationToken cancellationToken) =>
+        await api.GetAsync(path, cancellationToken) is { } secret ? Read(secret) : null;
+
     public bool IsOf(ApplicationSpec entry) =>
         entry.Name == Name && (entry is ChartSpec ? IsChart && entry.Namespace == Namespace : !IsChart);
 

@@ -47,7 +47,7 @@ internal static class SpecGuards
         if (current is not null && SpecChanges.Between(current, plan.Spec).Count == 0)
             yield break;
 
-        yield return () => ApplicationSync.CheckAsync(scope, current);
+        yield return () => ApplicationChecks.CheckAsync(scope, current);
         yield return () => RegisterSshKey.AdvanceAsync(scope);
         foreach (var name in plan.AntiAffinityGroups)
             yield return () => CreateAntiAffinityGroup.AdvanceAsync(scope, name);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace Masterplan.Activities.Specs;
@@ -6,6 +7,9 @@ namespace Masterplan.Activities.Specs;
 public static partial class SecretReferences
 {
     private const string Start = "${secret:";
+
+    /// <summary>Each attempt of a step needs them, and a manifest may have thousands of objects.</summary>
+    private static readonly ConditionalWeakTable<ApplicationSpec, string[]> NamesByEntry = [];
 
     public static bool IsName(string name) => Name().IsMatch(name);
 
@@ -23,7 +27,9 @@ public static partial class SecretReferences
         return ofApplications.Concat(ofChecks);
     }
 
-    internal static IEnumerable<string> NamesIn(ApplicationSpec entry)
+    internal static IEnumerable<string> NamesIn(ApplicationSpec entry) => NamesByEntry.GetValue(entry, one => [.. FindNames(one)]);
+
+    private static IEnumerable<string> FindNames(ApplicationSpec entry)
     {
         IEnumerable<JsonNode> nodes = entry is ChartSpec chart
             ? [chart.Values.ToJson()]
