@@ -103,6 +103,18 @@ public sealed class ManifestsAndChartsTests
     }
 
     [Fact]
+    public async Task Chart_that_needs_its_own_folder_of_crds_is_installed_while_another_entry_leaves()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await ApplyAsync(stage, $"manifests: [{Manifest("old", "", Map)}]");
+
+        await ApplyAsync(stage, $"charts: [{Chart("", Goose).Replace("extraObjects", $"crdsFolder: [{Definition}], extraObjects")}]");
+
+        await ShouldExistAsync(stage, "geese/first");
+    }
+
+    [Fact]
     public async Task An_entry_with_the_mode_once_is_never_changed_or_deleted()
     {
         await using var stage = new Stage();

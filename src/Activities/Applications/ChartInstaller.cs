@@ -110,7 +110,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         await ProtectDataAsync();
 
         var mustLook = owners.HasPredecessors || await MayResetReplicasAsync();
-        var rendered = mustLook ? await _helm.RenderAsync(chart, values) : [];
+        var rendered = mustLook ? await _helm.RenderAsync(chart, values, isFirst: !wasDeployed) : [];
         var succeeds = await PrepareAsync(rendered);
         await _helm.InstallAsync(chart, values, takesOwnership: chart.Adopt || succeeds);
     }

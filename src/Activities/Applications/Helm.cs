@@ -26,11 +26,20 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
         UpgradeAsync(spec, values, takesOwnership ? [TakeOwnership] : []);
 
     /// <summary>The objects that an installation would apply. It changes nothing, and runs no hook.</summary>
-    public async Task<List<JsonObject>> RenderAsync(ChartSpec spec, JsonObject values)
+    public async Task<List<JsonObject>> RenderAsync(ChartSpec spec, JsonObject values, bool isFirst)
     {
-        // A dry run that works must not make up for an installation that fails.
+        // A dry run must not change the count of the installation's failures.
         var failures = scope.Context.GetProperty<string>(FailuresProperty) ?? "0";
-        var output = await UpgradeAsync(spec, values, [TakeOwnership, "--dry-run=server", "--output=json"]);
+        var output = "{}";
+        try
+        {
+            output = await UpgradeAsync(spec, values, [TakeOwnership, "--dry-run=server", "--output=json"]);
+        }
+        catch (ApplicationFailedException) when (isFirst)
+        {
+            // A dry run skips the chart's folder crds, and then lacks those kinds. The installation reports every other fault.
+        }
+
         scope.Context.SetProperty(FailuresProperty, failures);
 
         // The client of OCI registries prints what it has pulled.

@@ -51,9 +51,11 @@ internal sealed class HelmCommand(SimulatedMachine machine)
             case ["upgrade", var name, var chart]:
                 var values = Yaml.Parse(Files.NeedText(flags["values"])) as JsonObject ?? [];
                 var objects = StandInChart.Render(name, Locate(chart, flags), flags.GetValueOrDefault("version", "0.1.0"), values);
+                var release = Open(name, flags);
                 if (flags.ContainsKey("dry-run"))
-                    return Json.Of(("name", name), ("manifest", SimulatedRelease.ManifestOf(objects))).ToJsonString();
-                Open(name, flags).Upgrade(objects, flags.ContainsKey("install"), flags.ContainsKey("create-namespace"),
+                    return release.DryRun(objects, flags.ContainsKey("take-ownership"));
+                release.InstallDefinitions(values.Items("crdsFolder"));
+                release.Upgrade(objects, flags.ContainsKey("install"), flags.ContainsKey("create-namespace"),
                     flags.ContainsKey("force-conflicts"), flags.ContainsKey("take-ownership"));
                 break;
             case ["uninstall", var name]:

@@ -11,8 +11,23 @@ internal sealed class SimulatedRelease(ApiCluster cluster, string name, string s
     private List<JsonObject> History => [.. cluster.Objects.List("secrets", space)
         .Where(secret => Label(secret, "owner") == "helm" && Label(secret, "name") == name).OrderBy(RevisionOf)];
 
-    public static string ManifestOf(IEnumerable<JsonObject> objects) =>
+    private static string ManifestOf(IEnumerable<JsonObject> objects) =>
         string.Concat(objects.Select(item => $"---\n# Source: stand-in\n{item.ToJsonString()}\n"));
+
+    public string DryRun(IReadOnlyList<JsonObject> objects, bool takesOwnership)
+    {
+        foreach (var item in objects)
+            CheckOwner(item, takesOwnership);
+
+        return Json.Of(("name", name), ("manifest", ManifestOf(objects))).ToJsonString();
+    }
+
+    /// <summary>Only a first installation creates the CRDs of a chart's folder crds. They are no part of the release.</summary>
+    public void InstallDefinitions(IEnumerable<JsonObject> definitions)
+    {
+        foreach (var definition in definitions.Where(one => History.Count == 0 && Live(one) is null))
+            cluster.Objects.Create("customresourcedefinitions", "", definition);
+    }
 
     public void Upgrade(IReadOnlyList<JsonObject> objects, bool installs, bool createsNamespace, bool forces, bool takesOwnership)
     {
