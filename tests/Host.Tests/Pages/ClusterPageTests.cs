@@ -25,12 +25,12 @@ public sealed class ClusterPageTests(SharedServer shared) : IClassFixture<Shared
     }
 
     [Fact]
-    public async Task Only_operators_see_the_spec_and_the_actions_and_only_admins_the_kubeconfig()
+    public async Task Viewers_see_the_spec_operators_the_actions_too_and_only_admins_the_kubeconfig()
     {
         await StoreAsync("roles", WithPool);
         string[] parts = ["diskGib: 77", "/clusters/roles/teardown", "/api/clusters/roles/kubeconfig"];
 
-        foreach (var (role, count) in new[] { (AccessRole.Viewer, 0), (AccessRole.Operator, 2), (AccessRole.Admin, 3) })
+        foreach (var (role, count) in new[] { (AccessRole.Viewer, 1), (AccessRole.Operator, 2), (AccessRole.Admin, 3) })
         {
             var page = await Server.PageAsync("/clusters/roles", role);
             parts.Where(page.Contains).ShouldBe(parts.Take(count));

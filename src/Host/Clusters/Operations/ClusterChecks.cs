@@ -76,7 +76,9 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
             return [];
 
         var known = await Registry.FindAsync(_cluster, cancellationToken);
-        var current = known?.ReadSpec().LastKnown ?? new();
+        var stored = known?.ReadSpec();
+        // A cluster with an unreadable spec keeps the defaults of its own release.
+        var current = stored?.LastKnown ?? stored?.Replace("").Spec ?? new();
         var next = SpecRevision.Revise(known, _cluster, Request);
         return SpecChanges.ForAdmins(current, next.Spec);
     }

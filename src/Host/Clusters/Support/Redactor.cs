@@ -18,7 +18,10 @@ internal sealed class Redactor(IEnumerable<string> known)
 
     private static readonly Regex Credentials = new(@"((?:Bearer|Basic) )[a-z0-9+/=._-]{16,}", Options);
     private static readonly Regex Login = new("""(://)[^/\s"]*@""", Options);
-    private static readonly Regex Query = new("""([a-z]://[^\s"'?]*\?)[^\s"']+""", Options);
+    private static readonly Regex Query = new("""([a-z]://[^\s"'?]*\?)([^\s"']+)""", Options);
+
+    /// <summary>Kubernetes' clients add this query to their calls.</summary>
+    private static readonly Regex Timeout = new("^timeout=[0-9ms]+$", Options);
     private static readonly Regex WebToken = new(@"eyJ[a-z0-9_-]+\.[a-z0-9_-]+\.[a-z0-9_-]*", Options);
     private static readonly Regex Encoded = new("[a-z0-9+/_-]{40,}={0,2}", Options);
 
@@ -30,7 +33,7 @@ internal sealed class Redactor(IEnumerable<string> known)
         text = PrivateKey.Replace(text, Mark);
         text = WebToken.Replace(text, Mark);
         text = Login.Replace(text, $"$1{Mark}@");
-        text = Query.Replace(text, $"$1{Mark}");
+        text = Query.Replace(text, match => Timeout.IsMatch(match.Groups[2].Value) ? match.Value : match.Groups[1].Value + Mark);
         text = Credentials.Replace(text, $"$1{Mark}");
         text = Named.Replace(text, $"$1{Mark}");
         return Encoded.Replace(text, run => IsRandom(run.Value) ? Mark : run.Value);
