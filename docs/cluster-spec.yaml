@@ -355,4 +355,4 @@ images:
 
 # Which of Masterplan's flags, units and configuration files the nodes get: 1 to 3. A cluster keeps its own until you
 # name a higher one or adopt newer defaults.
-settingsVersion: 3
+settingsVersion: 4

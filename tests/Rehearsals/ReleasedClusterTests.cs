@@ -127,10 +127,9 @@ public sealed class ReleasedClusterTests
             .ShouldBe(["Ready v1.37.1", "Ready v1.37.1"]);
         var backups = (await stage.RunAsync("backup", "demo", "--list")).ShouldSucceed().Lines.Select(line => line["id"]);
         backups.ShouldBe(File.ReadLines(set.PathOf("backups.json")).Select(line => new Line(line)["id"]));
-        var first = (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Run;
-        // Format 0 wrote other files to its nodes. Later releases gave the volume key access to every zone.
-        if (!File.Exists(Path.Combine(set.Data, "runs.db")))
-            (await stage.ChangesAsync(first)).ShouldHaveSingleItem().ShouldContain("policy of IAM role");
+        // Format 0 wrote other files to its nodes, which the first bootstrap replaces.
+        if (File.Exists(Path.Combine(set.Data, "runs.db")))
+            (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
     }
 

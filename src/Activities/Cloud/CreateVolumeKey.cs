@@ -33,7 +33,7 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
     private static async Task<CloudStep> EnsureRoleAsync(ClusterScope scope)
     {
         var (name, iam) = (scope.Plan.VolumeKeyName, scope.Cloud.Iam);
-        var desired = VolumePolicy.Of(scope.Plan.Spec.Zone);
+        var desired = VolumePolicy.Of(scope.Plan.Spec);
         if (await CloudResources.IamRolesAsync(scope) is not [var listed, ..])
         {
             return await CloudStep.CreateAsync(scope, ResourceKinds.IamRole, name, $"Creating IAM role '{name}'",

@@ -18,21 +18,23 @@ internal static partial class VolumePolicy
         "create-block-storage-snapshot", "delete-block-storage-snapshot",
     ];
 
+    public static IamPolicy Of(ClusterSpec spec) => spec.LimitsVolumeKey()
+        ? Of(spec.Zone)
+        : Allowing(OneOf([Anywhere[0], .. InZone, Anywhere[1]]));
+
     /// <summary>Exoscale skips an invalid rule, so the limit is part of a rule that allows.</summary>
-    public static IamPolicy Of(string zone) => new("deny", new Dictionary<string, IamServicePolicy>
-    {
-        ["compute"] = new("rules",
-        [
-            new("allow", OneOf(Anywhere)),
-            new("allow", $"zone == '{zone}' && {OneOf(InZone)}"),
-        ]),
-    });
+    public static IamPolicy Of(string zone) => Allowing(OneOf(Anywhere), $"zone == '{zone}' && {OneOf(InZone)}");
 
     /// <summary>The cloud may format an expression differently, so spaces and quotes do not count.</summary>
     public static bool AreSame(IamPolicy policy, IamPolicy desired) =>
         policy.DefaultServiceStrategy == desired.DefaultServiceStrategy
         && policy.Services is { Count: 1 }
         && RulesOf(policy).SequenceEqual(RulesOf(desired));
+
+    private static IamPolicy Allowing(params string[] expressions) => new("deny", new Dictionary<string, IamServicePolicy>
+    {
+        ["compute"] = new("rules", [.. expressions.Select(expression => new IamRule("allow", expression))]),
+    });
 
     private static string OneOf(string[] operations)
     {

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Specs;
 /// </summary>
 internal static class SettingsVersions
 {
-    public const int Newest = 3;
+    public const int Newest = 4;
 
     private static readonly (int Version, string Effect)[] Effects =
     [
@@ -18,6 +18,8 @@ internal static class SettingsVersions
         (3, "Approved CertificateSigningRequests get certificates from a separate authority, which the API servers trust."),
         (3, "The keys of service account tokens are announced at the cluster's endpoint."),
         (3, "CoreDNS imports your own zones and settings from the ConfigMap coredns-custom."),
+        (4, "The volume key works only in the cluster's zone."),
+        (4, "The storage class exoscale-sbs-retain keeps a volume when its claim is deleted."),
     ];
 
     /// <summary>What a cluster gains between two versions, one sentence each.</summary>
@@ -41,4 +43,8 @@ internal static class SettingsVersions
     public static bool SignsRequests(this ClusterSpec spec) => spec.SettingsVersion >= 3;
 
     public static bool AnnouncesKeysAtEndpoint(this ClusterSpec spec) => spec.SettingsVersion >= 3;
+
+    public static bool LimitsVolumeKey(this ClusterSpec spec) => spec.SettingsVersion >= 4;
+
+    public static bool OffersKeptVolumes(this ClusterSpec spec) => spec.SettingsVersion >= 4;
 }

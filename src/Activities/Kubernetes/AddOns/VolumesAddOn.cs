@@ -29,6 +29,12 @@ internal sealed record VolumesAddOn() : AddOn(AddOnManifests.Volumes, "the volum
     protected override string? TextOf(string placeholder, AddOnValues values) =>
         placeholder == "apiKeyHash" ? AddOnValues.Hash(values.Secret(AddOnManifests.ApiKey)) : null;
 
+    protected override void Adjust(List<JsonObject> objects, AddOnValues values)
+    {
+        if (!values.Spec.OffersKeptVolumes())
+            objects.RemoveAll(item => (string?)item["reclaimPolicy"] == "Retain");
+    }
+
     private static VolumeKey? KeyOf(ClusterScope scope) => scope.Secrets.FindVolumeKey(scope.Cluster);
 
     private static bool IsOfDriver(JsonObject volume) => volume["spec"]?["csi"]?["driver"]?.ToString() == AddOnManifests.VolumeDriver;

@@ -448,6 +448,14 @@ provisioner: csi.exoscale.com
 reclaimPolicy: Delete
 allowVolumeExpansion: true
 ---
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata:
+  name: exoscale-sbs-retain
+provisioner: csi.exoscale.com
+reclaimPolicy: Retain
+allowVolumeExpansion: true
+---
 apiVersion: snapshot.storage.k8s.io/v1
 kind: VolumeSnapshotClass
 metadata:
