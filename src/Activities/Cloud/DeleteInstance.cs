@@ -49,10 +49,14 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, Instance instance) =>
         await DetachVolumesAsync(scope, instance) ?? await DeleteAsync(scope, instance);
 
-    private static Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
-        scope, Deleting(instance.Name), () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+    private static async Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance)
+    {
+        await Protection.AllowDeletionAsync(scope, instance);
+        return await CloudStep.ChangeAsync(
+            scope, Deleting(instance.Name), () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+    }
 
-    private static Task<CloudStep> StopAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
+    internal static Task<CloudStep> StopAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
         scope, $"Stopping instance '{instance.Name}'", () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken));
 
     private static string Deleting(string name) => $"Deleting instance '{name}'";

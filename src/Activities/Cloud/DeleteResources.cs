@@ -24,6 +24,8 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string kind, bool onlyUnplanned)
     {
+        if (!onlyUnplanned)
+            Protection.Guard(scope.Plan.Spec, $"The deletion of every {kind}");
         var planned = onlyUnplanned
             ? scope.Plan.Resources.Where(one => one.Kind == kind).Select(one => one.Name).ToHashSet(StringComparer.Ordinal) : [];
         var entries = (await scope.HeldAsync()).Where(entry => entry.Kind == kind).ToList();

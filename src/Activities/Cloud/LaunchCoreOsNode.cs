@@ -24,8 +24,10 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
 
         // The cloud still lists a machine that the preview has deleted.
         await (scope.Preview!.IsGone(ResourceKinds.Instance, node.Name) ? CreateAsync(scope, node, old: null) : AdvanceAsync(scope, node));
-        if (scope.IsAssumed(node.Name))
-            await PreviewFirstStartAsync(scope, node);
+        if (!scope.IsAssumed(node.Name))
+            return;
+        await PreviewFirstStartAsync(scope, node);
+        await Protection.MatchSpecAsync(scope, node, Guid.Empty);
     }
 
     private static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
@@ -54,6 +56,8 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         await scope.RecordAsync(ResourceKinds.Instance, node.Name, instance.Id.ToString(), instance.PublicIp, privateAddress);
         if (instance.State is not (InstanceState.Running or InstanceState.Error))
             scope.Preview?.Closed.TryAdd(node.Name, "Its instance is not running. A run starts it, and compares its files then.");
+        if (instance.State is InstanceState.Running or InstanceState.Stopped)
+            await Protection.MatchSpecAsync(scope, node, instance.Id);
         return instance.State switch
         {
             InstanceState.Running when (instance.PublicIp ?? privateAddress) is { Length: > 0 } =>
@@ -76,10 +80,11 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         return [.. (await CloudResources.InstancesAsync(scope, name)).Where(instance => instance.Name == name && !instance.IsLeaving)];
     }
 
-    private static Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance, string why)
+    private static async Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance, string why)
     {
         scope.Preview?.Losses.Enqueue($"Instance '{instance.Name}' ({instance.Id}), {why}, is deleted with everything on its disk.");
-        return CloudStep.ChangeAsync(scope, $"Deleting instance '{instance.Name}' ({instance.Id}), {why}",
+        await Protection.AllowDeletionAsync(scope, instance);
+        return await CloudStep.ChangeAsync(scope, $"Deleting instance '{instance.Name}' ({instance.Id}), {why}",
             () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
     }
 
@@ -112,7 +117,7 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         await StartAsync(scope, node, id);
     }
 
-    private static Task<CloudStep> StartAsync(ClusterScope scope, PlannedNode node, Guid instance) => CloudStep.ChangeAsync(
+    internal static Task<CloudStep> StartAsync(ClusterScope scope, PlannedNode node, Guid instance) => CloudStep.ChangeAsync(
         scope, $"Starting instance '{node.Name}'", () => scope.Cloud.Instances.StartAsync(instance, scope.CancellationToken));
 
     /// <summary>Security groups filter only the public interface. No source says whether Exoscale accepts them without one.</summary>

@@ -194,6 +194,8 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
 
     internal static async Task CheckMastersAsync(ClusterScope scope, bool startsEmpty)
     {
+        if (startsEmpty)
+            Protection.Guard(scope.Preview?.Stored ?? scope.Plan.Spec, "A start with an empty cluster");
         var (built, lost) = await LostMasters.FindAsync(scope);
         if (lost.Count == 0 || lost.Count * 2 < built.Count)
             return;

@@ -125,6 +125,9 @@ public static class SpecRevision
         if (wanted.SettingsVersion < current.SettingsVersion)
             faults.Add(new("settingsVersion", $"The cluster has {current.SettingsVersion}, and the version only rises. "
                 + "Certificates and add-ons may depend on the newer settings."));
+        if (current.Protected && !wanted.Protected && SpecChanges.Between(current, wanted).Count > 1)
+            faults.Add(new("protected", "Protection is lifted in a run of its own. "
+                + $"Keep `protected: true`, or run `masterplan unprotect {name}` first."));
         faults.AddRange(Fixed(current, wanted).Where(member => member.Before != member.After).Select(member => new ConfigurationFault(
             member.Path, $"It is '{member.Before}' and fixed once the cluster is built; '{member.After}' needs a new cluster.")));
         if (faults.Count > 0)

@@ -13,11 +13,15 @@ public static class WorkflowIds
     public const string MasterReplace = "master-replace";
     public const string NodeReboot = "node-reboot";
     public const string Patch = "cluster-patch";
+    public const string Recovery = "cluster-recovery";
     public const string Renewal = "certificate-renewal";
     public const string Restore = "cluster-restore";
     public const string Rollback = "cluster-rollback";
+    public const string Rotation = "cluster-rotation";
     public const string ScheduledBackup = "etcd-backup";
     public const string Teardown = "cluster-teardown";
+    public const string Undelete = "object-undelete";
+    public const string Unprotect = "cluster-unprotect";
     public const string Upgrade = "cluster-upgrade";
     public const string WorkerAdd = "worker-add";
     public const string WorkerRemove = "worker-remove";

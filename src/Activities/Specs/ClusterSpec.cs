@@ -77,6 +77,10 @@ public sealed record ClusterSpec
     [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public int SettingsVersion { get; init; } = SettingsVersions.Newest;
 
+    [Description("Whether a teardown and a start with an empty cluster are refused. Masters get Exoscale's instance protection too.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminToSwitchOff)]
+    public bool Protected { get; init; }
+
     /// <summary>Masters come first.</summary>
     public IReadOnlyList<(string Path, string Name, NodePoolSpec Pool)> Pools() =>
     [

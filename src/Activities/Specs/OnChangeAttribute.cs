@@ -45,4 +45,7 @@ public enum ChangedBy
 
     /// <summary>Operators may only choose the default of this release.</summary>
     AdminUnlessDefault,
+
+    /// <summary>Operators may only switch it on.</summary>
+    AdminToSwitchOff,
 }

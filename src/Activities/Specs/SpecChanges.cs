@@ -34,6 +34,7 @@ public static class SpecChanges
     private static bool NeedsAdmin(SpecField field, SpecField before, SpecField ofRelease) => field.OnChange.ChangedBy switch
     {
         ChangedBy.Operator => false,
+        ChangedBy.AdminToSwitchOff => before.Value is true && field.Value is false,
         ChangedBy.AdminUnlessDefault => Differ(field, before) && Differ(field, ofRelease),
         _ => Differ(field, before),
     };

@@ -21,6 +21,13 @@ public static class SpecEditor
 
     internal static string WithMasters(string yaml, int count) => With(yaml, [new("masters", null, "count", $"{count}")]);
 
+    /// <summary>Other fields may be aliases of its value.</summary>
+    internal static string WithoutProtection(string yaml)
+    {
+        var expanded = WithoutAliases(yaml.TrimStart(SpecText.ByteOrderMark));
+        return Root(expanded)?.Field("protected") is { } value ? Replace(expanded, value, "false") : yaml;
+    }
+
     /// <summary>A text that names no version stays as it is.</summary>
     internal static string WithKubernetesVersion(string yaml, string version)
     {

@@ -54,6 +54,7 @@ internal static class SpecReference
     private static string? WhoMayChange(ChangedBy? changedBy) => changedBy switch
     {
         ChangedBy.Admin => "**Admins only.**",
+        ChangedBy.AdminToSwitchOff => "Only an admin may switch it off.",
         ChangedBy.AdminUnlessDefault => "**Admins only**, except for the default.",
         _ => null,
     };

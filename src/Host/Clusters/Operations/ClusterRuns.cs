@@ -29,6 +29,9 @@ internal sealed class ClusterRuns(
     public async Task CheckAloneAsync(
         Operation operation, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
+        if (operation.NeedsAdmin && !isAdmin)
+            Refuse(operation.Id, [new("", "Only an admin may start it.")]);
+
         var checks = new ClusterChecks(services, input, cancellationToken);
         if (!isAdmin)
             await checks.GuardedEarlyAsync();

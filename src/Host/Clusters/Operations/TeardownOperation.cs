@@ -41,6 +41,9 @@ internal sealed class TeardownOperation : Operation
 
     public override IReadOnlyList<string> AlsoExcludes => [ServiceWatch.DefinitionId];
 
+    public override async Task CheckAsync(OperationScope scope) =>
+        Protection.Guard((await scope.KnownAsync()).ReadSpec().Spec, "A teardown");
+
     public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
         [.. (await scope.PlanAsync()).AllNodes.Select(node => node.Name)];
 
