@@ -19,9 +19,9 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
     {
         var runs = await scope.ActiveRunsAsync();
 
-        // These two do not wait for a scheduled backup, which may be retrying because the masters are lost.
+        // These do not wait for a scheduled backup, which may be retrying because the masters are lost.
         var other = runs.FirstOrDefault(run =>
-            run.Id != scope.Run && run.Workflow is WorkflowIds.Restore or WorkflowIds.Teardown);
+            run.Id != scope.Run && run.Workflow is WorkflowIds.Restore or WorkflowIds.Recovery or WorkflowIds.Teardown);
         if (other is not null)
         {
             var warning = $"No backup was taken, because run '{other.Id}' of '{other.Workflow}' began.";
@@ -34,7 +34,20 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
         var suffix = own is null ? "" : $".{own.Workflow}";
 
         // Nobody attends a scheduled backup, so one master's lasting fault must not suspend it.
-        await TakeAsync(scope, suffix, scope.Context.Get(BeforeRestore), triesAll: scope.Context.Get(MayFail));
+        var isBeforeRestore = scope.Context.Get(BeforeRestore);
+        try
+        {
+            await TakeAsync(scope, suffix, isBeforeRestore, triesAll: scope.Context.Get(MayFail));
+        }
+        catch (EtcdException) when (isBeforeRestore)
+        {
+            var survivors = await SurvivingData.FindAsync(scope, scope.Plan.Masters.Select(master => master.Name));
+            if (survivors is null)
+                throw;
+
+            await survivors.StoreAsync(isBeforeRestore: true);
+        }
+
         return Progress.Done;
     }
 
@@ -47,7 +60,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
 
         var snapshots = new List<EtcdSnapshot>();
         foreach (var etcd in EtcdCluster.All)
-            snapshots.Add(await TakeAsync(scope, backups, id, etcd, etcd.SnapshotFile + suffix, triesAll));
+            snapshots.Add(await TakeAsync(scope, id, etcd, etcd.SnapshotFile + suffix, triesAll));
 
         await backups.CompleteAsync(scope.Cluster, id, snapshots, scope.CancellationToken);
         if (!isBeforeRestore)
@@ -64,7 +77,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
 
     /// <summary>Skips a member that is cut off from the others: it may be behind them.</summary>
     private static async Task<EtcdSnapshot> TakeAsync(
-        ClusterScope scope, EtcdBackups backups, string id, EtcdCluster etcd, string file, bool triesAll)
+        ClusterScope scope, string id, EtcdCluster etcd, string file, bool triesAll)
     {
         var faults = new List<string>();
         var resources = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
@@ -76,7 +89,11 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
                 var member = new EtcdCtl(node, etcd, [master]);
                 var observed = await member.ObserveAsync(scope.CancellationToken);
                 if (observed.LinearizableRead)
-                    return await TakeAsync(scope, backups, id, etcd, node, member, file);
+                {
+                    await member.SaveSnapshotAsync(file, scope.CancellationToken);
+                    var snapshot = await SnapshotFile.ReadAsync(node, etcd, file, scope.CancellationToken);
+                    return await snapshot.StoreAsync(scope, node, id);
+                }
 
                 faults.Add($"the member on '{master.Key}' has no quorum");
             }
@@ -89,42 +106,5 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
 
         var reasons = string.Join("; ", faults);
         throw new EtcdException($"No snapshot of {etcd.Id}-etcd could be taken: {reasons}", isTransient: true);
-    }
-
-    private static async Task<EtcdSnapshot> TakeAsync(
-        ClusterScope scope, EtcdBackups backups, string id, EtcdCluster etcd, INode node, EtcdCtl member, string file)
-    {
-        await member.SaveSnapshotAsync(file, scope.CancellationToken);
-        var statusJson = await node.MustRunAsync(
-            scope.CancellationToken, $"{NodePaths.Binaries}/etcdutl", "snapshot", "status", file, "-w", "json");
-        var status = JsonNode.Parse(statusJson)!;
-
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        long size = 0;
-        for (var part = 0; ; part++)
-        {
-            var content = await node.ReadAsync(file, size, EtcdBackups.PartLength, scope.CancellationToken);
-            hash.AppendData(content);
-            size += content.Length;
-            backups.Write(scope.Cluster, id, etcd, part, content);
-            if (content.Length < EtcdBackups.PartLength)
-                break;
-        }
-
-        var sha256 = Convert.ToHexStringLower(hash.GetHashAndReset());
-        var facts = await node.InspectAsync([file], scope.CancellationToken);
-        var found = facts.GetValueOrDefault(file)?.Sha256 ?? "no file";
-        if (found != sha256)
-        {
-            throw new EtcdException(
-                $"The snapshot of {etcd.Id}-etcd was damaged on its way from '{node.Name}': SHA-256 {sha256} here, {found} there",
-                isTransient: true);
-        }
-
-        await node.DeleteAsync([file], scope.CancellationToken);
-
-        var revision = status["revision"]!.GetValue<long>();
-        var keys = status["totalKey"]!.GetValue<long>();
-        return new(etcd.Id, node.Name, revision, keys, size, sha256);
     }
 }

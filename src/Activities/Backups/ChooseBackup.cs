@@ -31,5 +31,7 @@ public sealed class ChooseBackup : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+    /// <summary>The backup that a recovery takes from its survivors does not exist yet.</summary>
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.Preview!.Effects.Contains(SurvivingData.Effect) ? Task.CompletedTask : AttemptAsync(scope);
 }

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text.Json.Serialization;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
@@ -64,6 +65,11 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         var time = now.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
         var shortRun = run[..Math.Min(4, run.Length)];
         var id = $"{time}-{shortRun}";
+
+        // A recovery takes two backups, in a fast rehearsal within one second.
+        if (isBeforeRestore && await database.Backups.AnyAsync(row => row.Cluster == cluster && row.Id == id, cancellationToken))
+            id += "b";
+
         database.Backups.Add(new()
         {
             Cluster = cluster,
@@ -97,6 +103,24 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         }
 
         return Unpack(name, compressed);
+    }
+
+    /// <summary>Whether every part exists, and has the content that was saved.</summary>
+    internal bool IsIntact(EtcdBackup backup, EtcdCluster etcd)
+    {
+        var snapshot = backup.Of(etcd);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        try
+        {
+            for (var part = 0; (long)part * PartLength < snapshot.Size; part++)
+                hash.AppendData(Read(backup, etcd, part));
+        }
+        catch (SecretException)
+        {
+            return false;
+        }
+
+        return Convert.ToHexStringLower(hash.GetHashAndReset()) == snapshot.Sha256;
     }
 
     internal static byte[] Unpack(string name, byte[] compressed)
@@ -206,4 +230,9 @@ public sealed record EtcdBackup(
 }
 
 /// <summary>Size is in bytes.</summary>
-public sealed record EtcdSnapshot(string Etcd, string Master, long Revision, long Keys, long Size, string Sha256);
+public sealed record EtcdSnapshot(string Etcd, string Master, long Revision, long Keys, long Size, string Sha256)
+{
+    /// <summary>A copy of etcd's database file lacks the checksum that etcd appends to a snapshot.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsFileCopy { get; init; }
+}

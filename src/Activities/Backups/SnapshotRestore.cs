@@ -42,7 +42,7 @@ internal static class SnapshotRestore
         }
     }
 
-    public static NodeCommand Command(string file, string folder, RestoredMember member, long bump) => new(
+    public static NodeCommand Command(string file, string folder, RestoredMember member, long bump, bool isFileCopy) => new(
         $"{NodePaths.Binaries}/etcdutl", "snapshot", "restore", file,
         $"--data-dir={folder}",
         $"--name={member.Name}",
@@ -50,6 +50,7 @@ internal static class SnapshotRestore
         $"--initial-cluster-token={member.Token}",
         $"--initial-advertise-peer-urls={member.PeerUrl}",
         $"--bump-revision={bump}",
+        isFileCopy ? "--skip-hash-check=true" : "--skip-hash-check=false",
         "--mark-compacted")
     {
         Limit = NodeLimits.Download,

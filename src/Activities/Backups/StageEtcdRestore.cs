@@ -61,6 +61,6 @@ public sealed class StageEtcdRestore : ClusterActivity, IUnplanned
             Token: $"{scope.Cluster}-{etcd.Id}-{scope.Run}");
 
         var bump = Math.Max(1, revision - backup.Of(etcd).Revision);
-        return SnapshotRestore.Command(etcd.SnapshotFile, data.Fresh, member, bump);
+        return SnapshotRestore.Command(etcd.SnapshotFile, data.Fresh, member, bump, backup.Of(etcd).IsFileCopy);
     }
 }

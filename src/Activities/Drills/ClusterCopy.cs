@@ -84,7 +84,7 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
     public async Task RestoreAsync(EtcdBackup backup, EtcdCluster etcd, Func<int, Task<byte[]>> readPart)
     {
         await SnapshotRestore.CarryAsync(backup, etcd, readPart, Node, Snapshot, Token);
-        await RestoreAsync();
+        await RestoreAsync(backup.Of(etcd).IsFileCopy);
     }
 
     /// <summary>Without a version, the API server is the one that the master runs.</summary>
@@ -124,12 +124,12 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
 
     private Task ClearAsync() => sandbox.StopAsync(ApiServer, Etcd);
 
-    private async Task RestoreAsync()
+    private async Task RestoreAsync(bool isFileCopy = false)
     {
         const string Peer = "http://127.0.0.1:2380";
         await Node.DeleteAsync([$"{Folder}/"], Token);
         var member = new RestoredMember("copy", Peer, $"copy={Peer}", $"copy-{Surroundings.Current.NewId():N}");
-        var command = SnapshotRestore.Command(Snapshot, Folder, member, bump: 1);
+        var command = SnapshotRestore.Command(Snapshot, Folder, member, bump: 1, isFileCopy);
         // The start of such a unit lasts until its program has ended.
         if (!(await sandbox.StartAsync("restore", 1, ["Type=oneshot"], command.Argv)).Succeeded)
             throw new DrillException($"etcdutl cannot restore the snapshot: {await sandbox.LastWordsAsync("restore")}");

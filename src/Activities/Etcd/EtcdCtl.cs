@@ -26,6 +26,10 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
         return new([.. members], read.Succeeded, alarms);
     }
 
+    /// <summary>A member answers this without a quorum, unless it has had none since its start.</summary>
+    internal async Task<bool> AnswersAsync(CancellationToken cancellationToken) =>
+        Parse((await RunAsync(Status, cancellationToken)).Output) is JsonArray { Count: > 0 };
+
     public Task AddMemberAsync(string name, string peerUrl, CancellationToken cancellationToken = default) =>
         MustRunAsync(["member", "add", name, $"--peer-urls={peerUrl}", "--learner"], cancellationToken);
 

@@ -1,6 +1,5 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Health;
 
@@ -10,11 +9,11 @@ internal static class MachineFindings
     public static IEnumerable<Finding> OfOutage(ClusterPlan plan, Outage outage, IReadOnlyList<ActiveRun> runs)
     {
         var lost = outage.LostMasters;
-        var isRestoring = runs.Any(run => run is { Footprint.Reach: Reach.Alone, Pace: RunPace.Halted });
+        var isRestoring = runs.Any(run => run is { Workflow: WorkflowIds.Restore, Pace: RunPace.Halted });
         var hasLostQuorum = !outage.IsApiReady && lost.Count * 2 >= plan.Masters.Count;
         var needsRestore = hasLostQuorum || (isRestoring && lost.Count > 0);
         if (needsRestore)
-            yield return LostMasters(plan, outage, hasLostQuorum);
+            yield return LostMasters(plan, outage, hasLostQuorum, isRestoring);
 
         var absent = outage.Absent.Where(machine => !(needsRestore && machine is { IsMaster: true, IsDeleted: true }));
         foreach (var machine in absent.Where(machine => !IsBeingChanged(machine.Node.Name)))
@@ -39,15 +38,26 @@ internal static class MachineFindings
                 $"surplus/{entry.Name}", "A removed master still exists", text, [Remedy.Run(Remedy.Always, command)]);
     }
 
-    private static Finding LostMasters(ClusterPlan plan, Outage outage, bool hasLostQuorum)
+    private static Finding LostMasters(ClusterPlan plan, Outage outage, bool hasLostQuorum, bool isRestoring)
     {
         var names = string.Join(" and ", outage.LostMasters.Select(name => $"'{name}'"));
         var cause = hasLostQuorum ? $"etcd has no quorum without {names}." : $"The restore cannot continue without {names}.";
         if (outage.HangingMasters.Count == plan.Masters.Count)
             cause = "No master answers, although their instances run. Check first that `operatorCidrs` allow this host.";
-        var text = $"{cause} Start or restart the instances in Exoscale's portal. "
-            + $"If they are lost, delete them there and run `masterplan restore {plan.Name}`.";
-        var remedies = Remedy.OfLostMasters(plan.Name, hasLostQuorum ? Remedy.MostMastersLost : Remedy.MasterLost);
+        if (isRestoring)
+        {
+            var advice = "Start or restart the instances in Exoscale's portal. "
+                + $"If they are lost, delete them there and run `masterplan restore {plan.Name}`.";
+            var ways = Remedy.OfLostMasters(plan.Name, hasLostQuorum ? Remedy.MostMastersLost : Remedy.MasterLost);
+            return new("quorum", "Too many masters are away", $"{cause} {advice}", ways) { IsOfFailedNode = true };
+        }
+
+        // Without a node that answers, a recovery cannot rule out a fault of this host's network.
+        List<Remedy> remedies = [.. Remedy.OfLostQuorum(plan.Name)];
+        if (outage.LostMasters.Count == plan.Masters.Count)
+            remedies.Insert(2, Remedy.DeleteMachine(Remedy.MostMastersLost));
+
+        var text = $"{cause} `masterplan recover {plan.Name}` starts or replaces them, and keeps the newest data.";
         return new("quorum", "Too many masters are away", text, remedies) { IsOfFailedNode = true };
     }
 
@@ -58,7 +68,7 @@ internal static class MachineFindings
         List<Remedy> remedies = [Remedy.RestartMachine, Remedy.Run(Remedy.MasterLost, command)];
         if (isAlone)
         {
-            text += $"If it is lost, run `masterplan {command}`.";
+            text += $"If it is lost, run `masterplan {command}`. `masterplan recover {cluster}` tries both.";
         }
         else
         {
@@ -79,6 +89,8 @@ internal static class MachineFindings
                 ? (Remedy.MasterLost, $"master-replace {cluster} {name}")
                 : (Remedy.WorkerLost, $"bootstrap {cluster}");
             (advice, remedy) = ($"`masterplan {command}` replaces it.", Remedy.Run(cause, command));
+            if (machine.IsMaster)
+                advice += $" So does `masterplan recover {cluster}`.";
         }
 
         return new($"machine/{name}", "A machine does not run", $"{machine} {advice}", [remedy]) { IsOfFailedNode = true };

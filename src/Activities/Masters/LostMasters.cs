@@ -58,6 +58,7 @@ internal static class LostMasters
     {
         var empty = mayStartEmpty ? $" To start without its objects, run `masterplan bootstrap {cluster} --start-empty`." : "";
         return new($"Cluster '{cluster}'", "", $"{found} A bootstrap cannot bring back etcd's data. "
+            + $"`masterplan recover {cluster}` keeps the newest data that is left. "
             + $"Run `masterplan restore {cluster}` to return to the latest backup.{empty}");
     }
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Nodes;
 
@@ -21,6 +22,12 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
         }
         catch (NodeException exception) when (exception.IsTransient && !hasAnswered)
         {
+            if (await IsLostInRestoreAsync(scope, entry))
+            {
+                scope.Context.Set(Answered, false);
+                return Progress.Done;
+            }
+
             // A booting machine does not answer yet.
             return Progress.NotYet(exception.Message);
         }
@@ -45,6 +52,12 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
         if (lacksBinaries)
             await DownloadAsync(scope, node);
     }
+
+    /// <summary>A person may delete a silent master while a restore waits for it.</summary>
+    private static async Task<bool> IsLostInRestoreAsync(ClusterScope scope, LedgerEntry entry) =>
+        (await scope.NodeAsync(entry.Name)).HostKey is not null
+        && (await scope.FootprintAsync()).Reach == Reach.Alone
+        && await scope.Cloud.Instances.FindAsync(Guid.Parse(entry.ResourceId!), scope.CancellationToken) is null;
 
     private static async Task<bool> LacksBinariesAsync(ClusterScope scope, INode node, string state) =>
         state == "failed" || (state == "inactive" && !await WasUnpackedAsync(scope, node));

@@ -41,6 +41,9 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     internal static IReadOnlyList<Remedy> OfLostMasters(string cluster, string when) =>
         [StartMachine, RestartMachine, DeleteMachine(when), Run(when, $"restore {cluster}")];
 
+    internal static IReadOnlyList<Remedy> OfLostQuorum(string cluster) =>
+        [StartMachine, RestartMachine, Run(MostMastersLost, $"recover {cluster}")];
+
     public static Remedy Work(string when, string byHand) => new(when, byHand, []);
 
     /// <summary>Spaces separate the arguments of each command.</summary>

@@ -49,7 +49,7 @@ public sealed class ClusterScope
 
     public CancellationToken CancellationToken { get; }
 
-    public Tempo Tempo => Tempo.Of(Context);
+    public Tempo Tempo => FindService<Tempo>() ?? new();
 
     public TimeProvider Clock => Service<TimeProvider>();
 

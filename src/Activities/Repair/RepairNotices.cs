@@ -44,11 +44,11 @@ internal sealed class RepairNotices(ClusterPlan plan)
     {
         var message = $"""
             No worker is repaired meanwhile. `masterplan status {Cluster}` shows the cause. Start masters that are stopped.
-            Restart those that hang. If half of them or more are lost, delete their instances and run `masterplan restore {Cluster}`.
+            Restart those that hang. If half of them or more are lost, run `masterplan recover {Cluster}`.
             """;
         return Problem("api", $"No API server of cluster '{Cluster}' answers", message) with
         {
-            Remedies = Remedy.OfLostMasters(Cluster, Remedy.MostMastersLost),
+            Remedies = Remedy.OfLostQuorum(Cluster),
         };
     }
 
@@ -89,7 +89,7 @@ internal sealed class RepairNotices(ClusterPlan plan)
     {
         var command = $"master-replace {Cluster} {master.Name}";
         var isOnly = plan.Masters.Count == 1;
-        var lost = isOnly ? $"delete its instance and run `masterplan restore {Cluster}`" : $"run `masterplan {command}`";
+        var lost = isOnly ? $"run `masterplan recover {Cluster}`" : $"run `masterplan recover {Cluster}` or `masterplan {command}`";
         var message = $"""
             Reason: {master.Why}. Masters are never repaired automatically.
             Start it if it is stopped, and restart it if it hangs. If it is lost, {lost}.
@@ -103,7 +103,7 @@ internal sealed class RepairNotices(ClusterPlan plan)
 
         return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message) with
         {
-            Remedies = isOnly ? Remedy.OfLostMasters(Cluster, Remedy.MostMastersLost) : remedies,
+            Remedies = isOnly ? Remedy.OfLostQuorum(Cluster) : remedies,
         };
     }
 

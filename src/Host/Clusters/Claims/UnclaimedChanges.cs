@@ -62,7 +62,7 @@ internal sealed class UnclaimedChanges(
 
         var markers = new StrayMarkers(scope, api, IsClaimedByAnotherAsync);
         await markers.RemoveAsync();
-        if (ending.DefinitionId == WorkflowIds.Restore)
+        if (ending.DefinitionId is WorkflowIds.Restore or WorkflowIds.Recovery)
             await markers.RemoveRestoredAsync();
 
         async Task<bool> IsClaimedByAnotherAsync(string run) =>

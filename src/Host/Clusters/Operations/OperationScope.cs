@@ -40,6 +40,9 @@ internal sealed class OperationScope(IServiceProvider services, RunInput input, 
         return await Registry.PlanAsync(Cluster, CancellationToken);
     }
 
+    /// <summary>For the looks at a cluster that steps take too.</summary>
+    public async Task<ClusterScope> OfClusterAsync() => new(Services, Run, await PlanAsync(), CancellationToken);
+
     /// <summary>Null for a cluster that is unknown or has no usable spec.</summary>
     public async Task<ClusterPlan?> FindPlanAsync() =>
         (await FindAsync())?.ReadSpec() is { Problem: null } ? await Registry.PlanAsync(Cluster, CancellationToken) : null;

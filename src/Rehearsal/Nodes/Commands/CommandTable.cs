@@ -59,6 +59,8 @@ public sealed class CommandTable
                 return Ok(name == "kubelet" ? $"Kubernetes v{version}\n" : $"{name} version {version}\n");
             if (name.StartsWith("kubelet", StringComparison.Ordinal) && _machine.Artifacts.VersionOf(argv[0]) is { } ofKubelet)
                 _ = new KubeletOptions(StartOf("kubelet", argv[1..], ofKubelet));
+            if (argv is ["cp", var source, var target] && source.EndsWith(SnapshotFiles.Database, StringComparison.Ordinal))
+                return SnapshotFiles.Copy(_machine, source, target);
             if (argv is ["cat", "/proc/meminfo"])
                 return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
             if (_programs.TryGetValue(name, out var program))

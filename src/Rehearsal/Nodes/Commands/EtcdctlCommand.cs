@@ -58,6 +58,7 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
         {
             ({ Serves: true, IsLearner: true }, _) => Fail(1, "Error: etcdserver: rpc not supported for learner"),
             ({ Serves: true } member, _) => RunOn(member),
+            ({ HasServed: true } member, _) when _words is ["snapshot", "save", var file] => Snapshot(member, file),
             ({ }, _) => WithoutQuorum(),
             (_, var fault) => Unavailable(fault!),
         },
@@ -155,7 +156,7 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
         foreach (var endpoint in Endpoints())
         {
             var (member, fault) = Connect(endpoint);
-            if (member?.Cluster is not null)
+            if (member is { HasServed: true })
                 status.Add(Json.Of(("Endpoint", Name(endpoint)), ("Status", EtcdctlData.Status(member))));
             else
                 errors.Append($"Failed to get the status of endpoint {Name(endpoint)} ({fault ?? "context deadline exceeded"})\n");
@@ -166,17 +167,5 @@ public sealed class EtcdctlCommand(SimulatedMachine machine)
 
     private static string Name(Uri endpoint) => endpoint.ToString().TrimEnd('/');
 
-    private CommandResult Snapshot(EtcdMember member, string file)
-    {
-        if (machine.IsDiskFull)
-            return new CommandResult(1, "", $"Error: write {file}.part: no space left on device\n");
-        machine.World.Etcds.LastSnapshot = machine.World.Now;
-        var secretsKey = SecretsKeys.In(machine.Disk.ReadText("/etc/kubernetes/encryption.yaml") ?? "").FirstOrDefault();
-        var text = new StringBuilder($"etcd-snapshot {member.Cluster!.Keys.Revision} {secretsKey}\n");
-        foreach (var key in member.Cluster.Keys.WithPrefix(""))
-            text.Append(Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Key))).Append(' ').Append(Convert.ToBase64String(key.Value))
-                .Append('\n');
-        machine.Disk.WriteText(file, text.ToString(), "0600");
-        return Ok($"Snapshot saved at {file}\n");
-    }
+    private CommandResult Snapshot(EtcdMember member, string file) => SnapshotFiles.Save(machine, member.Cluster!, file);
 }

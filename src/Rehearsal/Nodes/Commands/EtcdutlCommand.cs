@@ -32,6 +32,9 @@ public sealed class EtcdutlCommand(SimulatedMachine machine)
         if (machine.Disk.Exists($"{folder}/member"))
             return Fail(1, $"Error: data-dir \"{folder}\" not empty or could not be read");
         var lines = Lines(file);
+        var lacksHash = lines[0].EndsWith(SnapshotFiles.WithoutHash, StringComparison.Ordinal);
+        if (lacksHash && options.GetValueOrDefault("skip-hash-check") != "true")
+            return Fail(1, "Error: snapshot missing hash but --skip-hash-check=false");
         var seed = SHA256.HashData([.. Encoding.UTF8.GetBytes($"{token} {initial} "), .. machine.Disk.Read(file)!]);
         var cluster = machine.World.Etcds.Open(new Guid(seed.AsSpan(0, 16)));
         // All members restore in parallel, and must join the same cluster.

@@ -26,6 +26,9 @@ public sealed class EtcdMember(SimulatedMachine machine, EtcdOptions options, st
     public bool Serves => Cluster is { } cluster && cluster.Leader is { } leader && cluster.Running.Contains(this)
         && (leader == this || leader.Reaches(this));
 
+    /// <summary>etcd answers clients only after it has had a quorum once since its start.</summary>
+    internal bool HasServed { get => field || Serves; set; }
+
     public bool IsLearner => Cluster?.Register.Members.Any(slot => slot.Id == Id && slot.IsLearner) == true;
 
     public bool Reaches(EtcdMember other) => this == other || (PeerFault(other) is null && other.PeerFault(this) is null);

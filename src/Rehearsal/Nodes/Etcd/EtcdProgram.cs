@@ -48,6 +48,7 @@ public static class EtcdProgram
             await changed.WaitAsync(stop);
         }
 
+        member.HasServed = true;
         context.Log.Add("{\"level\":\"info\",\"msg\":\"ready to serve client requests\"}");
         await context.Serve(stop);
     }

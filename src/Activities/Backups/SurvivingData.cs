@@ -1,0 +1,88 @@
+namespace Masterplan.Activities.Etcd.Backups;
+
+/// <summary>For each etcd cluster, the newest data that any master has. It needs no quorum.</summary>
+internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFile> newest)
+{
+    public const string Effect = "The data of the surviving masters is saved as a backup.";
+
+    public long Revision => newest.Single(file => file.Etcd == EtcdCluster.Kubernetes).Revision;
+
+    /// <summary>Null if none of these masters has data. Throws if they have some, and none of it can be read.</summary>
+    public static async Task<SurvivingData?> FindAsync(ClusterScope scope, IEnumerable<string> masters)
+    {
+        var (files, faults) = (new List<SnapshotFile>(), new List<string>());
+        foreach (var master in masters)
+        {
+            try
+            {
+                files.AddRange(await SaveAsync(scope, master));
+            }
+            catch (MasterplanException fault) when (fault is NodeException or EtcdException)
+            {
+                faults.Add(fault.Message);
+            }
+        }
+
+        var reasons = string.Join("; ", faults);
+        var newest = files.OrderByDescending(file => file.Revision).DistinctBy(file => file.Etcd).ToList();
+        if (newest.Count < EtcdCluster.All.Count && faults.Count > 0)
+            throw new EtcdException($"The data of the surviving masters could not be saved: {reasons}", isTransient: true);
+        if (faults.Count > 0)
+            scope.Warn($"The data of some masters could not be compared: {reasons}");
+
+        foreach (var file in files.Except(newest))
+        {
+            await using var node = await scope.OpenAsync(file.Master);
+            await node.DeleteAsync([file.Path], scope.CancellationToken);
+        }
+
+        return newest.Count == EtcdCluster.All.Count ? new(scope, newest) : null;
+    }
+
+    /// <summary>Returns the id of the new backup. It replaces no older one.</summary>
+    public async Task<string> StoreAsync(bool isBeforeRestore)
+    {
+        var (backups, token) = (scope.Service<EtcdBackups>(), scope.CancellationToken);
+        var cluster = await scope.Registry.FindAsync(scope.Cluster, token);
+        var id = await backups.BeginAsync(scope.Cluster, scope.Run, cluster!.Version, isBeforeRestore, token);
+
+        var snapshots = new List<EtcdSnapshot>();
+        foreach (var file in newest)
+        {
+            await using var node = await scope.OpenAsync(file.Master);
+            snapshots.Add(await file.StoreAsync(scope, node, id));
+        }
+
+        await backups.CompleteAsync(scope.Cluster, id, snapshots, token);
+        scope.Context.JournalData["Backup"] = id;
+        return id;
+    }
+
+    private static async Task<List<SnapshotFile>> SaveAsync(ClusterScope scope, string master)
+    {
+        var token = scope.CancellationToken;
+        var address = await scope.AddressAsync(master);
+        await using var node = await scope.OpenAsync(master);
+
+        var files = new List<SnapshotFile>();
+        foreach (var etcd in EtcdCluster.All)
+        {
+            var database = $"{etcd.DataFolder}/member/snap/db";
+            if (await node.RunAsync(new("test", "-e", database), token) is { Succeeded: false })
+                continue;
+
+            // A member that does not answer accepts no writes either, so its file is at rest.
+            var member = new EtcdCtl(node, etcd, [new(master, address)]);
+            var answers = await member.AnswersAsync(token);
+            if (answers)
+                await member.SaveSnapshotAsync(etcd.SnapshotFile, token);
+            else
+                await node.MustRunAsync(new NodeCommand("cp", database, etcd.SnapshotFile) { Limit = NodeLimits.Download }, token);
+
+            var file = await SnapshotFile.ReadAsync(node, etcd, etcd.SnapshotFile, token);
+            files.Add(file with { IsFileCopy = !answers });
+        }
+
+        return files;
+    }
+}

@@ -1,0 +1,18 @@
+namespace Masterplan.Activities.Recovery;
+
+[Activity("Masterplan", "Recovery", "Checks whether a master is stopped, silent, deleted or without its data. Changes nothing.",
+    DisplayName = "Assess masters")]
+public sealed class AssessMasters : ClusterActivity, IPreviewed
+{
+    [Output(DisplayName = "Is damaged", Description = "False if there is nothing to recover.")]
+    public Output<bool> IsDamaged { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var damage = await new DamageSurvey(scope).TakeAsync();
+        scope.Context.Set(IsDamaged, damage.Way != RecoveryWay.NothingLost);
+        return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+}

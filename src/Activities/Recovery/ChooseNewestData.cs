@@ -1,0 +1,59 @@
+using Masterplan.Activities.Drills;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
+
+namespace Masterplan.Activities.Recovery;
+
+[Activity("Masterplan", "Recovery", "Saves the data of the surviving masters as a backup, and chooses it unless another backup is newer.",
+    DisplayName = "Choose newest data")]
+public sealed class ChooseNewestData : ClusterActivity, IPreviewed
+{
+    [Required]
+    [Input(DisplayName = "Masters", Description = "The surviving masters. There may be none.")]
+    public Input<ICollection<string>> Masters { get; set; } = default!;
+
+    [Output(DisplayName = "Backup", Description = "The id of the backup to restore.")]
+    public Output<string> Backup { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var backup = await FindBackupAsync(scope);
+        var chosen = backup?.Id;
+        if (await SurvivingData.FindAsync(scope, scope.Context.Get(Masters) ?? []) is { } surviving)
+        {
+            // The revisions of a cluster that started empty cannot be compared with earlier ones.
+            var revision = backup?.Of(EtcdCluster.Kubernetes).Revision;
+            var isBehind = surviving.Revision < revision && !scope.Service<EtcdBackups>().IsKept(scope.Cluster, backup!.Id);
+            var saved = await surviving.StoreAsync(isBeforeRestore: isBehind);
+            if (isBehind)
+                scope.Warn($"Backup {chosen} is restored: it has revision {revision}, and the survivors only {surviving.Revision}.");
+            else
+                chosen = saved;
+        }
+
+        scope.Context.Set(Backup, chosen ?? throw NothingLeft(scope.Cluster));
+        return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.Context.Get(Masters) is { Count: > 0 } ? scope.DescribeAsync(SurvivingData.Effect) : AttemptAsync(scope);
+
+    /// <summary>The newest that is complete. One that has failed its drill gives way, if another has passed.</summary>
+    internal static async Task<EtcdBackup?> FindBackupAsync(ClusterScope scope)
+    {
+        var backups = scope.Service<EtcdBackups>();
+        var all = await backups.ListAsync(scope.Cluster, scope.CancellationToken);
+        var reports = await scope.Service<DrillReports>().ListAsync(scope.Cluster, scope.CancellationToken);
+        var hasProven = all.Any(backup => backup.Id == reports.GetValueOrDefault(DrillKind.Proof)?.Backup);
+        var failed = hasProven && reports.GetValueOrDefault(DrillKind.Drill) is { Findings.Count: > 0 } drill ? drill.Backup : null;
+        var latest = scope.Clock.GetUtcNow() + EtcdBackups.Skew;
+
+        return all
+            .OrderBy(backup => backup.IsBeforeRestore || backup.Id == failed || backup.TakenAt > latest)
+            .FirstOrDefault(backup => EtcdCluster.All.All(etcd => backups.IsIntact(backup, etcd)));
+    }
+
+    internal static ConfigurationException NothingLeft(string cluster) => new($"Cluster '{cluster}'", "",
+        $"No master with data answers, and it has no complete backup. `masterplan backup {cluster} --fetch URL` gets one from a bucket. "
+        + $"If the masters are deleted, `masterplan bootstrap {cluster} --start-empty` starts without its objects.");
+}

@@ -1,0 +1,95 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Recovery;
+
+/// <summary>Asks the cloud, each master and etcd. Any sign of life saves a master from counting as lost.</summary>
+internal sealed class DamageSurvey(ClusterScope scope)
+{
+    private const int MostWitnesses = 8;
+
+    public async Task<Damage> TakeAsync()
+    {
+        var names = scope.Plan.Masters.Select(master => master.Name);
+        var built = (await scope.NodesAsync())
+            .IntersectBy(names, row => row.Name)
+            .Where(row => row.WasConfigured())
+            .OrderBy(row => row.Name, StringComparer.Ordinal)
+            .ToList();
+        if (built.Count == 0)
+            throw Refusal($"It has never had a master. Run `masterplan bootstrap {scope.Cluster}`.");
+
+        var found = await Task.WhenAll(built.Select(StateOfAsync));
+        var states = built.Select(row => row.Name).Zip(found).ToDictionary();
+        var alive = built.FindAll(row => states[row.Name] == MasterState.Alive);
+
+        var hasQuorum = alive.Count > 0;
+        foreach (var etcd in hasQuorum ? EtcdCluster.All : [])
+        {
+            var health = await ObserveAsync(etcd, alive[0].Name, states);
+            hasQuorum &= health.HasQuorum;
+            foreach (var member in health.Healthy.Where(name => states.GetValueOrDefault(name) == MasterState.Silent))
+                states[member] = MasterState.Alive;
+        }
+
+        return new(states, hasQuorum) { IsHalfRestored = alive.Exists(row => row.ConfiguredAt is null) };
+    }
+
+    /// <summary>If no node at all answers, the fault is probably in this host's network, and the masters may be well.</summary>
+    public async Task RequireWitnessAsync(Damage damage)
+    {
+        if (damage.With(MasterState.Silent) is [] || damage.With(MasterState.Alive, MasterState.Empty) is not [])
+            return;
+
+        var workers = scope.Plan.Workers.Where(worker => worker.HasPublicAddress).Take(MostWitnesses).ToList();
+        var survey = await NodeSurvey.TakeAsync(scope, workers);
+        if (survey.Away.Count < workers.Count)
+            return;
+
+        throw Refusal("No node answers, although instances run. Check this host's network, and that `operatorCidrs` allow it. "
+            + "If the masters are lost, delete them in Exoscale's portal and repeat the command.");
+    }
+
+    public async Task<Instance?> FindInstanceAsync(string master) =>
+        (await CloudResources.InstancesAsync(scope, master)).FirstOrDefault(instance => !instance.IsLeaving);
+
+    private ConfigurationException Refusal(string reason) => new($"Cluster '{scope.Cluster}'", "", reason);
+
+    private async Task<MasterState> StateOfAsync(NodeRow master)
+    {
+        if (await FindInstanceAsync(master.Name) is not { } instance)
+            return MasterState.Deleted;
+        if (master is { ConfiguredAt: null } and ({ EtcdJoins: not null } or { HostKey: null }))
+            return MasterState.Empty;
+        if (instance.State is InstanceState.Stopped or InstanceState.Stopping)
+            return MasterState.Stopped;
+
+        try
+        {
+            return await LostMasters.HasDataAsync(scope, master.Name) ? MasterState.Alive : MasterState.Empty;
+        }
+        catch (NodeException silence) when (silence.IsTransient)
+        {
+            var api = await scope.ApiServerAsync(master.Name);
+            if (await api.IsReadyAsync(scope.CancellationToken))
+                throw new NodeException($"The API server of '{master.Name}' works, so it is not lost. {silence.Message}", true, silence);
+
+            return MasterState.Silent;
+        }
+    }
+
+    private async Task<EtcdHealth> ObserveAsync(EtcdCluster etcd, string asked, Dictionary<string, MasterState> states)
+    {
+        var members = (await scope.HeldAsync()).MasterAddresses(scope.Plan)
+            .Where(master => states.GetValueOrDefault(master.Key) is not (MasterState.Deleted or MasterState.Stopped))
+            .ToList();
+
+        await using var node = await scope.OpenAsync(asked);
+        var seen = await new EtcdCtl(node, etcd, members).ObserveAsync(scope.CancellationToken);
+
+        // A full etcd is not healthy, but a restore would not help it.
+        return EtcdVerdict.Judge(seen, expectedMembers: 0) with { HasQuorum = seen.LinearizableRead };
+    }
+}

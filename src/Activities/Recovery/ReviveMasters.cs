@@ -1,0 +1,88 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Recovery;
+
+[Activity("Masterplan", "Recovery",
+    "Starts stopped masters, and reboots silent ones once. A master that does not answer five minutes later counts as lost.",
+    DisplayName = "Revive masters")]
+public sealed class ReviveMasters : CloudActivity, IPreviewed
+{
+    internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    private const string SinceProperty = "Since";
+
+    [Output(DisplayName = "Lost", Description = "The masters that need a new machine, or have one that has not joined.")]
+    public Output<ICollection<string>> Lost { get; set; } = default!;
+
+    [Output(DisplayName = "Dead", Description = "Those of the lost masters whose machines exist and do not answer.")]
+    public Output<ICollection<string>> Dead { get; set; } = default!;
+
+    [Output(DisplayName = "Survivors", Description = "The masters that have etcd's data.")]
+    public Output<ICollection<string>> Survivors { get; set; } = default!;
+
+    [Output(DisplayName = "Needs restore", Description = "Whether etcd has lost its quorum for good.")]
+    public Output<bool> NeedsRestore { get; set; } = default!;
+
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    {
+        var survey = new DamageSurvey(scope);
+        var damage = await survey.TakeAsync();
+        var away = damage.With(MasterState.Stopped, MasterState.Silent);
+        foreach (var master in away)
+        {
+            if (await PowerAsync(scope, survey, master) is { IsSettled: false } powering)
+                return powering;
+        }
+
+        var mayElect = damage is { HasMajority: true, HasQuorum: false, IsHalfRestored: false };
+        if (scope.Preview is not null)
+            damage = damage.AfterStarts();
+        else if (away.Count > 0 && IsPatient(scope))
+            return CloudStep.Waiting($"Master '{away[0]}' does not answer yet");
+        else if (mayElect && IsPatient(scope))
+            return CloudStep.Waiting("etcd has no quorum yet");
+
+        await survey.RequireWitnessAsync(damage);
+        scope.Context.Set(Lost, damage.Lost);
+        scope.Context.Set(Dead, damage.With(MasterState.Silent));
+        scope.Context.Set(Survivors, damage.With(MasterState.Alive));
+        scope.Context.Set(NeedsRestore, damage.NeedsRestore);
+        return CloudStep.Settled;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    private static async Task<CloudStep> PowerAsync(ClusterScope scope, DamageSurvey survey, string master)
+    {
+        var property = $"Powered {master}";
+        var hadItsChance = scope.Context.GetProperty<string>(property) is not null;
+        var instance = await survey.FindInstanceAsync(master);
+        var step = instance?.State switch
+        {
+            InstanceState.Stopping => CloudStep.Waiting($"Instance '{master}' is stopping"),
+            InstanceState.Stopped => await LaunchCoreOsNode.StartAsync(scope, scope.Plan.Node(master), instance.Id),
+            InstanceState.Running when !hadItsChance => await CloudStep.ChangeAsync(
+                scope, $"Rebooting instance '{master}'", () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken)),
+            _ => CloudStep.Settled,
+        };
+
+        if (step.Changes.Count > 0)
+        {
+            scope.Context.SetProperty(property, "yes");
+            scope.Context.SetProperty(SinceProperty, "");
+        }
+
+        return step;
+    }
+
+    private static bool IsPatient(ClusterScope scope)
+    {
+        var now = scope.Clock.GetUtcNow();
+        if (DateTimeOffset.TryParse(scope.Context.GetProperty<string>(SinceProperty), CultureInfo.InvariantCulture, out var since))
+            return now - since < scope.Tempo.ToReal(Patience);
+
+        scope.Context.SetProperty(SinceProperty, $"{now:O}");
+        return true;
+    }
+}

@@ -1,0 +1,92 @@
+using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Recovery;
+
+[assembly: Operation(typeof(RecoveryOperation))]
+
+namespace Masterplan.Host.Clusters.Masters;
+
+internal sealed class RecoveryOperation : Operation
+{
+    public override string Id => WorkflowIds.Recovery;
+
+    public override string Command => "recover";
+
+    public override string Summary => "Bring back lost masters or a lost quorum, in the way that loses least.";
+
+    public override string Label => "Recover";
+
+    public override int Rank => 84;
+
+    public override Footprint Footprint => Of<RestoreOperation>().Footprint;
+
+    public override Consent Consent => Consent.Losses;
+
+    public override TimeSpan? Patience => TimeSpan.FromMinutes(10);
+
+    public override string CancelNotice => Of<RestoreOperation>().CancelNotice;
+
+    public override string BackupReason => "from a surviving master";
+
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var cluster = await scope.OfClusterAsync();
+        var survey = new DamageSurvey(cluster);
+        var expected = (await survey.TakeAsync()).AfterStarts();
+        await survey.RequireWitnessAsync(expected);
+
+        if (expected is { Way: RecoveryWay.NothingLost, HasQuorum: false })
+        {
+            throw new ConfigurationException($"Cluster '{scope.Cluster}'", "", "No master is lost, but etcd has no quorum. "
+                + $"`masterplan status {scope.Cluster}` shows the cause, and `masterplan bootstrap {scope.Cluster}` starts its members.");
+        }
+
+        var mayReturn = expected.With(MasterState.Silent) is not [];
+        if (expected.Way == RecoveryWay.RestoreBackup && !mayReturn && await ChooseNewestData.FindBackupAsync(cluster) is null)
+            throw ChooseNewestData.NothingLeft(scope.Cluster);
+    }
+
+    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    {
+        var cluster = await scope.OfClusterAsync();
+        var damage = await new DamageSurvey(cluster).TakeAsync();
+        if (damage.Way == RecoveryWay.NothingLost)
+            return [];
+
+        var way = damage.AfterStarts().Way;
+        List<string> lines = [.. damage.Lost.Select(master => Describe(master, damage.Masters[master])), Describe(way)];
+        if (await ChooseNewestData.FindBackupAsync(cluster) is { } backup)
+        {
+            var condition = way == RecoveryWay.RestoreBackup ? "The" : "Only if no master has newer data, the";
+            lines.Add($"{condition} cluster returns to backup {BackupHistory.Describe(backup)}, and loses later changes.");
+        }
+
+        var work = await scope.Get<ActiveRuns>().ReadAsync(scope.Cluster, scope.CancellationToken);
+        return [.. lines, .. work.Ask(Id).Cancels.Select(run => $"Run '{run.Id}' of '{run.Workflow}' is cancelled.")];
+    }
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) => Of<RestoreOperation>().GoalOf(scope, plan);
+
+    public override string? ClosingText(RunSummary summary) => summary is { IsSuccess: true, Changes: 0 }
+        ? $"No master is lost, so there was nothing to recover. Next: ./masterplan status {summary.Cluster}{summary.There}"
+        : null;
+
+    private static string Describe(string master, MasterState state)
+    {
+        var otherwise = $"If it is still silent after {ReviveMasters.Patience.TotalMinutes} minutes, it is deleted with its disk.";
+        return state switch
+        {
+            MasterState.Stopped => $"'{master}' is stopped, and is started. {otherwise}",
+            MasterState.Silent => $"'{master}' does not answer, and is rebooted. {otherwise}",
+            MasterState.Deleted => $"The instance of '{master}' was deleted.",
+            _ => $"'{master}' does not have etcd's data.",
+        };
+    }
+
+    private static string Describe(RecoveryWay way) => way switch
+    {
+        RecoveryWay.NothingLost => "The masters keep their data, so no object is lost.",
+        RecoveryWay.ReplaceMasters => "etcd keeps its quorum, so the lost masters are replaced, and no object is lost.",
+        RecoveryWay.KeepSurvivor => "etcd has no quorum, and is rebuilt from a surviving master. Writes that never reached it are lost.",
+        _ => "No master is left.",
+    };
+}
