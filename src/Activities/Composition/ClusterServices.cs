@@ -15,6 +15,7 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Patches;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Repair;
+using Masterplan.Activities.Undeletion;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Composition;
@@ -40,6 +41,7 @@ public static class ClusterServices
         .AddSingleton<CopyFailures>()
         .AddSingleton<DrillReports>()
         .AddSingleton<CopyPlaces>()
+        .AddSingleton<BackupReader>()
         .AddSingleton<NotificationChannels>()
         .AddSingleton<Notifier>()
         .AddSingleton<ApprovalBook>()

@@ -37,7 +37,8 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
         var (node, memory) = await scope.Service<CopyPlaces>().TakeAsync(scope, size);
         var sandbox = new Sandbox(node, scope.Run, memory, scope.Clock, scope.CancellationToken);
         var copy = new ClusterCopy(scope, sandbox, size);
-        scope.Context.JournalData["Master"] = node.Name;
+        if (scope.IsInStep)
+            scope.Context.JournalData["Master"] = node.Name;
         try
         {
             if (other is { } version)
@@ -88,7 +89,7 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
     }
 
     /// <summary>Without a version, the API server is the one that the master runs.</summary>
-    public async Task<Reading> ReadAsync(KubernetesVersion? version, ReadingDepth depth)
+    public async Task<Reading> ReadAsync(KubernetesVersion? version, ReadingDepth depth, ICopyVisitor? visitor = null)
     {
         var real = (await scope.ConfigurationAsync(Node.Name)).StaticPods.Single(pod => pod.Name == StaticPods.ApiServer);
         var image = version is { } other ? Images.Component(StaticPods.ApiServer, other) : real.Image;
@@ -100,13 +101,15 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
             throw new DrillException($"etcd does not start with the restored data: {await sandbox.LastWordsAsync(Etcd)}");
 
         var keys = await KeysAsync();
+        if (visitor?.MayWantAny(keys) == false)
+            return reading;
         var api = new CopyApi(sandbox, size, Token);
         await StartApiServerAsync(image, tag, CopyFlags.ApiServer(real, isOtherVersion: version is not null));
         try
         {
             var isReady = await WaitAsync(api, reading.Version);
-            await new CopyReader(api, reading, depth).ReadAsync(keys, KeysAsync);
-            if (!isReady && !reading.Faults().Any())
+            await new CopyReader(api, reading, depth, visitor).ReadAsync(keys, KeysAsync);
+            if (visitor is null && !isReady && !reading.Faults().Any())
                 await WaitAsync(api, reading.Version, needsInformers: true);
         }
         catch (CopyEndedException)

@@ -7,6 +7,9 @@ internal enum ReadingDepth
     /// <summary>The API server decrypts and decodes each object, and sends only its metadata.</summary>
     Names,
 
+    /// <summary>Hands whole objects to a visitor.</summary>
+    Content,
+
     /// <summary>Also notes which fields each object has.</summary>
     Fields,
 
@@ -14,13 +17,24 @@ internal enum ReadingDepth
     Creation,
 }
 
+internal interface ICopyVisitor
+{
+    /// <summary>False spares the start of an API server.</summary>
+    bool MayWantAny(IReadOnlyList<string> keys);
+
+    /// <summary>Kinds with a namespace are asked about first. The id is NAMESPACE/NAME, or NAME.</summary>
+    bool Wants(ApiResource resource, string id);
+
+    void Take(ApiResource resource, JsonObject item);
+}
+
 /// <summary>Reads every object of a copy, page by page, and keeps only what a comparison needs.</summary>
-internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth depth)
+internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth depth, ICopyVisitor? visitor = null)
 {
     private const string MetadataOfList = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
     private const int LargestPage = 500;
 
-    private static readonly ApiResource Definitions =
+    public static readonly ApiResource Definitions =
         new("apiextensions.k8s.io", "v1", "customresourcedefinitions", "CustomResourceDefinition", IsNamespaced: false);
 
     private readonly List<(StoredObject Source, CopyRequest Request, bool IsPod)> _creations = [];
@@ -30,8 +44,15 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
     /// <summary>The keys are those from before the API server's start, so its own objects do not count.</summary>
     public async Task ReadAsync(IReadOnlyList<string> keys, Func<Task<List<string>>> keysNow)
     {
-        var stored = new StoredKeys(keys, await DiscoverAsync(keys));
+        reading.Resources.AddRange(await DiscoverAsync(keys));
+        var stored = new StoredKeys(keys, reading.Resources);
         var counts = stored.Served.ToDictionary(served => served.Key, served => served.Value.Count);
+        if (visitor is not null)
+        {
+            stored.KeepOnly(visitor.Wants);
+            counts = counts.Where(kind => stored.Served[kind.Key].Count > 0).ToDictionary();
+        }
+
         await ListAsync(counts, depth == ReadingDepth.Names, (resource, item) =>
             stored.Served[resource].Remove(resource.IdOf(item), out var key) ? TakeAsync(key, resource, item) : Task.CompletedTask);
         await ReadRestAsync(stored, counts, keysNow);
@@ -81,7 +102,7 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
     }
 
     /// <summary>The storage version comes first, because it needs no conversion.</summary>
-    private static IEnumerable<ApiResource> OfDefinition(JsonNode spec) =>
+    public static IEnumerable<ApiResource> OfDefinition(JsonNode spec) =>
         from version in Items(spec["versions"])
         where (bool?)version["served"] == true
         orderby (bool?)version["storage"] != true
@@ -89,6 +110,7 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
             (string?)spec["scope"] == "Namespaced")
         {
             IsCustom = true,
+            ShortNames = string.Join(',', spec["names"]!["shortNames"] as JsonArray ?? []),
             HasConversionWebhook = (string?)spec["conversion"]?["strategy"] == "Webhook",
         };
 
@@ -101,6 +123,7 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
             (bool?)resource["namespaced"] == true)
         {
             CanCreate = verbs.Contains("create"),
+            ShortNames = string.Join(',', resource["shortNames"] as JsonArray ?? []),
         };
 
     /// <summary>Each round asks for the next page of every resource. A list that fails is left to <see cref="ReadRestAsync"/>.</summary>
@@ -157,6 +180,7 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
         var stored = reading.Objects[key] = new(resource, resource.IdOf(item));
         if (resource.IsFleeting)
             return;
+        visitor?.Take(resource, item);
         // A custom resource has the same fields in every version of Kubernetes.
         if (depth == ReadingDepth.Fields && !resource.IsCustom)
         {

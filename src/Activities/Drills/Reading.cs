@@ -17,6 +17,9 @@ internal sealed class Reading(string version)
     /// <summary>All that it serves, as "apps/v1 Deployment".</summary>
     public HashSet<string> Kinds { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Each kind that it serves, in the version in which it was read.</summary>
+    public List<ApiResource> Resources { get; } = [];
+
     /// <summary>The API versions that pods serve.</summary>
     public HashSet<string> Aggregated { get; } = new(StringComparer.Ordinal);
 

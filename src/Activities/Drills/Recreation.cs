@@ -5,7 +5,7 @@ internal static class Recreation
 {
     private static readonly JsonSerializerOptions Deep = new() { MaxDepth = 1000 };
 
-    private static readonly string[] OfServer =
+    public static readonly string[] OfServer =
         ["resourceVersion", "uid", "creationTimestamp", "generation", "managedFields", "deletionTimestamp", "deletionGracePeriodSeconds"];
 
     /// <summary>Changes the item.</summary>
@@ -46,7 +46,7 @@ internal static class Recreation
     }
 
     /// <summary>The stored object holds these values already, or got them after its creation.</summary>
-    private static void RemoveAssigned(string resource, JsonObject spec)
+    public static void RemoveAssigned(string resource, JsonObject spec)
     {
         switch (resource)
         {

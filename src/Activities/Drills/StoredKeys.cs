@@ -9,6 +9,9 @@ internal sealed record ApiResource(string Group, string Version, string Plural, 
 
     public bool CanCreate { get; init; } = true;
 
+    /// <summary>With commas between them.</summary>
+    public string ShortNames { get; init; } = "";
+
     public string ApiVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
 
     public string TypeName => $"{ApiVersion} {Kind}";
@@ -73,6 +76,15 @@ internal sealed class StoredKeys
 
     /// <summary>The keys of APIs that the server does not have, by folder. No list shows them.</summary>
     public Dictionary<string, List<string>> Unserved { get; } = new(StringComparer.Ordinal);
+
+    public void KeepOnly(Func<ApiResource, string, bool> wants)
+    {
+        foreach (var (resource, keys) in Served.OrderBy(kind => !kind.Key.IsNamespaced))
+        {
+            foreach (var id in keys.Keys.Where(id => !wants(resource, id)).ToList())
+                keys.Remove(id);
+        }
+    }
 
     private void Add(string key, Dictionary<string, ApiResource> folders)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Runtime.CompilerServices;
 using k8s;
 using k8s.Models;
 
@@ -84,6 +85,38 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 
     public async Task<IReadOnlyList<JsonObject>> ItemsAsync(string path, CancellationToken cancellationToken) =>
         [.. ((await GetAsync(path, cancellationToken))?["items"] as JsonArray ?? []).OfType<JsonObject>()];
+
+    /// <summary>In pages, so that a large cluster needs little memory. A kind that is not served has no items.</summary>
+    internal async IAsyncEnumerable<JsonObject> PagesAsync(string path, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var next = "";
+        do
+        {
+            var page = await GetAsync($"{path}?limit=100&continue={Uri.EscapeDataString(next)}", cancellationToken);
+            foreach (var item in (page?["items"] as JsonArray ?? []).OfType<JsonObject>())
+                yield return item;
+
+            next = $"{page?["metadata"]?["continue"]}";
+        }
+        while (next.Length > 0);
+    }
+
+    /// <summary>False if the object exists. A namespace or kind that is not found may be a moment too new.</summary>
+    internal async Task<bool> CreateAsync(string manager, string collection, JsonObject item, CancellationToken cancellationToken)
+    {
+        using var content = Content(item, "application/json");
+        using var response = await http.PostAsync($"{collection}?fieldManager={manager}", content, cancellationToken);
+        if (response.StatusCode == HttpStatusCode.NotFound)
+            throw new NotYetException($"The API server does not serve '{collection}' yet");
+
+        // A quota that others change at the same time gives a conflict too.
+        var path = $"{collection}/{Uri.EscapeDataString($"{item["metadata"]!["name"]}")}";
+        if (response.StatusCode == HttpStatusCode.Conflict && await GetAsync(path, cancellationToken) is not null)
+            return false;
+
+        await BodyAsync(response, $"Creating '{path}'", cancellationToken);
+        return true;
+    }
 
     /// <summary>Asks a Service through the API server's proxy. The caller reads the answer, whatever its status.</summary>
     internal Task<HttpResponseMessage> AskServiceAsync(string space, string name, Uri url, CancellationToken cancellationToken) =>

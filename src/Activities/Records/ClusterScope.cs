@@ -21,6 +21,8 @@ public sealed class ClusterScope
 
     public ActivityExecutionContext Context => _context ?? throw new InvalidOperationException("This work is no part of a step.");
 
+    internal bool IsInStep => _context is not null;
+
     /// <summary>Null in a run.</summary>
     internal Preview? Preview { get; }
 

@@ -19,6 +19,9 @@ public static class ClusterCost
         ["standard.huge"] = 0.37334m,
     };
 
+    /// <summary>For a month, estimated at the price of an instance's disk.</summary>
+    internal static decimal OfVolume(long gib) => Math.Round(gib * DiskGib * HoursPerMonth, 2);
+
     /// <summary>Without traffic and private templates. Null if the price of an instance type is unknown.</summary>
     public static decimal? PerMonth(ClusterPlan plan)
     {

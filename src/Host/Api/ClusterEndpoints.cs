@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Undeletion;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Api;
@@ -40,6 +41,8 @@ internal static class ClusterEndpoints
         known.MapGet("/certificates", CertificatesAsync)
             .Answers<IReadOnlyList<CertificateLine>>("The certificates of a cluster, the first to end first.", 404);
         known.MapGet("/backups", BackupsAsync).Answers<IReadOnlyList<EtcdBackup>>("The backups of a cluster, newest first.", 404);
+        known.MapGet("/backups/{id}/diff", DiffAsync).Demand(AccessRole.Operator).Answers<IReadOnlyList<ObjectDifference>>(
+            "The objects that were created, changed and deleted since a backup, or since 'latest'. Shows no values.", 400, 404);
         known.MapLosses();
         known.MapSupportBundle();
         known.MapGet("/volumes", VolumesAsync)
@@ -188,6 +191,12 @@ internal static class ClusterEndpoints
 
     private static async Task<IResult> BackupsAsync(string name, BackupHistory backups, CancellationToken cancellationToken) =>
         Results.Ok(await backups.ListAsync(name, cancellationToken));
+
+    private static async Task<IResult> DiffAsync(string name, string id, HttpContext context)
+    {
+        var scope = new OperationScope(context.RequestServices, RunInput.Of(name), context.RequestAborted);
+        return Results.Ok(await BackupDiff.ReadAsync(await scope.OfClusterAsync(), id));
+    }
 
     private static async Task<IResult> FetchAsync(string name, FetchRequest request, HttpContext context, BackupCopies copies)
     {

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Undeletion;
+
 namespace Masterplan.Host.Commands;
 
 internal static class BackupCommand
@@ -8,12 +10,21 @@ internal static class BackupCommand
         "Fetch a backup from a bucket, such as https://sos-ch-gva-2.exo.io/my-backups; take none. A new machine needs only the bucket's "
             + "key and the key ring.");
 
+    private static readonly Option<string?> Diff = new("--diff")
+    {
+        Description = "List what was created, changed and deleted since a backup (default: the newest); take none.",
+        HelpName = "ID",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
     private static readonly Option<string> Backup = InputOption.Option<string>(DrillOperation.Backup);
 
-    public static OtherUse Use() => new(Operation.Of<BackupOperation>(), [List, Fetch, Backup], TryRun)
+    public static OtherUse Use() => new(Operation.Of<BackupOperation>(), [List, Fetch, Diff, Backup], TryRun)
     {
         Validate = result =>
         {
+            if (result.GetResult(Diff) is not null && (result.GetValue(List) || result.GetResult(Fetch) is not null))
+                result.AddError("--diff does not go with --list or --fetch; name one.");
             var verifies = result.GetValue<bool>(Operation.Of<DrillOperation>().Switch);
             if (result.GetResult(Backup) is { Implicit: false } && result.GetResult(Fetch) is null && !verifies)
                 result.AddError("--backup belongs to --fetch or --verify: it names the backup to fetch or to verify.");
@@ -24,6 +35,8 @@ internal static class BackupCommand
     {
         if (parsed.GetValue(Fetch) is { } url)
             return FetchAsync(parsed, url, cancellationToken);
+        if (parsed.GetResult(Diff) is not null)
+            return DiffAsync(parsed, parsed.GetValue(Diff) is { Length: > 0 } id ? id : EtcdBackups.Latest, cancellationToken);
         return parsed.GetValue(List) ? ListAsync(parsed, cancellationToken) : null;
     }
 
@@ -38,6 +51,29 @@ internal static class BackupCommand
             : $", and so are the records and keys of cluster '{cluster}'. First make sure that no other Masterplan works on it";
         parsed.Print(new { backup = id, isNew }, $"Backup {id} is here{more}. Next: masterplan restore {cluster} --backup {id}");
         return ExitCodes.Success;
+    }
+
+    private static async Task<int> DiffAsync(ParseResult parsed, string id, CancellationToken cancellationToken)
+    {
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
+        host.Patience = TimeSpan.FromHours(1);
+        var path = parsed.ClusterPath($"/backups/{Uri.EscapeDataString(id)}/diff");
+        var differences = await host.GetAsync<IReadOnlyList<ObjectDifference>>(path, cancellationToken);
+        parsed.Print(differences, () => Write(differences));
+        return ExitCodes.Success;
+    }
+
+    private static void Write(IReadOnlyList<ObjectDifference> differences)
+    {
+        if (differences is not [var first, ..])
+        {
+            Console.WriteLine("No object was created, changed or deleted since the backup.");
+            return;
+        }
+
+        Console.WriteLine($"Since backup {first.Backup}:");
+        var rows = differences.Select(one => new[] { one.Change, one.Namespace, one.Object, string.Join(", ", one.Fields) });
+        Output.PrintTable(["CHANGE", "NAMESPACE", "OBJECT", "FIELDS"], rows);
     }
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancellationToken)

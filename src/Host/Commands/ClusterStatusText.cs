@@ -53,6 +53,8 @@ internal static class ClusterStatusText
             Console.WriteLine(Printable.Line($"Patches: {patches.Text}"));
         ApprovalsCommand.WriteOpen(status.Approvals);
         WriteBackups(status);
+        foreach (var volume in status.KeptVolumes)
+            Console.WriteLine(Printable.Line($"{volume}"));
         if (status.PendingReboots is { Answered: > 0 } reboots)
             Console.WriteLine(Reboots(reboots, status));
         if (status.DisruptionLock is { } holding)

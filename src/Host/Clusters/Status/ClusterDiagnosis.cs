@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Undeletion;
 
 namespace Masterplan.Host.Clusters.Status;
 
@@ -46,19 +47,21 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
         if (built.Count > 0)
             findings.AddRange(await LiveFindings.OfChecksAsync(patient, api));
 
-        var diagnosis = new Diagnosis(clock.GetUtcNow(), findings, [.. masters.Except(answering)]);
+        var diagnosis = new Diagnosis(clock.GetUtcNow(), findings, [.. masters.Except(answering)])
+        {
+            KeptVolumes = [.. await TryAsync(api, ready => KeptVolume.ListAsync(hurried, ready))],
+        };
         _last[hurried.Cluster] = diagnosis;
         return diagnosis;
     }
 
-    private static async Task<IEnumerable<Finding>> TryAsync(
-        KubernetesApi? api, Func<KubernetesApi, Task<IEnumerable<Finding>>> look)
+    private static async Task<IEnumerable<T>> TryAsync<T>(KubernetesApi? api, Func<KubernetesApi, Task<IEnumerable<T>>> look)
     {
         try
         {
             return api is null ? [] : await look(api);
         }
-        catch (Exception exception) when (ClusterObservations.IsNoAnswer(exception))
+        catch (Exception exception) when (ClusterObservations.IsNoAnswer(exception) || exception is ExoscaleException)
         {
             return [];
         }
@@ -71,5 +74,7 @@ internal sealed record Diagnosis(
     IReadOnlyList<Finding> Findings,
     IReadOnlyList<string> SilentMasters)
 {
+    public IReadOnlyList<KeptVolume> KeptVolumes { get; init; } = [];
+
     public static Diagnosis None { get; } = new(default, [], []);
 }

@@ -3,6 +3,7 @@ using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Undeletion;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Host.Clusters.Status;
@@ -54,6 +55,7 @@ internal sealed class ClusterObservations(
             UnknownMachines = UnknownMachines.Of(plan, held, instances ?? []),
             Outage = new(absent, [.. silent], IsApiReady: nodes is not null),
             Findings = diagnosis.Findings,
+            KeptVolumes = diagnosis.KeptVolumes,
         };
     }
 
@@ -169,6 +171,8 @@ internal sealed record ClusterObservation(
     public Outage Outage { get; init; } = Outage.None;
 
     public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    public IReadOnlyList<KeptVolume> KeptVolumes { get; init; } = [];
 
     public static ClusterObservation Nothing { get; } = new(null, new Dictionary<string, V1Node>(), []);
 }

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Undeletion;
 
 namespace Masterplan.Host.Clusters.Status;
 
@@ -65,6 +66,8 @@ internal sealed record ClusterStatus
     public required IReadOnlyList<MaintenanceView> Maintenance { get; init; }
 
     public required BackupView Backup { get; init; }
+
+    public IReadOnlyList<KeptVolume> KeptVolumes { get; init; } = [];
 
     /// <summary>Null if no upgrade is recorded.</summary>
     public UpgradeView? Upgrade { get; init; }

@@ -58,6 +58,7 @@ internal sealed class ClusterStatusReader(
             Leftovers = await leftovers.WarningsAsync(cluster, cancellationToken),
             Findings = isReadable ? await FindingsAsync(plan, held, look, cancellationToken) : look.Findings,
             Etcd = look.Etcd,
+            KeptVolumes = look.KeptVolumes,
             UnknownMachines = look.UnknownMachines,
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
             Maintenance = [.. Enum.GetValues<NodeRole>().Select(role => Window(plan, role))],

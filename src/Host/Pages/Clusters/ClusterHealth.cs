@@ -96,6 +96,8 @@ internal static class ClusterHealth
             yield return (Status.Warn("A drain was not cleaned up"), leftover);
         if (cluster.UnappliedSettings is { } unapplied)
             yield return (Status.Warn("Settings are not applied"), unapplied);
+        foreach (var volume in cluster.KeptVolumes)
+            yield return (Status.Warn("A volume has no claim"), $"{volume}");
         foreach (var warning in cluster.Warnings)
             yield return (Status.Warn("The spec has a warning"), warning);
     }

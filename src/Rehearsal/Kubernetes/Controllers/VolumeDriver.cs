@@ -69,6 +69,12 @@ public sealed class VolumeDriver(ApiCluster cluster)
 
     private async Task ProvideAsync(ExoscaleApi api, JsonObject claim)
     {
+        if (claim.Text("spec", "volumeName") is { } named)
+        {
+            Bind(claim, cluster.Objects.Find("persistentvolumes", "", named));
+            return;
+        }
+
         var classes = cluster.Objects.List("storageclasses").Where(c => c.Text("provisioner") == Driver);
         var wanted = claim.Text("spec", "storageClassName");
         if (claim.Text("status", "phase") == "Bound"
@@ -95,6 +101,24 @@ public sealed class VolumeDriver(ApiCluster cluster)
         });
     }
 
+    /// <summary>A claim that names its volume stays pending while that volume is missing, or names the uid of another claim.</summary>
+    private void Bind(JsonObject claim, JsonObject? volume)
+    {
+        if (volume is null || claim.Text("status", "phase") == "Bound")
+            return;
+        if (volume.At("spec", "claimRef") is JsonObject holder
+            && (holder.Text("namespace"), holder.Text("name"), holder.Text("uid") ?? claim.Uid())
+                != (claim.Namespace(), claim.Name(), claim.Uid()))
+            return;
+
+        cluster.Objects.Change("persistentvolumes", volume, value =>
+        {
+            value.Make("spec")["claimRef"] = Json.Of(("namespace", claim.Namespace()), ("name", claim.Name()), ("uid", claim.Uid()));
+            value["status"] = Json.Of(("phase", "Bound"));
+        });
+        cluster.Objects.Change("persistentvolumeclaims", claim, value => value["status"] = Json.Of(("phase", "Bound")));
+    }
+
     private static JsonObject Volume(
         string name, Guid id, int size, JsonObject claim,
         JsonObject storageClass) =>
@@ -116,6 +140,8 @@ public sealed class VolumeDriver(ApiCluster cluster)
     /// gone.</summary>
     private async Task PlaceAsync(ExoscaleApi api, JsonObject volume)
     {
+        if (volume.Text("spec", "claimRef", "uid") is null)
+            return;
         var (space, name) = (volume.Text("spec", "claimRef", "namespace")!, volume.Text("spec", "claimRef", "name")!);
         var nodes = cluster.Objects.List("pods", space).Where(p => Claims(p).Contains(name)).Select(p => p.NodeName()).OfType<string>()
             .ToHashSet();
@@ -143,6 +169,8 @@ public sealed class VolumeDriver(ApiCluster cluster)
         }
         else if (claim?.Uid() == volume.Text("spec", "claimRef", "uid"))
             await GrowAsync(api, volume, id, claim.Gib("spec", "resources", "requests", "storage"));
+        else if (volume.Text("spec", "persistentVolumeReclaimPolicy") == "Retain")
+            cluster.Objects.Change("persistentvolumes", volume, value => value["status"] = Json.Of(("phase", "Released")));
         else if (volume.Text("spec", "persistentVolumeReclaimPolicy") == "Delete"
             && (await api.BlockStorage.ListSnapshotsAsync()).All(s => s.BlockStorageVolume?.Id != id))
         {

@@ -1,0 +1,128 @@
+using Masterplan.Activities.Drills;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
+
+namespace Masterplan.Activities.Undeletion;
+
+/// <summary>The objects of a request, each from the newest backup that has it.</summary>
+internal sealed class SavedObjects
+{
+    public List<string> Backups { get; } = [];
+
+    public List<SavedObject> Objects { get; } = [];
+
+    public List<SavedObject> Volumes { get; } = [];
+
+    public List<string> Unreadable { get; } = [];
+}
+
+/// <summary>Reads backups through the API server of a drill. The check, the plan and the run of a request share one reading.</summary>
+internal sealed class BackupReader(IServiceProvider services, EtcdBackups backups, TimeProvider clock)
+{
+    private static readonly TimeSpan Kept = TimeSpan.FromMinutes(15);
+
+    private Recent? _recent;
+
+    /// <summary>The search may begin at an older backup than the newest.</summary>
+    public async Task<SavedObjects> FindAsync(ClusterScope scope, UndeleteRequest request, string? from = null)
+    {
+        var candidates = await CandidatesAsync(scope, request);
+        if (candidates.Any(backup => backup.Id == from))
+            candidates = [.. candidates.SkipWhile(backup => backup.Id != from)];
+
+        var first = candidates[0].Id;
+        if (_recent is { } recent && recent.Answers(scope.Cluster, request, first) && clock.GetUtcNow() - recent.At < Kept)
+            return recent.Saved;
+
+        var saved = await SearchAsync(scope, request, candidates);
+        _recent = new(scope.Cluster, request, first, clock.GetUtcNow(), saved);
+        return saved;
+    }
+
+    public void Forget() => _recent = null;
+
+    public async Task<Reading> VisitAsync(ClusterScope scope, EtcdBackup backup, ICopyVisitor visitor)
+    {
+        // A copy needs an owner, and a plan needs a real copy.
+        if (scope.Run.Length == 0)
+            scope = new(services, $"reading-{Surroundings.Current.NewId():N}", scope.Plan, scope.CancellationToken);
+
+        var etcd = EtcdCluster.Kubernetes;
+        await using var copy = await ClusterCopy.OpenAsync(scope, backup.Of(etcd).Size);
+        await copy.RestoreAsync(backup, etcd, part => Task.FromResult(backups.Read(backup, etcd, part)));
+        var reading = await copy.ReadAsync(version: null, ReadingDepth.Content, visitor);
+        return reading.Failure is { } failure ? throw new DrillException(failure) : reading;
+    }
+
+    private static ConfigurationException Refusal(ClusterScope scope, IEnumerable<ConfigurationFault> faults) =>
+        new($"The undelete in cluster '{scope.Cluster}'", [.. faults]);
+
+    private async Task<IReadOnlyList<EtcdBackup>> CandidatesAsync(ClusterScope scope, UndeleteRequest request)
+    {
+        var faults = request.Faults().ToList();
+        var candidates = await backups.ListAsync(scope.Cluster, scope.CancellationToken);
+        try
+        {
+            var id = request.Backup.Length > 0 ? request.Backup : EtcdBackups.Latest;
+            if (request.Backup.Length > 0 || candidates.Count == 0)
+                candidates = [await backups.FindAsync(scope.Cluster, id, scope.CancellationToken)];
+        }
+        catch (ConfigurationException unknown)
+        {
+            faults.AddRange(unknown.Faults);
+        }
+
+        return faults.Count == 0 ? candidates : throw Refusal(scope, faults);
+    }
+
+    private async Task<SavedObjects> SearchAsync(ClusterScope scope, UndeleteRequest request, IReadOnlyList<EtcdBackup> candidates)
+    {
+        var (saved, lacking) = (new SavedObjects(), request.Names.ToList());
+        SavedObjects? onlyNamespace = null;
+        foreach (var backup in candidates)
+        {
+            var selection = new Selection(request.Namespace, lacking);
+            var reading = await VisitAsync(scope, backup, selection);
+            saved.Unreadable.AddRange(reading.Objects.Values
+                .Where(one => one.Unreadable is not null)
+                .Select(one => $"{one} of backup {backup.Id} cannot be read: {one.Unreadable}"));
+
+            if (selection.Objects() is not { Count: > 0 } found)
+            {
+                if (lacking.Count == 0 && selection.Namespace is { } empty)
+                    onlyNamespace ??= new() { Backups = { backup.Id }, Objects = { empty } };
+                continue;
+            }
+
+            saved.Backups.Add(backup.Id);
+            saved.Objects.AddRange([.. found.ExceptBy(saved.Objects.Select(one => one.Path), one => one.Path)]);
+            saved.Volumes.AddRange(selection.Volumes);
+            lacking = [.. selection.Lacking];
+            if (lacking.Count == 0)
+                return saved;
+        }
+
+        if (onlyNamespace is not null && saved.Unreadable.Count == 0)
+            return onlyNamespace;
+
+        var faults = NotFound(request, lacking, candidates);
+        throw Refusal(scope, faults.Concat(saved.Unreadable.Select(why => new ConfigurationFault("backup", why))));
+    }
+
+    private static IEnumerable<ConfigurationFault> NotFound(
+        UndeleteRequest request, List<ObjectName> lacking, IReadOnlyList<EtcdBackup> searched)
+    {
+        var lacks = searched is [var one] ? $"Backup {one.Id} does not have" : $"None of the {searched.Count} backups has";
+        if (lacking.Count == 0)
+            return [new("namespace", $"{lacks} the namespace '{request.Namespace}'.")];
+
+        var place = request.Namespace.Length > 0 ? $"in namespace '{request.Namespace}'" : "outside the namespaces";
+        return lacking.Select(name => new ConfigurationFault("objects", $"{lacks} {name} {place}, or a controller creates it."));
+    }
+
+    private sealed record Recent(string Cluster, UndeleteRequest Request, string First, DateTimeOffset At, SavedObjects Saved)
+    {
+        public bool Answers(string cluster, UndeleteRequest request, string first) =>
+            cluster == Cluster && request == Request && (first == First || first == Saved.Backups[0]);
+    }
+}

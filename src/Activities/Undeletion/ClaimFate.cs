@@ -1,0 +1,70 @@
+using Masterplan.Activities.Kubernetes.AddOns;
+
+namespace Masterplan.Activities.Undeletion;
+
+internal enum VolumeFate
+{
+    NeverBound,
+
+    /// <summary>The cluster has the PersistentVolume, and no other claim holds it.</summary>
+    Released,
+
+    /// <summary>Only the cloud has the volume.</summary>
+    Orphaned,
+    Taken,
+    Deleted,
+
+    /// <summary>The PersistentVolume of another driver is gone, and nothing shows whether its data is.</summary>
+    Unknown,
+}
+
+/// <summary>What has become of the volume of a deleted claim.</summary>
+internal sealed record ClaimFate(SavedObject Claim, string Volume, VolumeFate Fate)
+{
+    public bool CanReturn => Fate is VolumeFate.NeverBound or VolumeFate.Released or VolumeFate.Orphaned;
+
+    public static string VolumeOf(JsonObject claim) => $"{claim["spec"]?["volumeName"]}";
+
+    /// <summary>Null for a PersistentVolume of another driver.</summary>
+    public static string? CloudIdOf(JsonObject? volume) =>
+        volume?["spec"]?["csi"] is { } csi && $"{csi["driver"]}" == AddOnManifests.VolumeDriver
+            ? $"{csi["volumeHandle"]}".Split('/')[^1]
+            : null;
+
+    public static ClaimFate Of(SavedObject claim, JsonObject? saved, IReadOnlyList<JsonObject> volumes, IReadOnlySet<string> inCloud)
+    {
+        var name = VolumeOf(claim.Content);
+        var live = volumes.FirstOrDefault(volume => $"{volume["metadata"]!["name"]}" == name);
+        var id = CloudIdOf(saved ?? live);
+        return new(claim, name, Decide());
+
+        VolumeFate Decide()
+        {
+            if (name.Length == 0)
+                return VolumeFate.NeverBound;
+            if ((id is not null && !inCloud.Contains(id)) || live?["metadata"]!["deletionTimestamp"] is not null)
+                return VolumeFate.Deleted;
+            if (live is null && id is null)
+                return VolumeFate.Unknown;
+            if (live is null)
+                return volumes.Any(volume => CloudIdOf(volume) == id) ? VolumeFate.Taken : VolumeFate.Orphaned;
+
+            var isSame = id is null ? $"{live["metadata"]!["uid"]}" == $"{saved?["metadata"]!["uid"]}" : CloudIdOf(live) == id;
+            if (!isSame)
+                return VolumeFate.Unknown;
+
+            var holder = live["spec"]!["claimRef"];
+            var isFree = holder is null || ($"{holder["namespace"]}" == claim.Namespace && $"{holder["name"]}" == claim.Name);
+            return isFree ? VolumeFate.Released : VolumeFate.Taken;
+        }
+    }
+
+    public override string ToString() => Fate switch
+    {
+        VolumeFate.NeverBound => $"{Claim} had no volume yet, and gets a new one.",
+        VolumeFate.Released or VolumeFate.Orphaned => $"{Claim}: its volume '{Volume}' still exists, and is bound again.",
+        VolumeFate.Taken => $"{Claim} is left out, because another claim has its volume '{Volume}'.",
+        VolumeFate.Deleted => $"{Claim} is left out, because its volume '{Volume}' was deleted with its data.",
+        _ => $"{Claim} is left out, because its PersistentVolume '{Volume}' was deleted. Its data may be gone too.",
+    };
+}

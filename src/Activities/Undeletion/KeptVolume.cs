@@ -1,0 +1,31 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Undeletion;
+
+/// <summary>A volume that has outlived its claim. The claim is NAMESPACE/NAME, and the cost is in CHF.</summary>
+internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal CostPerMonth)
+{
+    public static async Task<IEnumerable<KeptVolume>> ListAsync(ClusterScope scope, KubernetesApi api)
+    {
+        if (!scope.Plan.Spec.AddOns.Volumes)
+            return [];
+
+        var volumes = await api.ItemsAsync($"/api/v1/{SavedObject.Volumes}", scope.CancellationToken);
+        var released = volumes.Where(IsKept).ToList();
+        if (released.Count == 0 || scope.FindService<IClouds>() is null)
+            return [];
+
+        var listed = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
+        return
+            from volume in released
+            join held in listed on ClaimFate.CloudIdOf(volume) equals $"{held.Id}"
+            let claim = volume["spec"]!["claimRef"]
+            select new KeptVolume(held.Name, $"{claim?["namespace"]}/{claim?["name"]}", held.Size, ClusterCost.OfVolume(held.Size));
+    }
+
+    public override string ToString() =>
+        $"Volume '{Name}' ({Gib} GiB) of the deleted claim {Claim} is kept, and costs about CHF {CostPerMonth:0.00} a month.";
+
+    private static bool IsKept(JsonObject volume) =>
+        (string?)volume["status"]?["phase"] == "Released" && (string?)volume["spec"]!["persistentVolumeReclaimPolicy"] == "Retain";
+}

@@ -1,0 +1,133 @@
+using Masterplan.Activities.Drills;
+
+namespace Masterplan.Activities.Undeletion;
+
+/// <summary>An object as a backup has it.</summary>
+internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
+{
+    public const string Claims = "persistentvolumeclaims";
+    public const string Volumes = "persistentvolumes";
+
+    /// <summary>Nodes and API servers write these.</summary>
+    private static readonly string[] Bookkeeping =
+    [
+        "nodes", "componentstatuses", "csinodes.storage.k8s.io", "volumeattachments.storage.k8s.io", "ipaddresses.networking.k8s.io",
+        "csistoragecapacities.storage.k8s.io", "ciliumendpoints.cilium.io", "certificatesigningrequests.certificates.k8s.io",
+    ];
+
+    /// <summary>Their controller creates them again, if they have one.</summary>
+    private static readonly string[] Generated =
+        ["pods", "replicasets.apps", "controllerrevisions.apps", "endpointslices.discovery.k8s.io", "jobs.batch"];
+
+    private static readonly string[] JobLabels = ["controller-uid", "batch.kubernetes.io/controller-uid"];
+
+    private static readonly string[] OfBinding =
+    [
+        "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller", "volume.kubernetes.io/selected-node",
+        "kubernetes.io/service-account.uid",
+    ];
+
+    public string Name => $"{Metadata["name"]}";
+
+    public string Namespace => $"{Metadata["namespace"]}";
+
+    public string Path => Resource.PathOf(Resource.IdOf(Content));
+
+    public JsonNode Metadata => Content["metadata"]!;
+
+    public IEnumerable<JsonObject> Owners => (Metadata["ownerReferences"] as JsonArray ?? []).OfType<JsonObject>();
+
+    /// <summary>Kubernetes makes it by itself.</summary>
+    public bool IsDerived => Resource.Name switch
+    {
+        "configmaps" => Name == "kube-root-ca.crt",
+        "serviceaccounts" => Name == "default" && !IsCustomized,
+        "endpoints" => Metadata["labels"]?["endpoints.kubernetes.io/managed-by"] is not null,
+        "pods" when Metadata["annotations"]?["kubernetes.io/config.mirror"] is not null => true,
+        _ when Generated.Contains(Resource.Name) => Owners.Any(owner => (bool?)owner["controller"] == true),
+        _ => IsBookkeeping(Resource),
+    };
+
+    /// <summary>Why creating it again would do harm. Null if it would not.</summary>
+    public string? Harm => Resource.Name switch
+    {
+        "pods" when (string?)Content["status"]?["phase"] is "Succeeded" or "Failed" => "it had finished, and would run again",
+        "jobs.batch" when HasCondition("Complete") || HasCondition("Failed") => "it had finished, and would run again",
+        "volumesnapshots.snapshot.storage.k8s.io" => "it would take a new snapshot under the old name",
+        _ => null,
+    };
+
+    /// <summary>Data comes before the workloads and operators that would otherwise create it empty.</summary>
+    public int Rank => Resource.Name switch
+    {
+        "customresourcedefinitions.apiextensions.k8s.io" or "storageclasses.storage.k8s.io" => 0,
+        Volumes => 1,
+        "namespaces" => 2,
+        "serviceaccounts" => 3,
+        "pods" or "replicationcontrollers" => 5,
+        "resourcequotas" => 7,
+        _ when Resource.IsCustom => 6,
+        _ when Resource.Group is "apps" or "batch" => 5,
+        _ => 4,
+    };
+
+    private bool IsCustomized =>
+        (Content["imagePullSecrets"] ?? Content["automountServiceAccountToken"] ?? Metadata["annotations"]) != null;
+
+    public static bool IsBookkeeping(ApiResource resource) => resource.IsFleeting || Bookkeeping.Contains(resource.Name);
+
+    /// <summary>Without its owners: Kubernetes deletes an object whose owner has another uid.</summary>
+    public JsonObject ForCreation()
+    {
+        var item = Content.DeepClone().AsObject();
+        (item["apiVersion"], item["kind"]) = (Resource.ApiVersion, Resource.Kind);
+        item.Remove("status");
+
+        // The managers of its fields stay, so that Helm and kubectl can apply it again without conflicts.
+        Remove(item["metadata"], [.. Recreation.OfServer.Except(["managedFields"]), "ownerReferences"]);
+        Remove(item["metadata"]!["annotations"], OfBinding);
+
+        var spec = item["spec"];
+        switch (Resource.Name)
+        {
+            case "pods":
+                Remove(spec, ["nodeName", "priority", "ephemeralContainers"]);
+                break;
+            case "jobs.batch" when (bool?)spec!["manualSelector"] != true:
+                Remove(spec, ["selector"]);
+                Remove(spec["template"]?["metadata"]?["labels"], JobLabels);
+                Remove(item["metadata"]!["labels"], JobLabels);
+                break;
+            case Volumes:
+                Remove(spec!["claimRef"], ["uid", "resourceVersion"]);
+                break;
+            case "secrets" when (string?)item["type"] == "kubernetes.io/service-account-token":
+                Remove(item["data"], ["token", "ca.crt"]);
+                break;
+        }
+
+        return item;
+    }
+
+    /// <summary>Whether it is a StatefulSet that creates this claim if it is missing.</summary>
+    public bool Creates(SavedObject claim)
+    {
+        if (Resource.Name != "statefulsets.apps" || claim.Resource.Name != Claims)
+            return false;
+
+        var stem = claim.Name.TrimEnd("0123456789".ToCharArray());
+        var templates = Content["spec"]!["volumeClaimTemplates"] as JsonArray ?? [];
+        return templates.Any(template => stem == $"{template!["metadata"]?["name"]}-{Name}-");
+    }
+
+    public override string ToString() => $"{Resource.Kind} {Resource.IdOf(Content)}";
+
+    private static void Remove(JsonNode? node, string[] fields)
+    {
+        foreach (var field in fields)
+            (node as JsonObject)?.Remove(field);
+    }
+
+    private bool HasCondition(string type) =>
+        (Content["status"]?["conditions"] as JsonArray ?? []).Any(one => $"{one?["type"]}" == type && $"{one?["status"]}" == "True");
+}

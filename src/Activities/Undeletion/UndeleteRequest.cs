@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Drills;
+
+namespace Masterplan.Activities.Undeletion;
+
+/// <summary>The objects have commas between them. Without any, it asks for the whole namespace. Each part may be empty.</summary>
+internal sealed partial record UndeleteRequest(string Namespace, string Objects, string Backup)
+{
+    public IEnumerable<ObjectName> Names => Words.Select(ObjectName.Parse).OfType<ObjectName>().Distinct();
+
+    private string[] Words => Objects.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    public IEnumerable<ConfigurationFault> Faults()
+    {
+        if (Namespace.Length == 0 && Words.Length == 0)
+            yield return new("namespace", "Name a namespace, or an object that has none.");
+        if (Namespace.Length > 0 && !Label().IsMatch(Namespace))
+            yield return new("namespace", $"'{Namespace}' is not a name of up to 63 lower-case letters, digits and dashes.");
+        foreach (var word in Words.Where(word => ObjectName.Parse(word) is null))
+            yield return new("objects", $"'{word}' is not KIND/NAME, such as deployment/web.");
+    }
+
+    [GeneratedRegex(@"\A[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\z")]
+    private static partial Regex Label();
+}
+
+/// <summary>As kubectl writes it. The kind is singular, plural or short, and may have its group after a dot.</summary>
+internal sealed record ObjectName(string Kind, string Name)
+{
+    public static ObjectName? Parse(string text) =>
+        text.Split('/') is [{ Length: > 0 } kind, { Length: > 0 } name] ? new(kind.ToLowerInvariant(), name) : null;
+
+    public static ObjectName Of(ApiResource resource, string name) =>
+        new($"{resource.Kind.ToLowerInvariant()}.{resource.Group}".TrimEnd('.'), name);
+
+    public bool Matches(ApiResource resource, string name)
+    {
+        var parts = Kind.Split('.', 2);
+        string[] words = [resource.Plural, resource.Kind.ToLowerInvariant(), .. resource.ShortNames.Split(',')];
+        return name == Name && words.Contains(parts[0]) && (parts.Length == 1 || parts[1] == resource.Group);
+    }
+
+    public override string ToString() => $"{Kind}/{Name}";
+}
