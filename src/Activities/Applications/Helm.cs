@@ -168,11 +168,10 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
 
     private NodeFile Credentials()
     {
-        var authority = scope.Secrets.Authority(scope.Cluster, CertificateAuthorityName.Kubernetes);
         var profile = CertificateProfile.ForClient("helm", CertificateAuthorityName.Kubernetes, "masterplan-helm", "system:masters");
-        var certificate = scope.Service<CertificateFactory>().CreateLeaf(profile, authority, TimeSpan.FromHours(1));
+        var certificate = scope.Secrets.IssuerOf(scope.Cluster).Issue(profile, TimeSpan.FromHours(1));
         var server = $"https://127.0.0.1:{scope.Plan.Spec.Kubernetes.ApiPort}";
-        var kubeconfig = Kubeconfig.Render(scope.Cluster, server, authority.Certificate, "helm", certificate);
+        var kubeconfig = Kubeconfig.Render(scope.Cluster, server, scope.Secrets.Trusted(scope.Cluster), "helm", certificate);
         return TextFile.Secret($"{Folder}/kubeconfig", kubeconfig);
     }
 }

@@ -62,7 +62,7 @@ public sealed class BackupCopies(
         }
 
         if (isNew)
-            records.Add(database, secrets);
+            (await RotatedAsync(bucket, cluster, cancellationToken) ?? records).Add(database, secrets);
 
         await database.SaveChangesAsync(cancellationToken);
         return (backup.Id, isNew);
@@ -136,6 +136,21 @@ public sealed class BackupCopies(
         var records = await ClusterRecords.ReadAsync(database, secrets, cluster, cancellationToken);
         var manifest = JsonSerializer.SerializeToUtf8Bytes(new BackupManifest(row, parts, records));
         await WriteAsync(bucket, folder + Manifest, manifest, cancellationToken);
+    }
+
+    /// <summary>The newest records, if the cluster's keys were ever rotated. Those of an older backup may have the old keys.</summary>
+    private async Task<ClusterRecords?> RotatedAsync(Bucket bucket, string cluster, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var newest = await FindAsync(bucket, cluster, EtcdBackups.Latest, cancellationToken);
+            return newest.Records.Secrets.ContainsKey(ClusterSecrets.RotationOf(cluster)) ? newest.Records : null;
+        }
+        catch (MasterplanException fault) when (fault is NewerCopyException or SecretException or ConfigurationException)
+        {
+            // That is why an older backup was named.
+            return null;
+        }
     }
 
     private async Task<BackupManifest> FindAsync(

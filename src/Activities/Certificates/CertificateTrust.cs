@@ -13,6 +13,13 @@ public static class CertificateTrust
         return chain.Build(new X509Certificate2(presented));
     }
 
+    internal static X509Certificate2Collection Read(string bundle)
+    {
+        var authorities = new X509Certificate2Collection();
+        authorities.ImportFromPem(bundle);
+        return authorities;
+    }
+
     /// <summary>Trusts nobody yet, and downloads nothing from addresses that a certificate names.</summary>
     public static X509ChainPolicy Offline => new()
     {

@@ -31,11 +31,12 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
         return AttemptAsync(scope);
     }
 
-    private static async Task IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
+    internal static async Task IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
     {
         var holder = node.Length == 0 ? CertificateHolders.People : node;
         var profiles = await ProfilesAsync(scope, node);
         var factory = scope.Service<CertificateFactory>();
+        var issuer = scope.Secrets.IssuerOf(scope.Cluster);
         var held = scope.Secrets.Certificates(scope.Cluster, holder);
         var wanted = profiles.ToDictionary(profile => profile.Id, KeepOrIssue, StringComparer.Ordinal);
 
@@ -49,11 +50,11 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
             if (held.TryGetValue(profile.Id, out var certificate))
             {
                 var facts = CertificateFacts.Read(certificate.Certificate);
-                if (factory.Left(facts) > renewBefore && facts.Says(profile, Authority(scope, profile).Certificate))
+                if (factory.Left(facts) > renewBefore && facts.Says(profile, issuer.AuthorityOf(profile).Certificate))
                     return certificate;
             }
 
-            return factory.CreateLeaf(profile, Authority(scope, profile));
+            return issuer.Issue(profile);
         }
     }
 
@@ -68,7 +69,4 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
         var elasticIp = await scope.ElasticIpAsync();
         return CertificateProfiles.ForNode(scope.Plan, planned, address, elasticIp, launched.PrivateAddress);
     }
-
-    private static IssuedCertificate Authority(ClusterScope scope, CertificateProfile profile) =>
-        scope.Secrets.Authority(scope.Cluster, profile.Authority);
 }

@@ -9,6 +9,12 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        await RewriteAsync(scope);
+        return Progress.Done;
+    }
+
+    internal static async Task RewriteAsync(ClusterScope scope)
+    {
         var api = await scope.AnyApiServerAsync();
         var next = "";
         do
@@ -27,8 +33,6 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
             next = page?["metadata"]?["continue"]?.GetValue<string>() ?? "";
         }
         while (next.Length > 0);
-
-        return Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);

@@ -53,7 +53,9 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
     {
         var (name, now) = (scope.Plan.VolumeKeyName, scope.Clock.GetUtcNow());
         var known = scope.Secrets.FindVolumeKey(scope.Cluster);
-        var isGood = known is not null && now - known.CreatedAt <= maximumAge
+        // Until a rotation has dropped the old trust, a thief could read a new key from its Secret.
+        var dropped = scope.Secrets.FindRotation(scope.Cluster)?.Began.GetValueOrDefault(RotationStage.Drop);
+        var isGood = known is not null && now - known.CreatedAt <= maximumAge && !(known.CreatedAt < dropped)
             && (await scope.Cloud.Iam.ListKeysAsync(scope.CancellationToken)).Any(key => key.Key == known.Key && key.RoleId == role);
         if (!isGood)
         {

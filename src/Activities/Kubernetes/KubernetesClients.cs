@@ -14,7 +14,7 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
             throw new KubernetesException(
                 $"No certificate for the API servers of cluster '{cluster}' was issued yet. Run `masterplan bootstrap {cluster}`.",
                 isTransient: false);
-        var authority = secrets.Authority(cluster, CertificateAuthorityName.Kubernetes).Certificate;
+        var authority = secrets.Trusted(cluster);
         var key =
             $"{cluster} {address}:{port} {authority.GetHashCode(StringComparison.Ordinal)} {certificate.Certificate.GetHashCode(
                 StringComparison.Ordinal)}";
@@ -29,7 +29,7 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
 
     private static KubernetesApi Create(string server, string authority, IssuedCertificate certificate)
     {
-        var trusted = X509Certificate2.CreateFromPem(authority);
+        var trusted = CertificateTrust.Read(authority);
         var handler = new SocketsHttpHandler
         {
             // The answer of a Service comes through the API server, and must not send this client elsewhere.
@@ -47,9 +47,9 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
         return new(server, http);
     }
 
-    private static bool Trusts(X509Certificate2 authority, X509Certificate? presented, SslPolicyErrors errors) =>
+    private static bool Trusts(X509Certificate2Collection authorities, X509Certificate? presented, SslPolicyErrors errors) =>
         presented is not null && !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-            && CertificateTrust.IsOf(authority, presented);
+            && authorities.Any(authority => CertificateTrust.IsOf(authority, presented));
 }
 
 public interface IKubernetesClients

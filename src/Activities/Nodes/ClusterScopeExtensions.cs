@@ -9,8 +9,11 @@ public static class ClusterScopeExtensions
         this ClusterScope scope, string name, KubernetesVersion? version = null, NodeSettings? settings = null)
     {
         var node = scope.Plan.Node(name);
-        var authorities = Enum.GetValues<CertificateAuthorityName>()
-            .ToDictionary(authority => authority, authority => scope.Secrets.Authority(scope.Cluster, authority).Certificate);
+        var rotation = scope.Secrets.FindRotation(scope.Cluster);
+        var authorities = Enum.GetValues<CertificateAuthorityName>().ToDictionary(
+            authority => authority,
+            authority => rotation?.Bundle(keys => keys.Authorities[authority].Certificate)
+                ?? scope.Secrets.Authority(scope.Cluster, authority).Certificate);
         var isMaster = node.Role == NodeRole.Master;
         var memory = await scope.NodeAsync(name);
         var address = await scope.AddressAsync(name);
@@ -28,6 +31,7 @@ public static class ClusterScopeExtensions
             isMaster ? [.. scope.Secrets.EncryptionKeys(scope.Cluster).Where(key => !key.IsRetired)] : null)
         {
             InstanceId = instanceId,
+            Rotation = rotation,
             InstanceType = node.Pool.ReserveBySize ? await scope.InstanceTypeAsync(node, instanceId) : null,
             Settings = settings ?? scope.Secrets.AcceptedSettings(scope.Cluster).Of(node),
             Upgrade = isMaster ? scope.FindUpgrade() : null,
@@ -115,7 +119,10 @@ public static class ClusterScopeExtensions
     private static async Task<INode> ConnectAsync(ClusterScope scope, LedgerEntry entry)
     {
         var held = entry.Address is null ? await scope.HeldAsync() : [];
-        var target = NodeTarget.Of(scope.Plan, entry, held.Where(one => !scope.IsAssumed(one.Name)), scope.Secrets);
+        // The key that a previewed rotation has made opens no node.
+        var stored = scope.Service<ClusterSecrets>();
+        var secrets = scope.Preview is not null && stored.FindSshKey(scope.Cluster) is not null ? stored : scope.Secrets;
+        var target = NodeTarget.Of(scope.Plan, entry, held.Where(one => !scope.IsAssumed(one.Name)), secrets);
         return await scope.Service<INodeConnector>().OpenAsync(target, scope.CancellationToken);
     }
 

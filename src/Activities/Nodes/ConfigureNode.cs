@@ -56,7 +56,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
         var desired = await scope.ConfigurationAsync(node.Name);
         var facts = await node.InspectAsync([.. desired.Paths, SettingsInventory.Path], scope.CancellationToken);
         var found = facts.ToDictionary();
-        CheckSharedKeys(node.Name, desired, found);
+        CheckSharedKeys(scope, node.Name, desired, found);
 
         if (desired.AllFiles.Any(file => HasOtherContent(file, found)))
         {
@@ -80,11 +80,11 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
         return StaticPodChange.StartAsync(scope, node, pods);
     }
 
-    /// <summary>Shared keys never change. If a node has others, the secret store has the wrong ones.</summary>
-    private static void CheckSharedKeys(string node, NodeConfiguration desired, Dictionary<string, FileFact> found)
+    /// <summary>Only a rotation changes shared keys. If a node has others, the secret store has the wrong ones.</summary>
+    internal static void CheckSharedKeys(ClusterScope scope, string node, NodeConfiguration desired, Dictionary<string, FileFact> found)
     {
         var other = desired.Files.FirstOrDefault(file => IsSharedKey(file) && HasOtherContent(file, found));
-        if (other is null)
+        if (other is null || scope.Secrets.FindRotation(scope.Cluster) is { IsOpen: true })
             return;
 
         throw new SecretException(

@@ -95,7 +95,7 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
         "Applying" => OfExisting(),
         "Cordoning" or "Scaling" => PlannedStep.Change,
         _ when isNew => PlannedStep.Create,
-        "Starting" => PlannedStep.Restart,
+        "Starting" or "Restarting" => PlannedStep.Restart,
         "Labelling" or "Correcting" or "Returning" => OfExisting(),
         _ => PlannedStep.Change,
     };

@@ -7,7 +7,7 @@ using Org.BouncyCastle.Utilities.IO.Pem;
 
 namespace Masterplan.Activities.Records;
 
-public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factory)
+public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactory factory)
 {
     private static readonly Dictionary<CertificateAuthorityName, string> CommonNames = new()
     {
@@ -19,6 +19,7 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
 
     private const string ServiceAccount = "service-account";
     private const string Encryption = "encryption-keys";
+    private const string Signer = "authorities/signer-ca";
     private const string Ssh = "ssh";
     private const string Volumes = "volume-key";
     private const string Settings = "settings";
@@ -26,7 +27,7 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
     private const string Own = "own/";
     internal const int LongestOwn = 256 * 1024;
 
-    /// <summary>Shared secrets that are not stored. They are created before the first node is configured and never change.</summary>
+    /// <summary>Shared secrets that are not stored. They are created before the first node is configured.</summary>
     public IReadOnlyList<string> Missing(string cluster) =>
     [
         .. CommonNames.Keys.Select(AuthorityOf).Concat([ServiceAccount, Encryption, Ssh]).Select(secret => NameOf(cluster, secret))
@@ -41,7 +42,7 @@ public sealed class ClusterSecrets(ISecretStore store, CertificateFactory factor
 
     /// <summary>Signs approved CertificateSigningRequests. Of all authorities, only this one has its key on the masters.</summary>
     public IssuedCertificate SigningAuthority(string cluster) =>
-        GetOrCreate(cluster, "authorities/signer-ca", () => factory.CreateAuthority("signer-ca"));
+        GetOrCreate(cluster, Signer, () => factory.CreateAuthority("signer-ca"));
 
     /// <summary>Proves to the ingress controller that a PROXY header comes from a worker's haproxy.</summary>
     public string IngressToken(string cluster) =>

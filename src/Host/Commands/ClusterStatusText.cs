@@ -47,6 +47,12 @@ internal static class ClusterStatusText
             Console.WriteLine("etcd: unknown, because no master could be asked over SSH.");
         if (status.CertificateDays is { } days)
             Console.WriteLine(CertificateLife.Advise(status.Cluster, days));
+        if (status.Rotation is { } rotation)
+            Console.WriteLine($"Rotation: {rotation.Text}");
+        foreach (var client in status.Rotation?.OldCredentials ?? [])
+            Console.WriteLine(Printable.Line($"  {client}"));
+        if (status.IsProtected)
+            Console.WriteLine("Protection: a teardown is refused.");
         if (status.Upgrade is { } upgrade)
             Console.WriteLine($"Upgrade: {upgrade.Text}");
         if (status.Patches is { } patches)

@@ -86,13 +86,24 @@ public sealed class SimulatedMachine : IDisposable
 
     public int NextPid() => Interlocked.Increment(ref _lastPid);
 
+    internal AuditLog Audit { get; } = new();
+
     public bool Authorizes(string key)
     {
         if (World.Faults.IsOn(FaultNames.LateKey) && World.Now < _keyMergedAt)
             return false;
         var given = key.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return given.Length >= 2 && (Disk.ReadText("/home/core/.ssh/authorized_keys.d/ignition") ?? "")
-            .Split('\n').Select(l => l.Split(' ')).Any(l => l.Length >= 2 && l[0] == given[0] && l[1] == given[1]);
+        const string DropIns = "/etc/ssh/sshd_config.d";
+        var settings = Disk.IsFolder(DropIns) ? Disk.List(DropIns).SelectMany(name => Lines($"{DropIns}/{name}")) : [];
+
+        // Without its list of revoked keys, sshd refuses every key.
+        if (settings.FirstOrDefault(words => words[0] == "RevokedKeys") is [_, var revoked] && (!Disk.IsFile(revoked) || IsIn(revoked)))
+            return false;
+        return given.Length >= 2 && IsIn("/home/core/.ssh/authorized_keys.d/ignition");
+
+        IEnumerable<string[]> Lines(string file) => (Disk.ReadText(file) ?? "").Split('\n').Select(line => line.Split(' '));
+
+        bool IsIn(string file) => Lines(file).Any(words => words.Take(2).SequenceEqual(given.Take(2)));
     }
 
     public void PowerOn(bool isDead)

@@ -87,8 +87,7 @@ internal abstract record AddOn(string Name, string Title) : IAddOn, ICertificate
         var held = scope.Secrets.Certificates(scope.Cluster, CertificateHolders.People);
         if (held.TryGetValue(profile.Id, out var certificate))
             return certificate;
-        var authority = scope.Secrets.Authority(scope.Cluster, profile.Authority);
-        certificate = scope.Service<CertificateFactory>().CreateLeaf(profile, authority);
+        certificate = scope.Secrets.IssuerOf(scope.Cluster).Issue(profile);
         scope.Secrets.SaveCertificates(scope.Cluster, CertificateHolders.People, held.Append(new(profile.Id, certificate)).ToDictionary());
         return certificate;
     }

@@ -7,7 +7,7 @@ internal sealed record MetricsServerAddOn() : AddOn(AddOnManifests.MetricsServer
     protected override IReadOnlyList<AddOnSecret> Secrets =>
     [
         .. CertificateSecrets,
-        new(AddOnManifests.Authority, scope => scope.Secrets.Authority(scope.Cluster, CertificateAuthorityName.Kubernetes).Certificate),
+        new(AddOnManifests.Authority, scope => scope.Secrets.Trusted(scope.Cluster)),
     ];
 
     public override bool IsWanted(ClusterSpec spec) => spec.AddOns.MetricsServer;

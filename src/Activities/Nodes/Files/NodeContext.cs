@@ -41,6 +41,9 @@ public sealed record NodeContext(
     /// <summary>Null on workers, and if the control plane has the node's version.</summary>
     internal UpgradeRecord? Upgrade { get; init; }
 
+    /// <summary>Null if the cluster still has its first keys.</summary>
+    internal KeyRotation? Rotation { get; init; }
+
     public bool IsMaster => Node.Role == NodeRole.Master;
 
     /// <summary>A master uses its own API server, a worker its haproxy.</summary>

@@ -43,8 +43,9 @@ internal static class PkiFiles
         .. Leaf(context, CertificateProfiles.InfraEtcdServer, $"{NodePaths.InfraEtcdPki}/server"),
         .. Leaf(context, CertificateProfiles.InfraEtcdPeer, $"{NodePaths.InfraEtcdPki}/peer"),
         .. Leaf(context, CertificateProfiles.InfraEtcdClient, $"{NodePaths.InfraEtcdPki}/healthcheck-client"),
-        TextFile.Readable($"{NodePaths.KubernetesPki}/sa.pub", context.ServiceAccountKeys!.PublicKey),
-        TextFile.Secret($"{NodePaths.KubernetesPki}/sa.key", context.ServiceAccountKeys.PrivateKey),
+        TextFile.Readable($"{NodePaths.KubernetesPki}/sa.pub",
+            context.Rotation?.Bundle(keys => keys.ServiceAccount.PublicKey) ?? context.ServiceAccountKeys!.PublicKey),
+        TextFile.Secret($"{NodePaths.KubernetesPki}/sa.key", context.ServiceAccountKeys!.PrivateKey),
         .. context.SigningAuthority is { } signer ? Signing(context, signer) : [],
     ];
 
@@ -52,7 +53,8 @@ internal static class PkiFiles
     [
         TextFile.Readable($"{Signer}.crt", signer.Certificate),
         TextFile.Secret($"{Signer}.key", signer.PrivateKey),
-        TextFile.Readable(ClientAuthorities, context.Authorities[CertificateAuthorityName.Kubernetes] + signer.Certificate),
+        TextFile.Readable(ClientAuthorities, context.Authorities[CertificateAuthorityName.Kubernetes]
+            + (context.Rotation?.Bundle(keys => keys.Signer?.Certificate) ?? signer.Certificate)),
     ];
 
     private static NodeFile Authority(NodeContext context, CertificateAuthorityName name, string path) =>

@@ -86,8 +86,7 @@ internal sealed class AutoscalerTrust(ClusterRegistry registry, ClusterSecrets s
         using var certificate = new X509Certificate2(presented);
         if (certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) != CertificateProfiles.AutoscalerOf(cluster))
             return false;
-        using var authority = X509Certificate2.CreateFromPem(secrets.Authority(cluster, CertificateAuthorityName.Kubernetes).Certificate);
-        return CertificateTrust.IsOf(authority, certificate);
+        return CertificateTrust.Read(secrets.Trusted(cluster)).Any(authority => CertificateTrust.IsOf(authority, certificate));
     }
 
     /// <summary>The certificate has the names by which pods reach the server, as the clusters' specs list them.</summary>

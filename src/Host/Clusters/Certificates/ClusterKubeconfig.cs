@@ -6,8 +6,7 @@ namespace Masterplan.Host.Clusters.Certificates;
 internal sealed partial class ClusterKubeconfig(
     ClusterRegistry registry,
     ResourceLedger ledger,
-    ClusterSecrets secrets,
-    CertificateFactory certificates)
+    ClusterSecrets secrets)
 {
     private const int LongestDays = 365;
 
@@ -32,20 +31,20 @@ internal sealed partial class ClusterKubeconfig(
         var (_, name, server, authority) = await FindAsync(cluster, cancellationToken);
         var profile = CertificateProfile.ForClient(
             "person", CertificateAuthorityName.Kubernetes, person, CertificateProfiles.AdminGroup);
-        var certificate = certificates.CreateLeaf(profile, authority, TimeSpan.FromDays(days));
-        return Kubeconfig.Render(name, server, authority.Certificate, person, certificate);
+        var certificate = secrets.IssuerOf(cluster).Issue(profile, TimeSpan.FromDays(days));
+        return Kubeconfig.Render(name, server, authority, person, certificate);
     }
 
     public async Task<string> RenderSignInAsync(string cluster, CancellationToken cancellationToken)
     {
         var (plan, name, server, authority) = await FindAsync(cluster, cancellationToken);
         if (plan.Spec.Access.Oidc is { Issuer.Length: > 0 } oidc)
-            return Kubeconfig.RenderSignIn(name, server, authority.Certificate, oidc);
+            return Kubeconfig.RenderSignIn(name, server, authority, oidc);
 
         throw new ConfigurationException($"Cluster '{cluster}'", "access.oidc", "The spec names no identity provider.");
     }
 
-    private async Task<(ClusterPlan Plan, string Name, string Server, IssuedCertificate Authority)> FindAsync(
+    private async Task<(ClusterPlan Plan, string Name, string Server, string Authority)> FindAsync(
         string cluster, CancellationToken cancellationToken)
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
@@ -59,7 +58,7 @@ internal sealed partial class ClusterKubeconfig(
         var kubernetes = plan.Spec.Kubernetes;
         var host = kubernetes.EndpointName.Length > 0 ? kubernetes.EndpointName : address;
         var name = CloudChoice.IsRehearsalAddress(address) ? $"{cluster}-rehearsal" : cluster;
-        var authority = secrets.Authority(cluster, CertificateAuthorityName.Kubernetes);
+        var authority = secrets.Trusted(cluster);
         return (plan, name, $"https://{host}:{kubernetes.ApiPort}", authority);
     }
 

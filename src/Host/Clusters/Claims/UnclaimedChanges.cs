@@ -1,5 +1,6 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Rotation;
 
 namespace Masterplan.Host.Clusters.Claims;
 
@@ -63,7 +64,10 @@ internal sealed class UnclaimedChanges(
         var markers = new StrayMarkers(scope, api, IsClaimedByAnotherAsync);
         await markers.RemoveAsync();
         if (ending.DefinitionId is WorkflowIds.Restore or WorkflowIds.Recovery)
+        {
+            await DropOldTrust.DropAsync(scope);
             await markers.RemoveRestoredAsync();
+        }
 
         async Task<bool> IsClaimedByAnotherAsync(string run) =>
             run != ending.Id && await IsClaimedAsync(run, cancellationToken);

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Rotation;
 using Masterplan.Activities.Undeletion;
 
 namespace Masterplan.Host.Clusters.Status;
@@ -50,10 +51,16 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
         var diagnosis = new Diagnosis(clock.GetUtcNow(), findings, [.. masters.Except(answering)])
         {
             KeptVolumes = [.. await TryAsync(api, ready => KeptVolume.ListAsync(hurried, ready))],
+            OldCredentials = await OldCredentialsAsync(hurried, api),
         };
         _last[hurried.Cluster] = diagnosis;
         return diagnosis;
     }
+
+    private static async Task<IReadOnlyList<string>> OldCredentialsAsync(ClusterScope scope, KubernetesApi? api) =>
+        scope.Secrets.FindRotation(scope.Cluster) is { IsOpen: true, IssuedAt: not null } rotation
+            ? await new OldCredentials(scope, rotation).ListAsync(api)
+            : [];
 
     private static async Task<IEnumerable<T>> TryAsync<T>(KubernetesApi? api, Func<KubernetesApi, Task<IEnumerable<T>>> look)
     {
@@ -75,6 +82,8 @@ internal sealed record Diagnosis(
     IReadOnlyList<string> SilentMasters)
 {
     public IReadOnlyList<KeptVolume> KeptVolumes { get; init; } = [];
+
+    public IReadOnlyList<string> OldCredentials { get; init; } = [];
 
     public static Diagnosis None { get; } = new(default, [], []);
 }

@@ -56,6 +56,7 @@ internal sealed class ClusterObservations(
             Outage = new(absent, [.. silent], IsApiReady: nodes is not null),
             Findings = diagnosis.Findings,
             KeptVolumes = diagnosis.KeptVolumes,
+            OldCredentials = diagnosis.OldCredentials,
         };
     }
 
@@ -173,6 +174,8 @@ internal sealed record ClusterObservation(
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 
     public IReadOnlyList<KeptVolume> KeptVolumes { get; init; } = [];
+
+    public IReadOnlyList<string> OldCredentials { get; init; } = [];
 
     public static ClusterObservation Nothing { get; } = new(null, new Dictionary<string, V1Node>(), []);
 }

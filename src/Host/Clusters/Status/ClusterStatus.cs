@@ -69,6 +69,11 @@ internal sealed record ClusterStatus
 
     public IReadOnlyList<KeptVolume> KeptVolumes { get; init; } = [];
 
+    /// <summary>Null unless a rotation of the keys is open.</summary>
+    public RotationView? Rotation { get; init; }
+
+    public bool IsProtected { get; init; }
+
     /// <summary>Null if no upgrade is recorded.</summary>
     public UpgradeView? Upgrade { get; init; }
 

@@ -59,6 +59,8 @@ internal sealed class ClusterStatusReader(
             Findings = isReadable ? await FindingsAsync(plan, held, look, cancellationToken) : look.Findings,
             Etcd = look.Etcd,
             KeptVolumes = look.KeptVolumes,
+            Rotation = isReadable ? RotationView.Of(cluster, secrets.FindRotation(cluster), look.OldCredentials) : null,
+            IsProtected = plan.Spec.Protected,
             UnknownMachines = look.UnknownMachines,
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
             Maintenance = [.. Enum.GetValues<NodeRole>().Select(role => Window(plan, role))],
@@ -103,6 +105,7 @@ internal sealed class ClusterStatusReader(
         [
             .. MachineFindings.OfOutage(plan, look.Outage, work.Runs),
             .. look.Findings,
+            .. AuthorityFindings.Of(plan.Name, secrets.AuthoritiesExpire(plan.Name), clock.GetUtcNow()),
             .. MachineFindings.Surplus(plan, held),
             .. LiveFindings.OfNodes(plan, look.Nodes.Values, upgrades.Find(plan.Name)),
             .. await RecordedFindings.ReadAsync(new(services, "", plan, cancellationToken)),

@@ -96,6 +96,10 @@ internal static class ClusterHealth
             yield return (Status.Warn("A drain was not cleaned up"), leftover);
         if (cluster.UnappliedSettings is { } unapplied)
             yield return (Status.Warn("Settings are not applied"), unapplied);
+        if (cluster.Rotation is { } rotation)
+            yield return (Status.Warn("A rotation of the keys is open"), rotation.Text);
+        foreach (var client in cluster.Rotation?.OldCredentials ?? [])
+            yield return (Status.Warn("Old credentials are in use"), client);
         foreach (var volume in cluster.KeptVolumes)
             yield return (Status.Warn("A volume has no claim"), $"{volume}");
         foreach (var warning in cluster.Warnings)

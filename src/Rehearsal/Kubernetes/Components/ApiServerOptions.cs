@@ -45,10 +45,12 @@ public sealed class ApiServerOptions
         Pair(files, "proxy-client-cert-file", "proxy-client-key-file");
         foreach (var name in FilesThatMustBe.Where(n => _flags[n] is not null))
             files.Need(_flags[name]!);
+        Authorities = AggregatedTrust.Flags.Where(flag => _flags[flag] is not null)
+            .ToDictionary(flag => flag, flag => files.NeedText(_flags[flag]!));
         CheckEncryption(files);
         CheckAdmissionPlugins();
         var keys = _flags.All("service-account-key-file")
-            .Select(k => ServiceAccountTokens.ReadKey(files.NeedText(k))
+            .SelectMany(k => AggregatedTrust.Blocks(files.NeedText(k)).DefaultIfEmpty(""), (k, pem) => ServiceAccountTokens.ReadKey(pem)
                 ?? throw new RefusalException($"Error: could not parse public keys from {k}")).ToList();
         TokenSigner = ServiceAccountTokens.ReadKey(
             files.NeedKey(_flags["service-account-signing-key-file"]
@@ -60,6 +62,8 @@ public sealed class ApiServerOptions
             throw new RefusalException($"Error: authorization-mode: \"{unknown}\" is not a valid mode");
         Authorizes = modes.Contains("RBAC");
     }
+
+    internal IReadOnlyDictionary<string, string> Authorities { get; }
 
     public int Port { get; }
 

@@ -11,6 +11,7 @@ public static class ApiServerProgram
         var etcd = await FindEtcd(context, options, stop);
         var cluster = ApiCluster.Of(context.World, etcd.Cluster!);
         Bootstrap.Ensure(cluster, options.ServiceRange);
+        AggregatedTrust.Publish(cluster.Objects, options.Authorities);
         var server = new ApiServer(cluster, context.Machine.Name, context.Version, options.Certificate, options.Authenticator,
             options.Authorizes, () => Etcd(context, options).Member is { Serves: true })
         {
@@ -18,6 +19,7 @@ public static class ApiServerProgram
             Issuer = options.Issuer,
             Emulated = options.Emulated,
             Stopping = stop,
+            Audit = context.Machine.Audit,
             IsStorageFull = () => etcd.Cluster!.Space.IsFull,
         };
         context.Listen("0.0.0.0", options.Port, server);

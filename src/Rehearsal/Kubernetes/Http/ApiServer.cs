@@ -35,6 +35,8 @@ public sealed class ApiServer(ApiCluster cluster, string machine, string version
     /// <summary>Only its own machine reaches it, so no fault of the network strikes.</summary>
     internal bool IsPrivate { get; init; }
 
+    internal AuditLog? Audit { get; init; }
+
     internal bool CallsWebhooks { get; init; } = true;
 
     /// <summary>Without the key of its Secrets, it serves everything else, but never gets ready.</summary>

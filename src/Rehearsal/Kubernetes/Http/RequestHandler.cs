@@ -18,6 +18,8 @@ public sealed class RequestHandler(ApiServer server)
             var path = context.Request.Path.Value ?? "/";
             var user = server.Authenticator.Authenticate(certificate, context.Request.Headers.Authorization.FirstOrDefault(), path)
                 ?? throw new ApiException(401, "Unauthorized", "Unauthorized");
+            if (certificate is not null)
+                server.Audit?.Note(user, certificate, server.Cluster.World.Now);
             var info = RequestInfo.Read(context.Request);
             var access = info?.ToAccess() ?? new AccessRequest(context.Request.Method.ToLowerInvariant(), "", "", "", "", "", path);
             if (!server.Allows(user, access))

@@ -61,6 +61,8 @@ public sealed class CommandTable
                 _ = new KubeletOptions(StartOf("kubelet", argv[1..], ofKubelet));
             if (argv is ["cp", var source, var target] && source.EndsWith(SnapshotFiles.Database, StringComparison.Ordinal))
                 return SnapshotFiles.Copy(_machine, source, target);
+            if (argv is ["awk", _, "/var/log/kubernetes/audit/audit.log"])
+                return Ok(string.Join('\n', _machine.Audit.Lines()));
             if (argv is ["cat", "/proc/meminfo"])
                 return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
             if (_programs.TryGetValue(name, out var program))

@@ -1,0 +1,60 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Rotation;
+
+[Activity("Masterplan", "Certificates",
+    "Removes rotated authorities from the ConfigMap that aggregated APIs trust, and has old tokens in Secrets issued again.",
+    DisplayName = "Drop old trust")]
+public sealed class DropOldTrust : ClusterActivity, IUnplanned
+{
+    /// <summary>API servers add their authorities to it, and remove only expired ones.</summary>
+    private const string ConfigMap = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication";
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        await DropAsync(scope);
+        return Progress.Done;
+    }
+
+    internal static async Task DropAsync(ClusterScope scope)
+    {
+        if (scope.Secrets.FindRotation(scope.Cluster) is not { } rotation)
+            return;
+
+        var api = await scope.AnyApiServerAsync();
+        await PruneAsync(scope, api, rotation);
+        if (rotation.Stage < RotationStage.Drop)
+            return;
+
+        // The controller manager fills in a token only where there is none.
+        var patch = new JsonObject { ["data"] = new JsonObject { ["token"] = null } };
+        foreach (var (space, name) in await TokenSecrets.OfOtherKeysAsync(api, rotation.New.ServiceAccount, scope.CancellationToken))
+        {
+            await scope.ChangeAsync(
+                [new(ChangeKind.Api, $"Replacing the token of Secret {space}/{name}")],
+                () => api.PatchAsync($"/api/v1/namespaces/{space}/secrets/{name}", patch, scope.CancellationToken));
+        }
+    }
+
+    private static async Task PruneAsync(ClusterScope scope, KubernetesApi api, KeyRotation rotation)
+    {
+        var clients = scope.Secrets.Trusted(scope.Cluster);
+        if (scope.Plan.Spec.SignsRequests())
+            clients += rotation.Bundle(keys => keys.Signer?.Certificate) ?? scope.Secrets.SigningAuthority(scope.Cluster).Certificate;
+
+        var patch = new JsonObject
+        {
+            ["data"] = new JsonObject
+            {
+                ["client-ca-file"] = clients,
+                ["requestheader-client-ca-file"] = scope.Secrets.Trusted(scope.Cluster, CertificateAuthorityName.FrontProxy),
+            },
+        };
+        if (await api.GetAsync(ConfigMap, scope.CancellationToken) is not { } live || ObjectDrift.IsAsDesired(patch, live))
+            return;
+
+        await scope.ChangeAsync(
+            [new(ChangeKind.Api, "Removing old authorities from the trust of aggregated APIs")],
+            () => api.PatchAsync(ConfigMap, patch, scope.CancellationToken));
+    }
+}

@@ -1,0 +1,116 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Exoscale.Operations;
+
+namespace Masterplan.Activities.Rotation;
+
+/// <summary>Each change is proven by a login.</summary>
+internal static class SshKeyChange
+{
+    private const string Revoked = "/etc/ssh/masterplan_revoked_keys";
+    private const string Configuration = "/etc/ssh/sshd_config.d/10-masterplan.conf";
+    private const int LargestFile = 1 << 20;
+
+    /// <summary>Flatcar builds the second file from the folder of the first at each boot.</summary>
+    private static readonly string[] Authorized = ["/home/core/.ssh/authorized_keys.d/ignition", "/home/core/.ssh/authorized_keys"];
+
+    public static async Task AuthorizeAsync(ClusterScope scope, SshKey key)
+    {
+        await ChangeEachAsync(scope, "the new SSH key is authorized", async node =>
+        {
+            var existing = await node.InspectAsync(Authorized, scope.CancellationToken);
+            foreach (var path in existing.Keys)
+                await AppendAsync(node, path, key.PublicKey, scope.CancellationToken);
+        });
+        await ProveAsync(scope, key, opens: true);
+    }
+
+    /// <summary>Removing the key would not last: at each boot, Exoscale's image installs the instance's first key.</summary>
+    public static async Task RevokeAsync(ClusterScope scope, SshKey key)
+    {
+        await ChangeEachAsync(scope, "the old SSH key is revoked", async node =>
+        {
+            // Without the list, sshd would refuse every key.
+            await AppendAsync(node, Revoked, key.PublicKey, scope.CancellationToken);
+            await AppendAsync(node, Configuration, $"RevokedKeys {Revoked}", scope.CancellationToken);
+
+            // Flatcar starts an sshd for each connection, and needs no reload.
+            await node.RunAsync(new("systemctl", "reload", "sshd.service"), scope.CancellationToken);
+        });
+        await ProveAsync(scope, key, opens: false);
+    }
+
+    /// <summary>The cloud cannot change a key. No node can be launched without one, so a cancel does not come between the calls.</summary>
+    public static async Task RegisterAsync(ClusterScope scope)
+    {
+        var (name, ours, cloud) = (scope.Plan.SshKeyName, scope.Secrets.SshKey(scope.Cluster).PublicKey, scope.Cloud);
+        var found = await cloud.SshKeys.FindAsync(name, scope.CancellationToken);
+        if (found is not null && Ownership.HasFingerprint(found, ours))
+            return;
+        if (found is not null && scope.Preview is null && !await scope.OwnsAsync(found))
+            throw Ownership.Foreign(scope, ResourceKinds.SshKey, name);
+
+        var what = $"Replacing SSH key '{name}'";
+        var waiter = new OperationWaiter(cloud.Operations, scope.Clock, scope.Tempo.Speed);
+        var patience = TimeSpan.FromMinutes(1);
+        await scope.ChangeAsync([new(ChangeKind.Api, what)], async () =>
+        {
+            if (found is not null)
+                await waiter.WaitAsync(await cloud.SshKeys.DeleteAsync(name), what, patience);
+            await waiter.WaitAsync(await cloud.SshKeys.RegisterAsync(name, ours), what, patience);
+        });
+    }
+
+    private static Task<Progress> ChangeEachAsync(ClusterScope scope, string what, Func<INode, Task> change) =>
+        scope.OnEachAsync(scope.Plan.AllNodes, async node =>
+        {
+            await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {what}")], () => change(node));
+            return null;
+        });
+
+    private static async Task AppendAsync(INode node, string path, string line, CancellationToken cancellationToken)
+    {
+        var fact = (await node.InspectAsync([path], cancellationToken)).GetValueOrDefault(path);
+        var text = fact is null ? "" : Encoding.UTF8.GetString(await node.ReadAsync(path, 0, LargestFile, cancellationToken));
+        if (text.Contains(line, StringComparison.Ordinal))
+            return;
+
+        var file = TextFile.Readable(path, $"{text.TrimEnd()}\n{line}\n".TrimStart());
+        await node.UploadAsync([fact is null ? file : file with { Mode = fact.Mode, Owner = fact.Owner }], cancellationToken);
+    }
+
+    private static async Task ProveAsync(ClusterScope scope, SshKey key, bool opens)
+    {
+        if (scope.Preview is not null)
+            return;
+
+        // Connections are shared by their key. With another comment, the old key has to log in again.
+        if (!opens)
+            key = key with { PublicKey = $"{key.PublicKey} {Surroundings.Current.NewId():N}" };
+
+        var held = await scope.HeldAsync();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = scope.CancellationToken };
+        await Parallel.ForEachAsync(scope.Plan.AllNodes, options, async (node, _) =>
+        {
+            var target = NodeTarget.Of(scope.Plan, await scope.InstanceAsync(node.Name), held, scope.Secrets);
+            if (await OpensAsync(scope, target with { Key = key }) == opens)
+                return;
+
+            var found = opens ? "refuses the new SSH key" : $"still accepts the old SSH key, despite {Configuration}";
+            throw new NodeException($"Node '{node.Name}' {found}. Check the configuration of its sshd.", isTransient: true);
+        });
+    }
+
+    private static async Task<bool> OpensAsync(ClusterScope scope, NodeTarget target)
+    {
+        try
+        {
+            await using var node = await scope.Service<INodeConnector>().OpenAsync(target, scope.CancellationToken);
+            await node.MustRunAsync(scope.CancellationToken, "true");
+            return true;
+        }
+        catch (NodeException refusal) when (refusal.IsKeyRefused)
+        {
+            return false;
+        }
+    }
+}

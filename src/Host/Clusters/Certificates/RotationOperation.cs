@@ -1,0 +1,77 @@
+using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Rotation;
+
+[assembly: Operation(typeof(RotationOperation))]
+
+namespace Masterplan.Host.Clusters.Certificates;
+
+internal sealed class RotationOperation : Operation
+{
+    public static OperationInput Complete { get; } = new("Complete", InputKind.Flag, "Drop the old keys of the rotation that has begun.")
+    {
+        Label = "Complete the rotation, and drop the old keys",
+    };
+
+    public static OperationInput Leak { get; } =
+        new("Leak", InputKind.Text, "Replace this node, whose keys were stolen. Then rotate and complete at once.")
+        {
+            ValueName = "NODE",
+            Label = "The node whose keys were stolen, if any",
+            ChoicesAsync = async scope => ["", .. (await scope.PlanAsync()).AllNodes.Select(node => node.Name)],
+        };
+
+    public override string Id => WorkflowIds.Rotation;
+
+    public override string Command => "rotate";
+
+    public override string Summary => "Replace all authorities and keys. The old ones work until --complete.";
+
+    public override string Label => "Rotate all keys";
+
+    public override int Rank => 76;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Complete, Leak];
+
+    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.WorkerList };
+
+    public override Consent Consent => Consent.Losses;
+
+    public override TimeSpan? Patience => TimeSpan.FromMinutes(10);
+
+    public override IReadOnlyList<string> Effects => ["The components of each node restart twice, one node at a time. Your pods continue."];
+
+    public override async Task CheckAsync(OperationScope scope) =>
+        PlanRotation.Check(await scope.OfClusterAsync(), scope.Input.Flag(Complete), scope.Input.Text(Leak));
+
+    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    {
+        if (!DropsOldKeys(scope))
+            return [];
+
+        var cluster = await scope.OfClusterAsync();
+        var rotation = scope.Input.Flag(Complete) ? cluster.Secrets.FindRotation(scope.Cluster) : null;
+        var users = await new OldCredentials(cluster, rotation).ListAsync(api: null);
+        return ["Kubeconfigs, tokens and the SSH key from before the rotation stop working.", .. users];
+    }
+
+    public override Task<string?> MissedAsync(OperationScope scope)
+    {
+        var missed = scope.Get<ClusterSecrets>().FindRotation(scope.Cluster) switch
+        {
+            { IsOpen: false } done when done.Began[RotationStage.Done] >= scope.Began => null,
+            _ when DropsOldKeys(scope) => "the old keys were not dropped",
+            { IsOpen: true, IssuedAt: not null } => null,
+            _ => "the nodes have no new keys",
+        };
+        return Task.FromResult(missed);
+    }
+
+    public override LiveGoal? GoalOf(OperationScope scope, ClusterPlan plan) =>
+        scope.Input.Text(Leak) is { Length: > 0 } node ? new() { Replaced = node } : null;
+
+    public override string? ClosingText(RunSummary summary) => summary.IsSuccess
+        ? $"Hand out new kubeconfigs. See what is left to do with: ./masterplan status {summary.Cluster}{summary.There}"
+        : null;
+
+    private static bool DropsOldKeys(OperationScope scope) => scope.Input.Flag(Complete) || scope.Input.Text(Leak).Length > 0;
+}

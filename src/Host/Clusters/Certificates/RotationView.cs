@@ -1,0 +1,20 @@
+namespace Masterplan.Host.Clusters.Certificates;
+
+/// <summary>An open rotation. The stage is <c>trust</c>, <c>issue</c>, <c>serve</c> or <c>drop</c>.</summary>
+internal sealed record RotationView(string Stage, string Text, IReadOnlyList<string> OldCredentials)
+{
+    public static RotationView? Of(string cluster, KeyRotation? rotation, IReadOnlyList<string> oldCredentials)
+    {
+        if (rotation is not { IsOpen: true })
+            return null;
+
+        var command = $"masterplan rotate {cluster}";
+        var text = rotation switch
+        {
+            { Stage: > RotationStage.Issue } => $"The old keys are not dropped everywhere yet. `{command} --complete` continues.",
+            { IssuedAt: null } => $"Not every node has the new keys yet. `{command}` continues.",
+            _ => $"The old keys are still trusted. `{command} --complete` drops them.",
+        };
+        return new($"{rotation.Stage}".ToLowerInvariant(), text, oldCredentials);
+    }
+}
