@@ -45,9 +45,23 @@ internal sealed record History(
         var teardown = EpisodeOf(random, start.AddDays(days), OperationEvents.Teardown, kinds, random.Next(3));
         var spec = given ?? SimulatedSpecs.Choose(random, episodes.ConvertAll(episode => episode.At));
         if (days >= DaysPerEpisode)
-            AddApplication(new(Scramble(~seed)), episodes, kinds, start, TimeSpan.FromDays(days) / count);
+        {
+            var slot = TimeSpan.FromDays(days) / count;
+            AddPair(new(Scramble(~seed)), ApplicationEvents.All, slot, offset: 0.8, gap: 0.1);
+            AddPair(new(Scramble(Scramble(seed))), WorstDayEvents.All, slot, offset: 0.72, gap: 0.04);
+            episodes.Sort((one, other) => one.At.CompareTo(other.At));
+        }
 
         return new(seed, spec, start, days, episodes) { First = first, Teardown = teardown };
+
+        // Two episodes in the gap after another one. They have their own randomness, and change no other choice.
+        void AddPair(Random own, IReadOnlyList<EventKind> choices, TimeSpan slot, double offset, double gap)
+        {
+            var lead = own.OneOf(choices);
+            var at = start + (slot * (own.Next(count) + offset));
+            episodes.Add(EpisodeOf(own, at, lead, kinds, count: 0));
+            episodes.Add(EpisodeOf(own, at + (slot * gap), lead, kinds, own.Next(1, MostStrikes)));
+        }
     }
 
     public int DayOf(DateTimeOffset time) => (time.UtcDateTime.Date - Start.UtcDateTime.Date).Days;
@@ -64,17 +78,6 @@ internal sealed record History(
         };
 
         Episode Thinned(Episode episode) => episode with { Strikes = [.. episode.Strikes.Where(kept.Contains)] };
-    }
-
-    /// <summary>Two episodes in the gap after another one. They have their own randomness, and change no other choice.</summary>
-    private static void AddApplication(
-        Random random, List<Episode> episodes, List<EventKind> kinds, DateTimeOffset start, TimeSpan slot)
-    {
-        var lead = random.OneOf(ApplicationEvents.All);
-        var index = random.Next(episodes.Count);
-        var installing = EpisodeOf(random, start + (slot * (index + 0.8)), lead, kinds, count: 0);
-        var changing = EpisodeOf(random, start + (slot * (index + 0.9)), lead, kinds, random.Next(1, MostStrikes));
-        episodes.InsertRange(index + 1, [installing, changing]);
     }
 
     /// <summary>The first numbers of neighbouring seeds would be alike.</summary>

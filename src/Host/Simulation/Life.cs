@@ -79,6 +79,12 @@ internal sealed class Life
 
             await RestAsync(history.End);
             await Takeover.CheckAsync(_scene, _pacer);
+            if (_scene.Plan.Spec.Protected)
+            {
+                await _scene.Terminal.TypeAsync($"unprotect {_scene.Name}");
+                await _pacer.StayAsync(TimeSpan.FromMinutes(2));
+            }
+
             await PlayAsync(history.Teardown);
         }
         catch (EndOfHistoryException)

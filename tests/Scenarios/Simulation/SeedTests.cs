@@ -55,6 +55,25 @@ public sealed class SeedTests
         outcome.Played.Count(played => played.Kind.Name == kind).ShouldBe(2, outcome.Told());
     }
 
+    [Theory]
+    [InlineData("masters-lost", "cluster-recovery")]
+    [InlineData("namespace-deleted", "object-undelete")]
+    [InlineData("rotation", "cluster-rotation")]
+    [InlineData("protection", "cluster-unprotect")]
+    [Trait("Length", "long")]
+    public async Task Cluster_survives_its_worst_day_among_other_events(string kind, string workflow)
+    {
+        var history = Enumerable.Range(1, 1000)
+            .Select(seed => History.Of(seed, 25, null))
+            .Select(whole => whole with { Episodes = [.. whole.Episodes.Where(episode => episode.Lead!.Kind.Name == kind)] })
+            .First(one => one.Episodes.Count == 2 && one.Spec is { Masters.Count: 3, AddOns.Volumes: true });
+
+        var outcome = await Simulating.PlayAsync(history);
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        outcome.Story.ShouldContain(line => line.Text == $"The run of {workflow} has succeeded.", outcome.Told());
+    }
+
     internal static async Task PlayAsync(History history)
     {
         var outcome = await Simulating.PlayAsync(history);

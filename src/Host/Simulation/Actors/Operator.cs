@@ -162,6 +162,8 @@ internal sealed class Operator(Scene scene, Pacer pacer)
 
     private async Task DeleteAsync(NodeState node)
     {
+        if (scene.Plan.Spec.Protected)
+            await scene.Portal.TryAsync(api => api.Instances.RemoveProtectionAsync(node.Id));
         await scene.Portal.TryAsync(api => api.Instances.StopAsync(node.Id));
         await pacer.StayAsync(TimeSpan.FromMinutes(1));
         await scene.Portal.TryAsync(async api =>

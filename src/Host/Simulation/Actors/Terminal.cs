@@ -54,17 +54,17 @@ internal sealed class Terminal(Scene scene)
         return typed.ExitCode == 0 ? JsonSerializer.Deserialize<RunPreview>(typed.Output, JsonSerializerOptions.Web) : null;
     }
 
-    /// <summary>The question that a terminal would show before a restore.</summary>
+    /// <summary>The question that a terminal would show before a restore or a recovery.</summary>
     private async Task<IReadOnlyList<string>> LossesAsync(IReadOnlyList<string> arguments)
     {
-        if (arguments[0] != "restore")
+        if (arguments[0] is not ("restore" or "recover"))
             return [];
         var input = RunInput.Of(scene.Name);
         input.Values[RestoreOperation.Backup.Name] = EtcdBackups.Latest;
         try
         {
-            var restore = Operation.Of<RestoreOperation>();
-            return await restore.LossesAsync(new(scene.Host.Services, input, CancellationToken.None));
+            var operation = Operation.All.First(one => one.Command == arguments[0]);
+            return await operation.LossesAsync(new(scene.Host.Services, input, CancellationToken.None));
         }
         catch (MasterplanException)
         {

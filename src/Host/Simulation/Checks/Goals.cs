@@ -1,4 +1,6 @@
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Actors;
+using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
@@ -10,6 +12,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
 {
     private readonly DateTimeOffset _began = scene.Now;
     private readonly List<NodeState> _before = [.. scene.World.Nodes().Where(scene.IsWell)];
+    private readonly List<string> _oldKeys = typed.Arguments[0] == "rotate" ? OldestKeys(scene) : [];
     private readonly bool _beganCalmly = scene.Injuries.Open.Count == 0 && scene.Runs.Active.Count <= 1;
 
     /// <summary>A run may skip nodes, with a warning, beside failures and other runs.</summary>
@@ -63,12 +66,46 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         [WorkflowIds.MasterReplace, _, var name] when Has(Kept(nodes), name) => $"'{name}' has the same machine",
         ["maintenance", .., "--now"] when WasCalm => NotRebooted(nodes),
         ["certificates", .., "--all"] when WasCalm => NotRenewed(),
-        ["backup", _] when !scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Teardown) => NoSnapshot(),
-        ["restore", ..] when !scene.Injuries.HasFresh && nodes.All(node => node.ApiServer is null) =>
+        ["backup", _] when !scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery, WorkflowIds.Teardown) => NoSnapshot(),
+        ["restore" or "recover", ..] when !scene.Injuries.HasFresh && nodes.All(node => node.ApiServer is null) =>
             "no API server runs",
+        ["undelete", ..] => NotUndeleted(),
+        ["rotate", _, "--complete" or "--leak", ..] => OldTrust(nodes),
         ["teardown", ..] => Differences.Billed(scene).FirstOrDefault(),
         _ => null,
     };
+
+    /// <summary>The first certificate or key of each file of trust.</summary>
+    private static List<string> OldestKeys(Scene scene) =>
+        [.. scene.World.Nodes().SelectMany(TrustOf).Select(pem => pem.Split("-----END")[0]).Distinct()];
+
+    private static IEnumerable<string> TrustOf(NodeState node)
+    {
+        string[] files =
+        [
+            $"{NodePaths.KubernetesPki}/ca.crt", $"{NodePaths.KubernetesPki}/front-proxy-ca.crt", $"{NodePaths.KubernetesPki}/sa.pub",
+            $"{NodePaths.EtcdPki}/ca.crt", $"{NodePaths.InfraEtcdPki}/ca.crt",
+        ];
+        return files.Select(node.Machine.Disk.ReadText).OfType<string>();
+    }
+
+    private string? OldTrust(IReadOnlyList<NodeState> nodes)
+    {
+        var aggregated = scene.World.Cluster?.Objects.Find("configmaps", "kube-system", "extension-apiserver-authentication");
+        var bundles = nodes.Where(scene.IsPlanned).SelectMany(TrustOf).Append($"{aggregated?["data"]?["requestheader-client-ca-file"]}");
+        return bundles.Any(bundle => _oldKeys.Exists(bundle.Contains)) ? "an old key is still trusted" : null;
+    }
+
+    private string? NotUndeleted()
+    {
+        var objects = scene.World.Cluster!.Objects;
+        if (objects.Find("persistentvolumeclaims", WorstDayEvents.Space, WorstDayEvents.Claim) is not { } claim)
+            return "the claim is missing";
+
+        var volume = objects.List("persistentvolumes")
+            .FirstOrDefault(one => $"{one["spec"]!["claimRef"]?["name"]}" == WorstDayEvents.Claim);
+        return $"{claim["spec"]!["volumeName"]}" == $"{volume?["metadata"]!["name"]}" ? null : "the claim lacks its old volume";
+    }
 
     private static bool Has(IEnumerable<NodeState> nodes, string name) => nodes.Any(node => node.Name == name);
 

@@ -19,7 +19,7 @@ internal static partial class PlanComparison
     {
         _ when DependsOnTheMoment().IsMatch(change) => false,
         // The run finds the objects of the backup.
-        WorkflowIds.Restore => !OfObject().IsMatch(change),
+        WorkflowIds.Restore or WorkflowIds.Recovery => !OfObject().IsMatch(change),
         WorkflowIds.Teardown => true,
         // The volumes of a drained node may or may not have left it in time.
         _ => !OfVolumes().IsMatch(change),

@@ -15,6 +15,10 @@ internal sealed partial class Possessions
 
     private object? _cluster;
 
+    /// <summary>The backup that a recovery has named. It may return to it only if no master with the data is left.</summary>
+    private DateTimeOffset? _lastResort;
+    private HashSet<Guid> _survivors = [];
+
     public Possessions(Scene scene)
     {
         _scene = scene;
@@ -36,6 +40,8 @@ internal sealed partial class Possessions
         if (_scene.IsEnding)
             return;
         CheckVolumes(resources);
+        if (_scene.Runs.Has(WorkflowIds.Recovery) && !nodes.Any(node => node.IsUp && _survivors.Contains(node.Id)))
+            (_restoredTo, _lastResort) = (_lastResort ?? _restoredTo, null);
         CheckWrites();
         var released = nodes.Where(node =>
             node is { IsRegistered: true, IsCordoned: false } && !_scene.Injuries.Excuses(node));
@@ -48,7 +54,15 @@ internal sealed partial class Possessions
         var named = BackupTime().Match(string.Join(' ', typed.Losses));
         if (!named.Success)
             return;
-        _restoredTo = DateTimeOffset.ParseExact(named.Value, "yyyyMMdd-HHmmss", null, DateTimeStyles.AssumeUniversal);
+        var time = DateTimeOffset.ParseExact(named.Value, "yyyyMMdd-HHmmss", null, DateTimeStyles.AssumeUniversal);
+        if (typed.Arguments[0] != "recover")
+        {
+            _restoredTo = time;
+            return;
+        }
+
+        _lastResort = time;
+        _survivors = [.. _scene.World.Nodes().Where(_scene.IsMaster).Select(node => node.Id).Where(_scene.Built.Contains)];
     }
 
     private void CheckVolumes(IReadOnlyList<CloudResource> resources)
@@ -63,7 +77,11 @@ internal sealed partial class Possessions
     {
         var workloads = _scene.Workloads;
         if (_cluster != _scene.World.Cluster && _restoredTo is { } backup)
+        {
             workloads.ReturnTo(backup);
+            _restoredTo = null;
+        }
+
         _cluster = _scene.World.Cluster;
         foreach (var (name, at) in workloads.Writes)
         {

@@ -21,6 +21,9 @@ internal sealed class Safety
     private TypedCommand? _removal;
     private bool _hasChanged;
 
+    /// <summary>A recovery may stop the control plane only after it has found no API server.</summary>
+    private bool _isRebuilding;
+
     public Safety(Scene scene)
     {
         _scene = scene;
@@ -44,6 +47,7 @@ internal sealed class Safety
         var before = _nodes;
         _nodes = _scene.World.Nodes();
         _hasChanged = true;
+        _isRebuilding = _scene.Runs.Has(WorkflowIds.Recovery) && (_isRebuilding || _scene.World.Writable is null);
         _scene.Built.UnionWith(_nodes.Where(_scene.IsWell).Select(node => node.Id));
         foreach (var node in _nodes.Where(IsAccepted))
             _scene.Injuries.Excuse(node);
@@ -76,6 +80,8 @@ internal sealed class Safety
     private bool IsAccepted(NodeState node)
     {
         if (_scene.Runs.Has(WorkflowIds.Restore))
+            return true;
+        if (_isRebuilding)
             return true;
         if (_removal?.ValueOf("--node") == node.Name && _scene.Runs.Has(WorkflowIds.WorkerRemove))
             return true;
