@@ -16,6 +16,8 @@ internal sealed partial record UndeleteRequest(string Namespace, string Objects,
             yield return new("namespace", "Name a namespace, or an object that has none.");
         if (Namespace.Length > 0 && !Label().IsMatch(Namespace))
             yield return new("namespace", $"'{Namespace}' is not a name of up to 63 lower-case letters, digits and dashes.");
+        if (Objects.Length > 0 && Words.Length == 0)
+            yield return new("objects", "It names no object. Leave it out to undelete the whole namespace.");
         foreach (var word in Words.Where(word => ObjectName.Parse(word) is null))
             yield return new("objects", $"'{word}' is not KIND/NAME, such as deployment/web.");
     }

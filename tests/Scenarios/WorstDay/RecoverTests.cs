@@ -1,0 +1,132 @@
+using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Meetings;
+using static Masterplan.Rehearsals.Harness.Applications;
+
+namespace Masterplan.Scenarios.WorstDay;
+
+public sealed class RecoverTests
+{
+    [Theory]
+    [InlineData("deleted deleted well", 2, "rebuilt from a surviving master")]
+    [InlineData("dead stopped dead", 2, "rebuilt from a surviving master")]
+    [InlineData("stopped dead well", 1, "the lost masters are replaced")]
+    [InlineData("stopped hanging stopped", 0, "is rebooted")]
+    public async Task Writes_after_the_last_backup_survive_while_one_master_does(string fates, int replaced, string announced)
+    {
+        await using var stage = new Stage();
+        await WriteAroundBackupAsync(stage);
+        await StrikeAsync(stage, fates);
+        (await stage.StatusAsync())["findings"].ShouldContain("masterplan recover demo");
+        (await stage.SucceedAsync("recover demo --dry-run")).Summary["losses"].ShouldContain(announced);
+
+        var changes = await stage.ChangesAsync((await stage.SucceedAsync("recover demo")).Run);
+
+        changes.Count(change => change.Contains("Creating instance")).ShouldBe(replaced);
+        await ShouldExistAsync(stage, "configmap/early", "configmap/late");
+        await stage.ShouldHaveAllMembersAsync();
+        (await stage.SucceedAsync("recover demo")).Summary["changes"].ShouldBe("0");
+    }
+
+    [Fact]
+    public async Task Without_a_master_the_newest_complete_backup_is_restored()
+    {
+        await using var stage = new Stage();
+        await WriteAroundBackupAsync(stage);
+        await stage.SucceedAsync("backup demo");
+        var ids = (await stage.SucceedAsync("backup demo --list")).Lines.Select(line => line["id"]).ToList();
+        await using (var records = stage.Records)
+            records.OpenSecrets().DeleteAll($"clusters/demo/backups/{ids[0]}/kubernetes");
+        await StrikeAsync(stage, "deleted dead deleted");
+        (await stage.SucceedAsync("recover demo --dry-run")).Summary["losses"].ShouldContain($"The cluster returns to backup {ids[1]}");
+
+        await stage.SucceedAsync("recover demo");
+
+        await ShouldExistAsync(stage, "configmap/early");
+        await ShouldBeGoneAsync(stage, "configmap/late");
+    }
+
+    [Fact]
+    public async Task Backup_that_is_ahead_of_the_survivor_wins()
+    {
+        await using var stage = new Stage();
+        await WriteAroundBackupAsync(stage);
+        await using (var records = stage.Records)
+        {
+            var backup = (await records.Backups.NewestAsync("demo"))!;
+            await records.Backups.CompleteAsync("demo", backup.Id, [.. backup.Snapshots.Select(one => one with { Revision = 1_000_000 })]);
+        }
+
+        await StrikeAsync(stage, "deleted deleted well");
+
+        (await stage.SucceedAsync("recover demo")).Summary["warnings"].ShouldContain("it has revision 1000000");
+        await ShouldBeGoneAsync(stage, "configmap/late");
+    }
+
+    [Fact]
+    public async Task Recovery_needs_no_backup_and_survives_kills()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        await stage.CreateConfigMapAsync("late");
+        await StrikeAsync(stage, "deleted well dead");
+        await stage.SucceedAsync("recover demo --dry-run");
+
+        (await new Interruptions(stage).AtCheckpointsAsync(["recover", "demo"], _ => 7)).ShouldSucceed();
+
+        await ShouldExistAsync(stage, "configmap/late");
+    }
+
+    [Fact]
+    public async Task Nothing_is_touched_if_no_node_answers_or_nothing_is_left()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await stage.HangAsync("demo-master-1");
+        await stage.HangAsync("demo-worker-1");
+        (await stage.RefuseAsync("recover demo --yes")).ShouldContain("Check this host's network");
+
+        await StrikeAsync(stage, "deleted");
+        (await stage.RefuseAsync("recover demo --yes")).ShouldContain("no complete backup");
+    }
+
+    [Fact]
+    public async Task Restore_continues_when_silent_masters_are_deleted_and_saves_the_survivors_data()
+    {
+        await using var stage = new Stage();
+        await WriteAroundBackupAsync(stage);
+        await StrikeAsync(stage, "dead dead well");
+        var waiting = (await stage.RunAsync("restore", "demo")).ShouldExitWith(3);
+        await StrikeAsync(stage, "deleted deleted well");
+
+        await stage.SucceedAsync($"runs retry {waiting.Run}");
+
+        await ShouldBeGoneAsync(stage, "configmap/late");
+        await stage.SucceedAsync("undelete demo --namespace default --object cm/late");
+        await ShouldExistAsync(stage, "configmap/late");
+    }
+
+    private static async Task WriteAroundBackupAsync(Stage stage)
+    {
+        await stage.BootstrapAsync(masters: 3);
+        await stage.CreateConfigMapAsync("early");
+        await stage.SucceedAsync("backup demo");
+        await stage.CreateConfigMapAsync("late");
+    }
+
+    private static async Task StrikeAsync(Stage stage, string fates)
+    {
+        using var portal = new Portal(stage);
+        foreach (var (index, fate) in fates.Split(' ').Index())
+        {
+            var name = $"demo-master-{index + 1}";
+            (await stage.MachineAsync(name)).IsBroken = fate == "dead";
+            await (fate switch
+            {
+                "deleted" => portal.DeleteAsync(name),
+                "stopped" => portal.PowerOffAsync(name),
+                "dead" or "hanging" => stage.HangAsync(name),
+                _ => Task.CompletedTask,
+            });
+        }
+    }
+}
