@@ -109,11 +109,11 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
 
     private HttpClient Connect(string kubeconfig)
     {
-        var authority = X509Certificate2.CreateFromPem(Pem(kubeconfig, "certificate-authority-data"));
+        var authorities = CertificateTrust.Read(Pem(kubeconfig, "certificate-authority-data"));
         var sockets = new SocketsHttpHandler();
         sockets.SslOptions.ClientCertificates = [X509Certificate2.CreateFromPem(Pem(kubeconfig, "client-certificate-data"), Pem(kubeconfig, "client-key-data"))];
         sockets.SslOptions.RemoteCertificateValidationCallback = (_, presented, _, errors) =>
-            !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) && CertificateTrust.IsOf(authority, presented!);
+            !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) && authorities.Any(authority => CertificateTrust.IsOf(authority, presented!));
         return new(client.Transport(sockets)) { BaseAddress = new(Field(kubeconfig, "server")), Timeout = Timeout.InfiniteTimeSpan };
     }
 

@@ -40,6 +40,10 @@ public sealed class DryRunTests
         "restore demo",
         "master-remove demo --masters 1",
         "bootstrap demo",
+        "recover demo",
+        "undelete demo --namespace default",
+        "rotate demo",
+        "unprotect demo",
         "teardown demo",
     ];
 
