@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text.Json;
 using Masterplan.Rehearsals.Harness;
 using Npgsql;
@@ -19,6 +20,24 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
         """;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    /// <summary>Libraries send their requests through the proxy of the environment.</summary>
+    [Fact]
+    public async Task Server_calls_nobody_unasked_from_its_start_to_its_end()
+    {
+        using var proxy = new TcpListener(IPAddress.Loopback, 0);
+        proxy.Start();
+        await using var stage = Stage.OfProcesses();
+        await services.ConnectAsync(stage);
+        stage.Environment["https_proxy"] = stage.Environment["http_proxy"] = $"http://{proxy.LocalEndpoint}";
+        stage.Environment["no_proxy"] = "127.0.0.1,localhost";
+
+        using var host = await ServingHost.StartAsync(stage, Speed, Cancelled);
+        host.Stop();
+        (await host.EndAsync()).ShouldSucceed();
+
+        proxy.Pending().ShouldBeFalse();
+    }
 
     [Trait("Length", "long")]
     [Fact]
