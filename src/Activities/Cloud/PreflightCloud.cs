@@ -1,6 +1,7 @@
 using System.Net;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records.Claims;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Exoscale.PrivateNetworks;
 using Masterplan.Exoscale.Quotas;
@@ -196,6 +197,9 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
     {
         if (startsEmpty)
             Protection.Guard(scope.Preview?.Stored ?? scope.Plan.Spec, "A start with an empty cluster");
+        // A restore has given its new masters their data by now.
+        if (scope.Preview is { Footprint.Reach: Reach.Alone })
+            return;
         var (built, lost) = await LostMasters.FindAsync(scope);
         if (lost.Count == 0 || lost.Count * 2 < built.Count)
             return;

@@ -39,7 +39,8 @@ internal static class LostMasters
         var absent = await OutOfServiceAsync(scope);
         var held = await scope.HeldAsync();
         var serving = held.MasterAddresses(scope.Plan).Where(master => !absent.Contains(master.Key)).ToList();
-        if (absent.All(name => name == replaced) || serving.Count == 0)
+        var hasAddress = held.MasterAddresses(scope.Plan).Any(master => master.Key == replaced);
+        if ((hasAddress && absent.All(name => name == replaced)) || serving.Count == 0)
             return false;
 
         var health = await EtcdObserver.ObserveAsync(

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Lifecycle;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Recovery;

@@ -40,7 +40,8 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
     /// <summary>Kubernetes makes it by itself.</summary>
     public bool IsDerived => Resource.Name switch
     {
-        "configmaps" => Name == "kube-root-ca.crt",
+        "configmaps" => Name is "kube-root-ca.crt" or "extension-apiserver-authentication",
+        "apiservices.apiregistration.k8s.io" => Metadata["labels"]?["kube-aggregator.kubernetes.io/automanaged"] is not null,
         "serviceaccounts" => Name == "default" && !IsCustomized,
         "endpoints" => Metadata["labels"]?["endpoints.kubernetes.io/managed-by"] is not null,
         "pods" when Metadata["annotations"]?["kubernetes.io/config.mirror"] is not null => true,

@@ -9,7 +9,7 @@ internal static class DryRun
     public static async Task<int> RunAsync(ParseResult parsed, Operation operation, RunInput input, CancellationToken cancellationToken)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
-        host.Patience = operation.Patience ?? host.Patience;
+        host.Patience = operation.LongestCheck ?? host.Patience;
         var path = parsed.ClusterPath($"/dry-run/{operation.Id}");
         if (operation is BootstrapOperation)
         {

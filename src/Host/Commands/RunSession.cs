@@ -12,7 +12,7 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
     public static async Task<int> RunAsync(ParseResult parsed, Operation operation, RunInput input, CancellationToken cancellationToken)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
-        host.Patience = operation.Patience ?? host.Patience;
+        host.Patience = operation.LongestCheck ?? host.Patience;
         var session = new RunSession(host, parsed);
         if (!await new Confirmation(host, parsed, operation, input).IsGivenAsync(cancellationToken))
             return ExitCodes.Cancelled;

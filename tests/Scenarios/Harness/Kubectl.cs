@@ -109,7 +109,8 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
 
     private HttpClient Connect(string kubeconfig)
     {
-        var authorities = CertificateTrust.Read(Pem(kubeconfig, "certificate-authority-data"));
+        var authorities = new X509Certificate2Collection();
+        authorities.ImportFromPem(Pem(kubeconfig, "certificate-authority-data"));
         var sockets = new SocketsHttpHandler();
         sockets.SslOptions.ClientCertificates = [X509Certificate2.CreateFromPem(Pem(kubeconfig, "client-certificate-data"), Pem(kubeconfig, "client-key-data"))];
         sockets.SslOptions.RemoteCertificateValidationCallback = (_, presented, _, errors) =>

@@ -15,6 +15,7 @@ public sealed class RotateTests
         await stage.SucceedAsync($"bootstrap demo --spec {stage.Spec(3, 1, "")}");
         await stage.KubectlSucceedsAsync($"apply -f {stage.Write("apiVersion: v1\nkind: Secret\nmetadata: {name: ci}\ntype: kubernetes.io/service-account-token\ndata: {token: YS5iLmM=}")}");
         await stage.SucceedAsync("backup demo");
+        var old = stage.Write((await stage.RunPlainAsync("kubeconfig", "demo", "--for", "ci")).Output);
         var master = await stage.MachineAsync("demo-master-1");
         var (frontProxy, before) = (master.Disk.ReadText($"{Pki}/front-proxy-ca.crt")!.Trim(), await KeysAsync(stage));
         var oldSsh = master.Disk.ReadText("/home/core/.ssh/authorized_keys.d/ignition")!;
@@ -22,18 +23,17 @@ public sealed class RotateTests
 
         await stage.SucceedAsPlannedAsync("rotate demo");
 
-        await stage.KubectlSucceedsAsync("get nodes");
-        (await stage.StatusAsync())["rotation"].ShouldMatch("used an old certificate.*Secret default/ci has an old token");
+        await stage.KubectlSucceedsAsync($"--kubeconfig {old} get nodes");
+        (await stage.StatusAsync())["rotation"].ShouldMatch("ci.* used an old certificate.*Secret default/ci has an old token");
         (await stage.SucceedAsync("rotate demo")).Summary["changes"].ShouldBe("0");
         master.Authorizes(oldSsh).ShouldBeTrue();
 
         var plan = await stage.SucceedAsPlannedAsync("rotate demo --complete");
 
-        plan.Losses.Count.ShouldBe(3, string.Join('\n', plan.Losses));
-        (await stage.KubectlAsync("get", "nodes")).ExitCode.ShouldNotBe(0);
+        string.Join(' ', plan.Losses).ShouldMatch("'ci' used an old certificate.*Secret default/ci");
+        (await stage.KubectlAsync("--kubeconfig", old, "get", "nodes")).ExitCode.ShouldNotBe(0);
         (await KeysAsync(stage)).Intersect(before).Select(secret => secret.Key).ShouldBe(["clusters/demo/ingress-token"]);
         await stage.ShouldHaveNothingToDoAsync();
-        await stage.SucceedAsync("kubeconfig demo --path");
         foreach (var command in new[] { "backup demo --verify", "restore demo" })
         {
             await stage.SucceedAsync(command);

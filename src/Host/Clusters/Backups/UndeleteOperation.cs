@@ -46,7 +46,7 @@ internal sealed class UndeleteOperation : Operation
 
     public override Footprint Footprint => Footprint.Harmless;
 
-    public override TimeSpan? Patience => TimeSpan.FromHours(1);
+    public override TimeSpan? LongestCheck => TimeSpan.FromHours(1);
 
     public override async Task CheckAsync(OperationScope scope)
     {

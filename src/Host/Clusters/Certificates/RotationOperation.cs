@@ -36,7 +36,7 @@ internal sealed class RotationOperation : Operation
 
     public override Consent Consent => Consent.Losses;
 
-    public override TimeSpan? Patience => TimeSpan.FromMinutes(10);
+    public override TimeSpan? LongestCheck => TimeSpan.FromMinutes(10);
 
     public override IReadOnlyList<string> Effects => ["The components of each node restart twice, one node at a time. Your pods continue."];
 

@@ -21,7 +21,7 @@ internal sealed class RecoveryOperation : Operation
 
     public override Consent Consent => Consent.Losses;
 
-    public override TimeSpan? Patience => TimeSpan.FromMinutes(10);
+    public override TimeSpan? LongestCheck => TimeSpan.FromMinutes(10);
 
     public override string CancelNotice => Of<RestoreOperation>().CancelNotice;
 
@@ -44,6 +44,9 @@ internal sealed class RecoveryOperation : Operation
         if (expected.Way == RecoveryWay.RestoreBackup && !mayReturn && await ChooseNewestData.FindBackupAsync(cluster) is null)
             throw ChooseNewestData.NothingLeft(scope.Cluster);
     }
+
+    public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
+        [.. (await scope.PlanAsync()).Masters.Select(master => master.Name)];
 
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {

@@ -49,7 +49,7 @@ internal abstract class Operation
     public virtual bool NeedsAdmin => false;
 
     /// <summary>How long a command waits for the checks and the plan, if they can take longer than other requests.</summary>
-    public virtual TimeSpan? Patience => null;
+    public virtual TimeSpan? LongestCheck => null;
 
     /// <summary>What its runs claim. The arbiter derives from it which runs may work side by side.</summary>
     public virtual Footprint Footprint => Footprint.Routine;
