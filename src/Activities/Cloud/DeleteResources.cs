@@ -17,15 +17,18 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
     [Input(DisplayName = "Only unplanned", Description = "Deletes only what the cluster's plan no longer has.")]
     public Input<bool> OnlyUnplanned { get; set; } = new(false);
 
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
-        AdvanceAsync(scope, scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
+    protected override Task<CloudStep> NextAsync(ClusterScope scope)
+    {
+        var (kind, onlyUnplanned) = (scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
+        if (!onlyUnplanned)
+            Protection.Guard(scope.Plan.Spec, $"The deletion of every {kind}");
+        return AdvanceAsync(scope, kind, onlyUnplanned);
+    }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string kind, bool onlyUnplanned)
     {
-        if (!onlyUnplanned)
-            Protection.Guard(scope.Plan.Spec, $"The deletion of every {kind}");
         var planned = onlyUnplanned
             ? scope.Plan.Resources.Where(one => one.Kind == kind).Select(one => one.Name).ToHashSet(StringComparer.Ordinal) : [];
         var entries = (await scope.HeldAsync()).Where(entry => entry.Kind == kind).ToList();

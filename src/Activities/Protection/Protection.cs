@@ -19,8 +19,13 @@ internal static class Protection
     public static async Task MatchSpecAsync(ClusterScope scope, PlannedNode node, Guid instance)
     {
         var isWanted = scope.Plan.Spec.Protected;
-        if (node.Role == NodeRole.Master && isWanted != await IsRecordedAsync(scope, instance))
-            await SetAsync(scope, node.Name, instance, isWanted);
+        if (node.Role != NodeRole.Master || isWanted == await IsRecordedAsync(scope, instance))
+            return;
+
+        // A spec that only forgets the field lifts the protection too, so a terminal has to ask.
+        if (!isWanted)
+            scope.Preview?.Losses.Enqueue("The cluster loses its protection from a teardown.");
+        await SetAsync(scope, node.Name, instance, isWanted);
     }
 
     /// <summary>A person's own protection stays. Records from a bucket lack the document, so the spec counts too.</summary>

@@ -206,6 +206,10 @@ public sealed record EncryptionKey(string Name, string Secret, bool IsRetired = 
     public static IReadOnlyList<EncryptionKey> Add(IReadOnlyList<EncryptionKey> keys) =>
         Newest(keys) == keys[0] ? [.. keys, Create(NumberOf(keys[0]) + 1)] : keys;
 
+    /// <summary>Does not reuse the key of a cancelled run, which a stolen master may have had.</summary>
+    internal static IReadOnlyList<EncryptionKey> AddAnother(IReadOnlyList<EncryptionKey> keys) =>
+        [.. keys, Create(NumberOf(Newest(keys)) + 1)];
+
     public static IReadOnlyList<EncryptionKey> Use(IReadOnlyList<EncryptionKey> keys) =>
         [Newest(keys), .. keys.Where(key => key != Newest(keys))];
 

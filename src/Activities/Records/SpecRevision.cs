@@ -122,16 +122,21 @@ public static class SpecRevision
             && KubernetesVersion.TryParse(wanted.Etcd.Version, out var etcd) && etcd < running)
             faults.Add(new("etcd.version", $"The cluster has {current.Etcd.Version}; an "
                 + $"older etcd may not read its data, so the version only rises, and {wanted.Etcd.Version} is older."));
-        if (wanted.SettingsVersion < current.SettingsVersion)
-            faults.Add(new("settingsVersion", $"The cluster has {current.SettingsVersion}, and the version only rises. "
-                + "Certificates and add-ons may depend on the newer settings."));
-        if (current.Protected && !wanted.Protected && SpecChanges.Between(current, wanted).Count > 1)
-            faults.Add(new("protected", "Protection is lifted in a run of its own. "
-                + $"Keep `protected: true`, or run `masterplan unprotect {name}` first."));
+        faults.AddRange(Retreats(current, name, wanted));
         faults.AddRange(Fixed(current, wanted).Where(member => member.Before != member.After).Select(member => new ConfigurationFault(
             member.Path, $"It is '{member.Before}' and fixed once the cluster is built; '{member.After}' needs a new cluster.")));
         if (faults.Count > 0)
             throw new ConfigurationException($"The new spec of cluster '{name}'", faults);
+    }
+
+    private static IEnumerable<ConfigurationFault> Retreats(ClusterSpec current, string name, ClusterSpec wanted)
+    {
+        if (wanted.SettingsVersion < current.SettingsVersion)
+            yield return new("settingsVersion", $"The cluster has {current.SettingsVersion}, and the version only rises. "
+                + "Certificates and add-ons may depend on the newer settings.");
+        if (current.Protected && !wanted.Protected && SpecChanges.Between(current, wanted).Count > 1)
+            yield return new("protected", "Protection is lifted in a run of its own. "
+                + $"Keep `protected: true`, or run `masterplan unprotect {name}` first.");
     }
 
     private static IEnumerable<(string Path, string Before, string After)> Fixed(ClusterSpec current, ClusterSpec wanted) =>

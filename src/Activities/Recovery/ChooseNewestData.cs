@@ -1,5 +1,4 @@
 using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 
 namespace Masterplan.Activities.Recovery;
@@ -29,6 +28,10 @@ public sealed class ChooseNewestData : ClusterActivity, IPreviewed
                 scope.Warn($"Backup {chosen} is restored: it has revision {revision}, and the survivors only {surviving.Revision}.");
             else
                 chosen = saved;
+        }
+        else if (backup is not null && scope.Preview is null)
+        {
+            scope.Warn($"No master has survived, so backup {chosen} is restored. Changes after {backup.TakenAt:u} are lost.");
         }
 
         scope.Context.Set(Backup, chosen ?? throw NothingLeft(scope.Cluster));

@@ -11,6 +11,8 @@ internal sealed class DamageSurvey(ClusterScope scope)
 {
     private const int MostWitnesses = 8;
 
+    private static readonly TimeSpan PatienceOfPlan = TimeSpan.FromSeconds(10);
+
     public async Task<Damage> TakeAsync()
     {
         var names = scope.Plan.Masters.Select(master => master.Name);
@@ -69,7 +71,7 @@ internal sealed class DamageSurvey(ClusterScope scope)
 
         try
         {
-            return await LostMasters.HasDataAsync(scope, master.Name) ? MasterState.Alive : MasterState.Empty;
+            return await HasDataAsync(master.Name) ? MasterState.Alive : MasterState.Empty;
         }
         catch (NodeException silence) when (silence.IsTransient)
         {
@@ -78,6 +80,26 @@ internal sealed class DamageSurvey(ClusterScope scope)
                 throw new NodeException($"The API server of '{master.Name}' works, so it is not lost. {silence.Message}", true, silence);
 
             return MasterState.Silent;
+        }
+    }
+
+    /// <summary>A person waits for the plan, so only a run gives a silent master the whole timeout of SSH.</summary>
+    private async Task<bool> HasDataAsync(string master)
+    {
+        if (scope.Run.Length > 0 || scope.Preview?.Closed.ContainsKey(master) == true)
+            return await LostMasters.HasDataAsync(scope, master);
+
+        using var late = new CancellationTokenSource(PatienceOfPlan, scope.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
+        try
+        {
+            return await LostMasters.HasDataAsync(new(scope.Service<IServiceProvider>(), "", scope.Plan, either.Token), master);
+        }
+        catch (OperationCanceledException) when (late.IsCancellationRequested)
+        {
+            var silence = $"Node '{master}' does not answer over SSH.";
+            scope.Preview?.NoteSilence(master, silence);
+            throw new NodeException(silence, isTransient: true);
         }
     }
 

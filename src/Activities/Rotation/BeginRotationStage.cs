@@ -29,7 +29,9 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
 
         scope.Secrets.SaveRotation(scope.Cluster, rotation!);
         await IssueCertificate.IssueAsync(scope, node: "", IssueCertificate.UsualRenewBefore);
-        if (stage == RotationStage.Issue)
+
+        // Later stages make up for a skipped step.
+        if (stage == RotationStage.Issue || (stage > RotationStage.Issue && scope.Preview is null))
             await SshKeyChange.RegisterAsync(scope);
 
         return Progress.Done;
@@ -46,7 +48,7 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
         switch (stage)
         {
             case RotationStage.Trust:
-                ChangeEncryption(scope, EncryptionKey.Add);
+                ChangeEncryption(scope, EncryptionKey.AddAnother);
                 break;
             case RotationStage.Issue:
                 await SshKeyChange.AuthorizeAsync(scope, rotation!.New.Ssh);

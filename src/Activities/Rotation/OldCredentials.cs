@@ -49,9 +49,11 @@ internal sealed class OldCredentials(ClusterScope scope, KeyRotation? rotation)
             if (user.Where(use => !issued.Contains(use.Certificate)).MaxBy(use => use.At) is not { } old)
                 continue;
 
-            var isAffected = IsOfCluster(user.Key) ? old.At > rotation?.IssuedAt : old.At == user.Max(use => use.At);
-            if (isAffected)
-                yield return $"'{user.Key}' used an old certificate on {old.At.UtcDateTime:yyyy-MM-dd}, and needs a new kubeconfig.";
+            var seen = $"'{user.Key}' used an old certificate on {old.At.UtcDateTime:yyyy-MM-dd}";
+            if (IsOfCluster(user.Key) && old.At > rotation?.IssuedAt)
+                yield return $"{seen}. The cluster has a new one, so somebody may have a copy.";
+            else if (!IsOfCluster(user.Key) && old.At == user.Max(one => one.At))
+                yield return $"{seen}, and needs a new kubeconfig.";
         }
     }
 

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 
 namespace Masterplan.Activities.Undeletion;

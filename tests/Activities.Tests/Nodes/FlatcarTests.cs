@@ -16,6 +16,7 @@ public sealed partial class FlatcarTests
         "crictl", // app-containers/cri-tools
         "curl", // net-misc/curl
         "find", // sys-apps/findutils
+        "awk", // sys-apps/gawk
         "findmnt", "nsenter", "unshare", // sys-apps/util-linux
         "ip", "ss", // sys-apps/iproute2
         "iptables", // net-firewall/iptables
@@ -25,7 +26,7 @@ public sealed partial class FlatcarTests
         "sysctl", // sys-process/procps
         "tar", // app-arch/tar
         "busctl", "journalctl", "networkctl", "systemctl", "systemd-run", // sys-apps/systemd
-        "cat", "cp", "df", "ls", "mkdir", "mv", "rm", "tail", "test", "touch", // sys-apps/coreutils
+        "cat", "cp", "df", "ls", "mkdir", "mv", "rm", "tail", "test", "touch", "true", // sys-apps/coreutils
     ];
 
     /// <summary>From flatcar/baselayout (Makefile, tmpfiles.d/baselayout.conf), the kernel's package, and systemd's mounts.</summary>

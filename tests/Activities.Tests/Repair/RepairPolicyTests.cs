@@ -93,7 +93,7 @@ public sealed class RepairPolicyTests
 
     [Theory]
     [InlineData(3, "`masterplan master-replace demo demo-master-1`")]
-    [InlineData(1, "`masterplan restore demo`")]
+    [InlineData(1, "`masterplan recover demo`")]
     public void A_lost_master_is_reported_with_its_command_and_never_repaired(int masters, string command)
     {
         var health = new ClusterHealth([new("demo-master-1", "down")], [], 3);
