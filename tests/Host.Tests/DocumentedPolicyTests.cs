@@ -38,6 +38,8 @@ public sealed partial class DocumentedPolicyTests
         IInstanceApi.StopAsync stop-instance
         IInstanceApi.RebootAsync reboot-instance
         IInstanceApi.DeleteAsync delete-instance
+        IInstanceApi.AddProtectionAsync add-instance-protection
+        IInstanceApi.RemoveProtectionAsync remove-instance-protection
         ElasticIpApi.ListAsync list-elastic-ips
         ElasticIpApi.FindAsync get-elastic-ip
         ElasticIpApi.CreateAsync create-elastic-ip

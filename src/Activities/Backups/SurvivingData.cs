@@ -11,11 +11,12 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
     public static async Task<SurvivingData?> FindAsync(ClusterScope scope, IEnumerable<string> masters)
     {
         var (files, faults) = (new List<SnapshotFile>(), new List<string>());
-        foreach (var master in masters)
+        foreach (var (master, etcd) in masters.SelectMany(_ => EtcdCluster.All, (master, etcd) => (master, etcd)))
         {
             try
             {
-                files.AddRange(await SaveAsync(scope, master));
+                if (await SaveAsync(scope, master, etcd) is { } file)
+                    files.Add(file);
             }
             catch (MasterplanException fault) when (fault is NodeException or EtcdException)
             {
@@ -25,7 +26,8 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
 
         var reasons = string.Join("; ", faults);
         var newest = files.OrderByDescending(file => file.Revision).DistinctBy(file => file.Etcd).ToList();
-        if (newest.Count < EtcdCluster.All.Count && faults.Count > 0)
+        var hasObjects = newest.Exists(file => file.Etcd == EtcdCluster.Kubernetes);
+        if (!hasObjects && faults.Count > 0)
             throw new EtcdException($"The data of the surviving masters could not be saved: {reasons}", isTransient: true);
         if (faults.Count > 0)
             scope.Warn($"The data of some masters could not be compared: {reasons}");
@@ -36,7 +38,7 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
             await node.DeleteAsync([file.Path], scope.CancellationToken);
         }
 
-        return newest.Count == EtcdCluster.All.Count ? new(scope, newest) : null;
+        return hasObjects ? new(scope, newest) : null;
     }
 
     /// <summary>Returns the id of the new backup. It replaces no older one.</summary>
@@ -53,36 +55,46 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
             snapshots.Add(await file.StoreAsync(scope, node, id));
         }
 
+        if (newest.All(file => file.Etcd != EtcdCluster.Infra))
+            snapshots.Add(await CopyEarlierAsync(backups, id, EtcdCluster.Infra));
+
         await backups.CompleteAsync(scope.Cluster, id, snapshots, token);
         scope.Context.JournalData["Backup"] = id;
         return id;
     }
 
-    private static async Task<List<SnapshotFile>> SaveAsync(ClusterScope scope, string master)
+    /// <summary>The leases of the pod network rarely change, and are not worth the cluster's objects.</summary>
+    private async Task<EtcdSnapshot> CopyEarlierAsync(EtcdBackups backups, string id, EtcdCluster etcd)
     {
-        var token = scope.CancellationToken;
+        var all = await backups.ListAsync(scope.Cluster, scope.CancellationToken);
+        var earlier = all.FirstOrDefault(backup => backups.IsIntact(backup, etcd))
+            ?? throw new EtcdException($"Neither a surviving master nor a backup has readable data of {etcd.Id}-etcd.", isTransient: true);
+
+        var snapshot = earlier.Of(etcd);
+        for (var part = 0; (long)part * EtcdBackups.PartLength < snapshot.Size; part++)
+            backups.Write(scope.Cluster, id, etcd, part, backups.Read(earlier, etcd, part));
+
+        scope.Warn($"No master has readable data of {etcd.Id}-etcd, so that of backup {earlier.Id} is taken.");
+        return snapshot;
+    }
+
+    private static async Task<SnapshotFile?> SaveAsync(ClusterScope scope, string master, EtcdCluster etcd)
+    {
+        var (database, token) = ($"{etcd.DataFolder}/member/snap/db", scope.CancellationToken);
         var address = await scope.AddressAsync(master);
         await using var node = await scope.OpenAsync(master);
+        if (await node.RunAsync(new("test", "-e", database), token) is { Succeeded: false })
+            return null;
 
-        var files = new List<SnapshotFile>();
-        foreach (var etcd in EtcdCluster.All)
-        {
-            var database = $"{etcd.DataFolder}/member/snap/db";
-            if (await node.RunAsync(new("test", "-e", database), token) is { Succeeded: false })
-                continue;
+        // A member that does not answer accepts no writes either, so its file is at rest.
+        var member = new EtcdCtl(node, etcd, [new(master, address)]);
+        var answers = await member.AnswersAsync(token);
+        if (answers)
+            await member.SaveSnapshotAsync(etcd.SnapshotFile, token);
+        else
+            await node.MustRunAsync(new NodeCommand("cp", database, etcd.SnapshotFile) { Limit = NodeLimits.Download }, token);
 
-            // A member that does not answer accepts no writes either, so its file is at rest.
-            var member = new EtcdCtl(node, etcd, [new(master, address)]);
-            var answers = await member.AnswersAsync(token);
-            if (answers)
-                await member.SaveSnapshotAsync(etcd.SnapshotFile, token);
-            else
-                await node.MustRunAsync(new NodeCommand("cp", database, etcd.SnapshotFile) { Limit = NodeLimits.Download }, token);
-
-            var file = await SnapshotFile.ReadAsync(node, etcd, etcd.SnapshotFile, token);
-            files.Add(file with { IsFileCopy = !answers });
-        }
-
-        return files;
+        var file = await SnapshotFile.ReadAsync(node, etcd, etcd.SnapshotFile, token);
+        return file with { IsFileCopy = !answers };
     }
 }

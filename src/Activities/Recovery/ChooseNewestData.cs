@@ -38,8 +38,14 @@ public sealed class ChooseNewestData : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
-        scope.Context.Get(Masters) is { Count: > 0 } ? scope.DescribeAsync(SurvivingData.Effect) : AttemptAsync(scope);
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        if (scope.Context.Get(Masters) is not { Count: > 0 })
+            return AttemptAsync(scope);
+
+        scope.Context.Set(Backup, EtcdBackups.Latest);
+        return scope.DescribeAsync(SurvivingData.Effect);
+    }
 
     /// <summary>The newest that is complete. One that has failed its drill gives way, if another has passed.</summary>
     internal static async Task<EtcdBackup?> FindBackupAsync(ClusterScope scope)

@@ -28,27 +28,33 @@ internal sealed class DamageSurvey(ClusterScope scope)
         var states = built.Select(row => row.Name).Zip(found).ToDictionary();
         var alive = built.FindAll(row => states[row.Name] == MasterState.Alive);
 
-        var hasQuorum = alive.Count > 0;
-        foreach (var etcd in hasQuorum ? EtcdCluster.All : [])
-        {
-            var health = await ObserveAsync(etcd, alive[0].Name, states);
-            hasQuorum &= health.HasQuorum;
-            foreach (var member in health.Healthy.Where(name => states.GetValueOrDefault(name) == MasterState.Silent))
-                states[member] = MasterState.Alive;
-        }
+        var views = new List<EtcdHealth>();
+        foreach (var asked in alive.TakeWhile(_ => !views.Exists(view => view.HasQuorum)))
+            views.Add(await ObserveAsync(asked.Name, states));
 
+        foreach (var member in views.SelectMany(view => view.Healthy).Where(name => states.GetValueOrDefault(name) == MasterState.Silent))
+            states[member] = MasterState.Alive;
+
+        var hasQuorum = views.Exists(view => view.HasQuorum);
         return new(states, hasQuorum) { IsHalfRestored = alive.Exists(row => row.ConfiguredAt is null) };
     }
 
     /// <summary>If no node at all answers, the fault is probably in this host's network, and the masters may be well.</summary>
+    public async Task<bool> HasWitnessAsync(Damage damage)
+    {
+        if (damage.With(MasterState.Silent) is [] || damage.With(MasterState.Alive) is not [])
+            return true;
+
+        var workers = scope.Plan.Workers.Where(worker => worker.HasPublicAddress);
+        var others = damage.With(MasterState.Empty).Select(scope.Plan.Node).Concat(workers).Take(MostWitnesses).ToList();
+        var survey = await NodeSurvey.TakeAsync(scope, others);
+        return survey.Away.Count < others.Count;
+    }
+
+    /// <summary>A stopped master may become the witness.</summary>
     public async Task RequireWitnessAsync(Damage damage)
     {
-        if (damage.With(MasterState.Silent) is [] || damage.With(MasterState.Alive, MasterState.Empty) is not [])
-            return;
-
-        var workers = scope.Plan.Workers.Where(worker => worker.HasPublicAddress).Take(MostWitnesses).ToList();
-        var survey = await NodeSurvey.TakeAsync(scope, workers);
-        if (survey.Away.Count < workers.Count)
+        if (damage.With(MasterState.Stopped) is not [] || await HasWitnessAsync(damage))
             return;
 
         throw Refusal("No node answers, although instances run. Check this host's network, and that `operatorCidrs` allow it. "
@@ -64,14 +70,16 @@ internal sealed class DamageSurvey(ClusterScope scope)
     {
         if (await FindInstanceAsync(master.Name) is not { } instance)
             return MasterState.Deleted;
-        if (master is { ConfiguredAt: null } and ({ EtcdJoins: not null } or { HostKey: null }))
+        if (master is { ConfiguredAt: null, HostKey: null })
             return MasterState.Empty;
+
+        var isJoining = master is { ConfiguredAt: null, EtcdJoins: not null };
         if (instance.State is InstanceState.Stopped or InstanceState.Stopping)
-            return MasterState.Stopped;
+            return isJoining ? MasterState.Empty : MasterState.Stopped;
 
         try
         {
-            return await HasDataAsync(master.Name) ? MasterState.Alive : MasterState.Empty;
+            return await HasDataAsync(master.Name) && !isJoining ? MasterState.Alive : MasterState.Empty;
         }
         catch (NodeException silence) when (silence.IsTransient)
         {
@@ -103,14 +111,15 @@ internal sealed class DamageSurvey(ClusterScope scope)
         }
     }
 
-    private async Task<EtcdHealth> ObserveAsync(EtcdCluster etcd, string asked, Dictionary<string, MasterState> states)
+    /// <summary>Only kubernetes-etcd counts. While it accepts writes, a rebuild would lose some.</summary>
+    private async Task<EtcdHealth> ObserveAsync(string asked, Dictionary<string, MasterState> states)
     {
         var members = (await scope.HeldAsync()).MasterAddresses(scope.Plan)
             .Where(master => states.GetValueOrDefault(master.Key) is not (MasterState.Deleted or MasterState.Stopped))
             .ToList();
 
         await using var node = await scope.OpenAsync(asked);
-        var seen = await new EtcdCtl(node, etcd, members).ObserveAsync(scope.CancellationToken);
+        var seen = await new EtcdCtl(node, EtcdCluster.Kubernetes, members).ObserveAsync(scope.CancellationToken);
 
         // A full etcd is not healthy, but a restore would not help it.
         return EtcdVerdict.Judge(seen, expectedMembers: 0) with { HasQuorum = seen.LinearizableRead };

@@ -29,21 +29,20 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
         var survey = new DamageSurvey(scope);
         var damage = await survey.TakeAsync();
         var away = damage.With(MasterState.Stopped, MasterState.Silent);
-        foreach (var master in away)
+        foreach (var master in await survey.HasWitnessAsync(damage) ? away : damage.With(MasterState.Stopped))
         {
             if (await PowerAsync(scope, survey, master) is { IsSettled: false } powering)
                 return powering;
         }
 
         var mayElect = damage is { HasMajority: true, HasQuorum: false, IsHalfRestored: false };
-        if (scope.Preview is not null)
-            damage = damage.AfterStarts();
-        else if (away.Count > 0 && IsPatient(scope))
-            return CloudStep.Waiting($"Master '{away[0]}' does not answer yet");
-        else if (mayElect && IsPatient(scope))
-            return CloudStep.Waiting("etcd has no quorum yet");
+        if (scope.Preview is null && (away.Count > 0 || mayElect) && IsPatient(scope))
+            return CloudStep.Waiting(away is [var first, ..] ? $"Master '{first}' does not answer yet" : "etcd has no quorum yet");
+        if (scope.Preview is null && damage.With(MasterState.Stopped) is [var starting, ..])
+            return CloudStep.Waiting($"Master '{starting}' is starting");
 
         await survey.RequireWitnessAsync(damage);
+        damage = damage.AfterStarts();
         scope.Context.Set(Lost, damage.Lost);
         scope.Context.Set(Dead, damage.With(MasterState.Silent));
         scope.Context.Set(Survivors, damage.With(MasterState.Alive));

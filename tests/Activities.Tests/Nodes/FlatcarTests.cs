@@ -16,7 +16,7 @@ public sealed partial class FlatcarTests
         "crictl", // app-containers/cri-tools
         "curl", // net-misc/curl
         "find", // sys-apps/findutils
-        "awk", // sys-apps/gawk
+        "awk", // app-alternatives/awk
         "findmnt", "nsenter", "unshare", // sys-apps/util-linux
         "ip", "ss", // sys-apps/iproute2
         "iptables", // net-firewall/iptables

@@ -105,6 +105,39 @@ public sealed class RecoverTests
         await ShouldExistAsync(stage, "configmap/late");
     }
 
+    [Fact]
+    public async Task Dead_machines_stay_while_the_survivors_data_is_not_saved_even_after_a_skip()
+    {
+        await using var stage = new Stage();
+        await WriteAroundBackupAsync(stage);
+        await StrikeAsync(stage, "dead dead well");
+        var survivor = await stage.MachineAsync("demo-master-3");
+        survivor.IsDiskFull = true;
+        var run = (await stage.RunAsync("recover", "demo")).ShouldExitWith(3).Run;
+
+        (await stage.RunAsync("runs", "skip", run)).ShouldExitWith(3);
+
+        (await stage.ChangesAsync(run)).ShouldNotContain(change => change.Contains("Deleting"));
+        await stage.SucceedAsync($"runs cancel {run}");
+        survivor.IsDiskFull = false;
+        survivor.Disk.Delete("/var/lib/infra-etcd/member/snap/db");
+        (await stage.SucceedAsync("recover demo")).Summary["warnings"].ShouldContain("No master has readable data of infra-etcd");
+        await ShouldExistAsync(stage, "configmap/late");
+    }
+
+    [Fact]
+    public async Task New_machine_that_never_answered_is_no_proof_that_the_network_works()
+    {
+        await using var stage = new Stage();
+        await WriteAroundBackupAsync(stage);
+        await using (var records = stage.Records)
+            await records.Clusters.RememberAsync("demo", "demo-master-1", row => row.ForgetMachine(isMember: true));
+        await StrikeAsync(stage, "hanging hanging hanging");
+        await stage.HangAsync("demo-worker-1");
+
+        (await stage.RefuseAsync("recover demo --yes")).ShouldContain("No node answers");
+    }
+
     private static async Task WriteAroundBackupAsync(Stage stage)
     {
         await stage.BootstrapAsync(masters: 3);

@@ -31,9 +31,10 @@ internal sealed class RecoveryOperation : Operation
     {
         var cluster = await scope.OfClusterAsync();
         var survey = new DamageSurvey(cluster);
-        var expected = (await survey.TakeAsync()).AfterStarts();
-        await survey.RequireWitnessAsync(expected);
+        var damage = await survey.TakeAsync();
+        await survey.RequireWitnessAsync(damage);
 
+        var expected = damage.AfterStarts();
         if (expected is { Way: RecoveryWay.NothingLost, HasQuorum: false })
         {
             throw new ConfigurationException($"Cluster '{scope.Cluster}'", "", "No master is lost, but etcd has no quorum. "
@@ -89,7 +90,7 @@ internal sealed class RecoveryOperation : Operation
     {
         RecoveryWay.NothingLost => "The masters keep their data, so no object is lost.",
         RecoveryWay.ReplaceMasters => "etcd keeps its quorum, so the lost masters are replaced, and no object is lost.",
-        RecoveryWay.KeepSurvivor => "etcd has no quorum, and is rebuilt from a surviving master. Writes that never reached it are lost.",
+        RecoveryWay.KeepSurvivor => "etcd has no quorum, and is rebuilt from a surviving master. Writes that it had not applied are lost.",
         _ => "No master is left.",
     };
 }
