@@ -8,8 +8,14 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Delete node's instance")]
 public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
 {
+    [Input(DisplayName = "For teardown", Description = "Whether a protected cluster refuses the deletion.", DefaultValue = false)]
+    public Input<bool> ForTeardown { get; set; } = new(false);
+
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
+        if (scope.Context.Get(ForTeardown))
+            Protection.Guard(scope.Plan.Spec, "A teardown");
+
         // The ledger's instance counts under any name.
         if (await CloudResources.InstancesAsync(scope, node.Name) is [var ours, ..])
             return await AdvanceAsync(scope, ours);
