@@ -61,7 +61,9 @@ internal sealed class Selection(string space, IReadOnlyList<ObjectName> names) :
     /// <summary>Copies the object, which would otherwise keep its whole page in memory.</summary>
     public void Take(ApiResource resource, JsonObject item)
     {
-        if (item["metadata"]!["deletionTimestamp"] is null && !new SavedObject(resource, item).IsDerived)
+        // A deleted claim keeps its volume for as long as a pod uses it.
+        var isInUse = item["metadata"]!["deletionTimestamp"] is null || resource.Name is SavedObject.Claims or SavedObject.Volumes;
+        if (isInUse && !new SavedObject(resource, item).IsDerived)
             _read.Add(new(resource, JsonNode.Parse(item.ToJsonString())!.AsObject()));
     }
 

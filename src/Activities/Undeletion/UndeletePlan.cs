@@ -49,7 +49,10 @@ internal sealed class UndeletePlan
 
         var volume = saved.Resource.Name == SavedObject.Claims ? ClaimFate.VolumeOf(saved.Content) : "";
         if (volume.Length > 0 && volume != ClaimFate.VolumeOf(live))
-            Warnings.Add($"{saved} exists, but without its earlier volume '{volume}'. Delete it and repeat the command to bind that one.");
+            Warnings.Add($"{saved} exists and stays, but it does not have its earlier volume '{volume}', nor that data.");
+
+        if (saved.Resource.Name == "serviceaccounts" && new SavedObject(saved.Resource, live).IsDerived)
+            Warnings.Add($"{saved} exists and stays, but without its earlier settings, such as imagePullSecrets.");
     }
 
     private async Task FindVolumesAsync(ClusterScope scope, KubernetesApi api, SavedObjects saved)

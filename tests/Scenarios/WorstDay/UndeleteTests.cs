@@ -76,6 +76,36 @@ public sealed class UndeleteTests
     }
 
     [Fact]
+    public async Task Refused_object_does_not_hold_up_the_others()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await stage.KubectlSucceedsAsync($"apply -f {stage.Write(Shop)}");
+        await stage.SucceedAsync("backup demo");
+        await stage.KubectlSucceedsAsync("delete namespace shop");
+        var webhook = stage.Write("""
+            apiVersion: admissionregistration.k8s.io/v1
+            kind: ValidatingWebhookConfiguration
+            metadata: {name: policy}
+            webhooks:
+            - name: policy.example.org
+              failurePolicy: Fail
+              clientConfig: {service: {namespace: default, name: gone}}
+              rules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [secrets]}]
+            """);
+        await stage.KubectlSucceedsAsync($"apply -f {webhook}");
+
+        var run = (await stage.RunAsync("undelete", "demo", "--namespace", "shop")).ShouldExitWith(3);
+
+        run.Incidents.ShouldHaveSingleItem().ShouldContain("secrets/login");
+        await stage.KubectlSucceedsAsync("get deployment web -n shop");
+        await stage.KubectlSucceedsAsync($"delete -f {webhook}");
+        await stage.SucceedAsync("backup demo");
+        await stage.SucceedAsync($"runs retry {run.Run}");
+        await stage.KubectlSucceedsAsync("get secret login -n shop");
+    }
+
+    [Fact]
     public async Task Kept_volume_is_bound_again_and_a_deleted_one_is_not_replaced_by_an_empty_one()
     {
         await using var stage = new Stage();
