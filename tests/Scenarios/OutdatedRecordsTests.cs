@@ -36,6 +36,22 @@ public sealed class OutdatedRecordsTests
         await stage.ShouldBeEmptyAsync();
     }
 
+    [Fact]
+    public async Task A_database_from_between_the_phases_of_a_rotation_does_not_bring_the_old_trust_back()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunAsync("rotate", "demo")).ShouldSucceed();
+        await ForgetAfterwardsAsync(stage, "rotate demo --complete");
+
+        var refused = (await stage.RunAsync("bootstrap", "demo")).ShouldExitWith(3);
+
+        refused.Incidents.ShouldHaveSingleItem().ShouldContain("has dropped keys");
+        (await stage.RunAsync("runs", "cancel", refused.Run)).ShouldSucceed();
+        (await stage.RunAsync("rotate", "demo", "--complete")).ShouldSucceed();
+        await stage.ShouldHaveNothingToDoAsync();
+    }
+
     private static async Task ForgetAfterwardsAsync(Stage stage, params string[] commands)
     {
         var old = Files().ToDictionary(file => file, File.ReadAllBytes);

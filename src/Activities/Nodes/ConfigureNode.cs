@@ -60,6 +60,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed
 
         if (desired.AllFiles.Any(file => HasOtherContent(file, found)))
         {
+            await OutdatedRecords.RefuseOldTrustAsync(scope, node.Name, found);
             await OutdatedRecords.AdoptKeysAsync(scope, node);
             await OutdatedRecords.AdoptVersionAsync(scope, node);
             desired = await scope.ConfigurationAsync(node.Name);

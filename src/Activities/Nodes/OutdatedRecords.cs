@@ -19,6 +19,23 @@ internal static class OutdatedRecords
         scope.Warn($"Node '{node.Name}' has a newer encryption key than the records. It is stored now.");
     }
 
+    /// <summary>Only a run that drops the old keys again may give them back to a node.</summary>
+    public static async Task RefuseOldTrustAsync(ClusterScope scope, string node, IReadOnlyDictionary<string, FileFact> found)
+    {
+        if (scope.Preview is not null || scope.Secrets.FindRotation(scope.Cluster) is not { Stage: < RotationStage.Drop } rotation)
+            return;
+
+        var authority = rotation.New.Authorities[CertificateAuthorityName.Kubernetes];
+        var dropped = TextFile.Readable($"{NodePaths.KubernetesPki}/ca.crt", authority.Certificate);
+        if (found.GetValueOrDefault(dropped.Path) != dropped.Fact)
+            return;
+        if ((await scope.ActiveRunsAsync()).Any(run => run.Id == scope.Run && run.Workflow == WorkflowIds.Rotation))
+            return;
+
+        throw new SecretException($"Node '{node}' has dropped keys that the records still trust, and nothing was replaced. "
+            + $"Restore a newer database. Without one, cancel this run and run `masterplan rotate {scope.Cluster} --complete`.");
+    }
+
     /// <summary>Records the kubelet's version if it is newer. An upgrade replaces the kubelet last.</summary>
     public static async Task AdoptVersionAsync(ClusterScope scope, INode node)
     {

@@ -30,6 +30,9 @@ internal sealed record KeyRotation(RootKeys Old, RootKeys New, IReadOnlyDictiona
     /// <summary>When every node had the stage Issue. From then on, only others use old credentials.</summary>
     public DateTimeOffset? IssuedAt { get; init; }
 
+    /// <summary>A node was stolen while it had the new keys, so another rotation has to follow.</summary>
+    public bool IsLeaked { get; init; }
+
     internal RotationStage Stage => Began.Keys.Max();
 
     internal bool IsOpen => Stage < RotationStage.Done;

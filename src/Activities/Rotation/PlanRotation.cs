@@ -14,7 +14,11 @@ public sealed class PlanRotation : ClusterActivity, IPreviewed
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var stages = Check(scope, scope.Context.Get(Complete), scope.Context.Get(Leak) ?? "");
+        var leak = scope.Context.Get(Leak) ?? "";
+        var stages = Check(scope, scope.Context.Get(Complete), leak);
+        if (leak.Length > 0 && scope.Secrets.FindRotation(scope.Cluster) is { } last)
+            scope.Secrets.SaveRotation(scope.Cluster, last with { IsLeaked = true });
+
         scope.Context.Set(Stages, stages.ConvertAll(stage => $"{stage}".ToLowerInvariant()));
         return Task.FromResult(Progress.Done);
     }
@@ -28,11 +32,11 @@ public sealed class PlanRotation : ClusterActivity, IPreviewed
         if (faults.ToList() is { Count: > 0 } refusals)
             throw new ConfigurationException($"The rotation of cluster '{scope.Cluster}'", refusals);
 
-        return StagesFrom(open?.Stage, completes, isLeak: leak.Length > 0);
+        return StagesFrom(open?.Stage, completes, isLeak: leak.Length > 0 || (completes && open!.IsLeaked));
     }
 
     /// <summary>The current stage is repeated, because a cancelled run may have left nodes behind.</summary>
-    internal static List<RotationStage> StagesFrom(RotationStage? current, bool completes, bool isLeak)
+    private static List<RotationStage> StagesFrom(RotationStage? current, bool completes, bool isLeak)
     {
         var all = Enum.GetValues<RotationStage>();
         var rest = all.Where(stage => stage >= (current ?? RotationStage.Trust)).ToList();

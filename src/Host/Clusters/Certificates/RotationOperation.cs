@@ -70,7 +70,8 @@ internal sealed class RotationOperation : Operation
         scope.Input.Text(Leak) is { Length: > 0 } node ? new() { Replaced = node } : null;
 
     public override string? ClosingText(RunSummary summary) => summary.IsSuccess
-        ? $"Hand out new kubeconfigs. See what is left to do with: ./masterplan status {summary.Cluster}{summary.There}"
+        ? "Hand out new kubeconfigs, and restart older pods that call the API. "
+            + $"Next: ./masterplan status {summary.Cluster}{summary.There}"
         : null;
 
     private static bool DropsOldKeys(OperationScope scope) => scope.Input.Flag(Complete) || scope.Input.Text(Leak).Length > 0;

@@ -1,0 +1,58 @@
+using Masterplan.Activities.Applications;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
+
+namespace Masterplan.Activities.Rotation;
+
+[Activity("Masterplan", "Certificates", "Restarts the add-ons whose pods are from before the last rotation of the keys.",
+    DisplayName = "Restart add-ons")]
+public sealed class RestartAddOns : ClusterActivity, IPreviewed
+{
+    private const string Annotation = "masterplan/rotated-at";
+    private const string PublishedAuthority = "/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt";
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        if (scope.Secrets.FindRotation(scope.Cluster) is not { Stage: >= RotationStage.Issue } rotation)
+            return Progress.Done;
+
+        // A pod reads the authority only at its start.
+        var api = await scope.AnyApiServerAsync();
+        var authority = rotation.New.Authorities[CertificateAuthorityName.Kubernetes].Certificate;
+        if (scope.Preview is null
+            && await api.GetAsync(PublishedAuthority, scope.CancellationToken) is { } published
+            && !$"{published["data"]?["ca.crt"]}".Contains(authority, StringComparison.Ordinal))
+            return Progress.NotYet("The controller manager has not published the new authority yet");
+
+        var objects = new ClusterObjects(scope, api);
+        foreach (var (addOn, key) in WorkloadsOf(scope.Plan))
+        {
+            var isServing = rotation.Stage >= RotationStage.Serve && addOn.CertificateFor(scope.Plan)?.Purposes == KeyPurposes.Server;
+            var due = rotation.Began[isServing ? RotationStage.Serve : RotationStage.Issue];
+            await RestartAsync(scope, objects, key, $"{due:O}");
+        }
+
+        return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    internal static IEnumerable<(AddOn AddOn, ObjectKey Key)> WorkloadsOf(ClusterPlan plan) =>
+        from addOn in AddOn.All
+        where addOn.IsWanted(plan.Spec)
+        from item in addOn.Render(plan)
+        where (string?)item["kind"] is "Deployment" or "DaemonSet"
+        select (addOn, ObjectKey.Of(item, ""));
+
+    private static async Task RestartAsync(ClusterScope scope, ClusterObjects objects, ObjectKey key, string stamp)
+    {
+        var metadata = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = stamp } };
+        var patch = new JsonObject { ["spec"] = new JsonObject { ["template"] = new JsonObject { ["metadata"] = metadata } } };
+        if (await objects.FindAsync(key) is not { Live: { } live } found || ObjectDrift.IsAsDesired(patch, live))
+            return;
+
+        await scope.ChangeAsync(
+            [new(ChangeKind.Api, $"Restarting {key}")],
+            () => objects.Api.PatchAsync(found.Path, patch, scope.CancellationToken));
+    }
+}
