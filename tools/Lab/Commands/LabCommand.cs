@@ -64,7 +64,7 @@ internal static class LabCommand
                     Print(missing, missing.Count == 0 ? 0 : 1),
                 ["artifacts", "fetch", var folder, .. var version] => await FetchAsync(new(folder), PlanOf(version)),
                 ["list"] => List(),
-                ["run", var name, .. var rest] => Inside(name, [LabCloud.Program, .. rest]),
+                ["run", var name, .. var rest] => RunProgram(name, rest),
                 ["kubectl", var name, .. var rest] => await KubectlAsync(name, rest),
                 ["conformance", var name, .. var options] => await ConformanceAsync(name, ConformanceOptions.Parse(options)),
                 ["ssh", var node, .. var command] when command.Length > 0 => Ssh(node, command),
@@ -236,6 +236,15 @@ internal static class LabCommand
         return Inside(
             lab.Name,
             ["ssh", .. options, $"core@{lab.Nodes[node]}", "sudo", "-n", "--", .. command.Select(Activities.Nodes.Ssh.Shell.Quote)]);
+    }
+
+    /// <summary>After a rotation, kubectl needs a new kubeconfig.</summary>
+    private static int RunProgram(string name, string[] arguments)
+    {
+        var code = Inside(name, [LabCloud.Program, .. arguments]);
+        if (arguments is ["rotate" or "runs", ..] && LabDescription.Find(name) is { } lab)
+            File.Delete(lab.Kubeconfig);
+        return code;
     }
 
     /// <summary>Runs a program in the network of a lab.</summary>
