@@ -6,8 +6,6 @@ namespace Masterplan.Activities.Undeletion;
     DisplayName = "Undelete objects")]
 public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 {
-    private const string BackupProperty = "ChosenBackup";
-
     [Input(DisplayName = "Namespace", Description = "The objects' namespace; empty for objects that have none.")]
     public Input<string> Namespace { get; set; } = new("");
 
@@ -21,13 +19,16 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
     {
         var api = await scope.AnyApiServerAsync();
         var reader = scope.Service<BackupReader>();
-        var saved = await reader.FindAsync(scope, RequestOf(scope), scope.Context.GetProperty<string>(BackupProperty));
+        var (request, workflow) = (RequestOf(scope), scope.Context.WorkflowExecutionContext);
+        var property = $"Backup of {request.Namespace}/{request.Objects}";
+        var chosen = workflow.GetProperty<string>(property);
+        var saved = await reader.FindAsync(scope, request, chosen);
         var backups = string.Join(", ", saved.Backups);
 
-        // A backup that is taken from now on has only a part of the objects.
-        if (scope.Preview is null && scope.Context.GetProperty<string>(BackupProperty) is null)
+        // A backup that is taken from now on has only a part of the objects. The choice must outlast a retry.
+        if (scope.Preview is null && chosen is null)
         {
-            scope.Context.SetProperty(BackupProperty, saved.Backups[0]);
+            workflow.SetProperty(property, saved.Backups[0]);
             return Progress.NotYet($"The objects are taken from backup {backups}", TimeSpan.Zero);
         }
 

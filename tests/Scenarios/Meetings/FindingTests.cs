@@ -49,7 +49,7 @@ public sealed class FindingTests
         var text = (await stage.RunPlainAsync("status", "demo")).Output;
 
         text.ShouldContain("etcd has no quorum without 'demo-master-2' and 'demo-master-3'");
-        text.ShouldContain("restore demo");
+        text.ShouldContain("recover demo");
         text.ShouldNotContain("'demo-master-1' does not answer");
     }
 

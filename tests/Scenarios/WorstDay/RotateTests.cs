@@ -40,6 +40,7 @@ public sealed class RotateTests
             master.Authorizes(oldSsh).ShouldBeFalse();
             (await ReadAsync(stage, "secret ci", "data.token")).ShouldNotBe("YS5iLmM=");
             var trusted = await ReadAsync(stage, "configmap extension-apiserver-authentication -n kube-system", "data.requestheader-client-ca-file");
+            (await ReadAsync(stage, "deployment coredns -n kube-system", "spec.template.metadata.annotations")).ShouldContain("rotated-at");
             trusted.ShouldContain("CERTIFICATE");
             trusted.ShouldNotContain(frontProxy);
         }

@@ -181,6 +181,13 @@ internal static class IncidentRemedy
         ["Notifications"] = "Check that Masterplan's database answers. `masterplan notifications` shows the channels' errors.",
         ["Patches"] = $"`masterplan status {Name}` shows which part of the cluster does not answer, and the state of its patch.",
         ["Records"] = "Check that Masterplan's database answers and has room.",
+        ["Recovery"] = new(
+            "Remove the cause that the message names, such as a full disk. Exoscale's portal shows the state of each master.",
+            MakeRoom),
+        ["Rotation"] = new(
+            $"A rotation needs every node and add-on. {SilentNode.Text}",
+            [MakeRoom, RepairWebhook, Compact, .. NodeOrService.Ways]),
+        ["Undeletion"] = Api with { Text = $"{Api.Text} `kubectl describe` shows why an object is still being deleted." },
         ["Repair"] = $"`masterplan status {Name}` shows the worker. The next check cancels this repair, and repeats it an hour later.",
         ["Upgrades"] = new(
             $"`masterplan status {Name}` shows where the upgrade stands. Repair what the message names, "
