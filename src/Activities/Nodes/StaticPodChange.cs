@@ -91,6 +91,8 @@ internal static class StaticPodChange
         var ended = sandboxes.Where(sandbox => !sandbox.IsReady).ToList();
         var removed = ended.Count == 0 ? []
             : await node.InactiveAsync([.. ended.Select(sandbox => sandbox.Slice)], scope.CancellationToken);
+        var inUse = sandboxes.Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Slice);
+        await AbandonedPods.ClearAsync(scope, node, [.. ended.Select(sandbox => sandbox.Slice).Except(removed).Except(inUse)]);
         var left = sandboxes.Where(sandbox => !removed.Contains(sandbox.Slice)).Select(sandbox => sandbox.Name).ToHashSet();
         var listening = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
         return

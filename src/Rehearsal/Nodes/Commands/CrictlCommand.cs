@@ -39,7 +39,8 @@ public sealed class CrictlCommand(SimulatedMachine machine)
     }
 
     private IEnumerable<PodWorker> Find(string label) =>
-        machine.Containers.Pods.Where(p => label.Split('=') is [var key, var value] && p.Pod.Text("metadata", "labels", key) == value);
+        machine.Containers.Pods.UnionBy(machine.Containers.Leftovers.Values, pod => pod.Uid)
+            .Where(p => label.Split('=') is [var key, var value] && p.Pod.Text("metadata", "labels", key) == value);
 
     /// <summary>A container exists only once its image is pulled.</summary>
     private IEnumerable<JsonObject> Containers(string label) =>
@@ -65,8 +66,11 @@ public sealed class CrictlCommand(SimulatedMachine machine)
 
     private static string IdOf(PodWorker pod) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(pod.Uid)));
 
-    private static JsonObject Describe(PodWorker pod) => Json.Of(
+    private JsonObject Describe(PodWorker pod) => Json.Of(
         ("id", IdOf(pod)),
         ("metadata", Json.Of(("name", pod.Name), ("uid", pod.Uid), ("namespace", pod.Scope))),
-        ("state", pod.Containers.Any(c => c.State != "terminated") || pod.Containers.Count == 0 ? "SANDBOX_READY" : "SANDBOX_NOTREADY"));
+        ("state", IsReady(pod) ? "SANDBOX_READY" : "SANDBOX_NOTREADY"));
+
+    private bool IsReady(PodWorker pod) =>
+        machine.Containers.Find(pod.Uid) == pod && (pod.Containers.Any(c => c.State != "terminated") || pod.Containers.Count == 0);
 }

@@ -18,6 +18,7 @@ public sealed class SystemctlCommand(SimulatedMachine machine)
             "enable" => await Enable(units, invocation),
             "disable" => await Disable(units, invocation),
             "start" => await Start(units, invocation, stopsFirst: false),
+            "stop" when units.TrueForAll(unit => machine.Containers.Leftovers.TryRemove(unit, out _)) => Ok(),
             "stop" or "kill" => await Stop(units),
             "restart" => await Start(units, invocation, stopsFirst: true),
             "show" => machine.Commands.Transients.Show(invocation.Arguments),
@@ -33,7 +34,10 @@ public sealed class SystemctlCommand(SimulatedMachine machine)
         return new CommandResult(all.Exists(good.Contains) ? 0 : otherwise, string.Concat(all.Select(s => s + "\n")), "");
     }
 
-    private string ActiveState(string unit) => machine.Commands.Transients.IsActive(unit) ? "active" : machine.Units.Get(unit).ActiveState;
+    private string ActiveState(string unit) =>
+        machine.Commands.Transients.IsActive(unit) || machine.Containers.Leftovers.ContainsKey(unit)
+            ? "active"
+            : machine.Units.Get(unit).ActiveState;
 
     private CommandResult Reboot()
     {
