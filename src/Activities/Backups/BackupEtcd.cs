@@ -43,9 +43,9 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
         {
             var survivors = await SurvivingData.FindAsync(scope, scope.Plan.Masters.Select(master => master.Name));
             if (survivors is null)
-                throw;
-
-            await survivors.StoreAsync(isBeforeRestore: true);
+                scope.Warn("No snapshot was taken before the restore, because no master has data.");
+            else
+                await survivors.StoreAsync(isBeforeRestore: true);
         }
 
         return Progress.Done;
