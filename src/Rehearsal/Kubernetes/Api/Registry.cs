@@ -54,8 +54,20 @@ public sealed class Registry(ApiCluster cluster)
         Defaults.Apply(cluster, type, value);
         Checks.Content(type, value);
         Ownership.Note(type, null, value, options, cluster.World.Now);
+        if (type.Plural == "ingresses")
+            GiveDefaultClass(value);
         return options.DryRun ? value : cluster.Store.Put(type.Key(scope, name), value).Value;
     });
+
+    /// <summary>As the admission plugin DefaultIngressClass does.</summary>
+    private void GiveDefaultClass(JsonObject ingress)
+    {
+        var own = ingress.Text("spec", "ingressClassName") ?? ingress.Text("metadata", "annotations", "kubernetes.io/ingress.class");
+        var usual = List("ingressclasses")
+            .FirstOrDefault(one => one.Text("metadata", "annotations", "ingressclass.kubernetes.io/is-default-class") == "true");
+        if (own is null && usual is not null)
+            ingress.Make("spec")["ingressClassName"] = usual.Name();
+    }
 
     public JsonObject Modify(ResourceType type, string scope, string name, WriteOptions options,
         Func<JsonObject, JsonObject> change) => Decide(() =>
