@@ -28,6 +28,9 @@ public sealed record ExoscaleOptions
     /// <summary>How much faster than real time the cloud runs. Above 1 only in rehearsals.</summary>
     public double Speed { get; init; } = 1;
 
+    /// <summary>Gets every call, and every attempt that is repeated. It must not throw.</summary>
+    public Action<ExoscaleCall>? Observer { get; init; }
+
     public Uri EffectiveEndpoint => Endpoint ?? new Uri($"https://api-{Zone}.exoscale.com/v2");
 
     public ExoscaleOptions Validate()

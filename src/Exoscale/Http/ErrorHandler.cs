@@ -49,15 +49,25 @@ internal sealed class ErrorHandler(TimeProvider clock) : DelegatingHandler
         var isServer = (int)status >= 500 && status != HttpStatusCode.NotImplemented;
         var unknown = isServer && !SafeCalls.Contains(request.Method);
         var text = ErrorText.Of(body);
+        var advice = ClockAdvice(response) ?? ErrorText.Advice(status, unknown, text);
         return new(
             Kind(status),
-            $"{request.Method} {request.RequestUri} returned {(int)status}: '{text}'.{ErrorText.Advice(status, unknown, text)}")
+            $"{request.Method} {request.RequestUri} returned {(int)status}: '{text}'.{advice}")
         {
             StatusCode = status,
             IsTransient = isServer || status is HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout || IsBusy(request, status),
             IsOutcomeUnknown = unknown,
             RetryAfter = RetryAfter(response),
         };
+    }
+
+    private string? ClockAdvice(HttpResponseMessage response)
+    {
+        if (Kind(response.StatusCode) != ExoscaleErrorKind.Credentials || response.Headers.Date is not { } date)
+            return null;
+
+        var minutes = (clock.GetUtcNow() - date).Duration().TotalMinutes;
+        return minutes < 9 ? null : $" This machine's clock is {minutes:0} minutes off, which makes signatures invalid. Set the clock.";
     }
 
     /// <summary>Many instances attach one elastic IP. Exoscale may refuse a change of it while another is under way.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using RestSharp;
@@ -9,10 +10,12 @@ namespace Masterplan.Exoscale.Http;
 public sealed class ExoscaleRequests : IDisposable
 {
     private readonly RestClient _client;
+    private readonly Action<ExoscaleCall>? _observer;
     private readonly ConcurrentDictionary<string, SharedRead> _reads = new(StringComparer.Ordinal);
 
     internal ExoscaleRequests(ExoscaleOptions options, TimeProvider clock, HttpMessageHandler connection)
     {
+        _observer = options.Observer;
         var endpoint = new Uri(options.EffectiveEndpoint.AbsoluteUri.TrimEnd('/'));
         _client = new(HandlerChain.Create(options, clock, connection), disposeHandler: true, o =>
         {
@@ -90,7 +93,36 @@ public sealed class ExoscaleRequests : IDisposable
         return SendAsync<T>(request, cancellationToken);
     }
 
+    /// <summary>From the header of an answer.</summary>
+    internal async Task<DateTimeOffset?> GetDateAsync(string path, CancellationToken cancellationToken)
+    {
+        var response = await ExecuteAsync(new(path), cancellationToken);
+        return DateTimeOffset.TryParse(response.GetHeaderValue("Date"), CultureInfo.InvariantCulture, out var date) ? date : null;
+    }
+
     private async Task<T> SendAsync<T>(RestRequest request, CancellationToken cancellationToken)
+    {
+        var method = request.Method.ToString().ToUpperInvariant();
+        var body = request.Parameters.OfType<BodyParameter>().FirstOrDefault()?.Value as string;
+        try
+        {
+            var response = await ExecuteAsync(request, cancellationToken);
+            Surprises.UnknownValue = null;
+            var parsed = AnswerParser.Parse<T>(response);
+            _observer?.Invoke(new(method, request.Resource, (int)response.StatusCode, body, response.Content ?? "")
+            {
+                Unexpected = Surprises.Of(parsed!),
+            });
+            return parsed;
+        }
+        catch (ExoscaleException fault)
+        {
+            _observer?.Invoke(ExoscaleCall.Failed(method, request.Resource, body, fault));
+            throw;
+        }
+    }
+
+    private async Task<RestResponse> ExecuteAsync(RestRequest request, CancellationToken cancellationToken)
     {
         var response = await _client.ExecuteAsync(request, cancellationToken);
         if (response.ErrorException is { } error)
@@ -99,7 +131,7 @@ public sealed class ExoscaleRequests : IDisposable
             ExceptionDispatchInfo.Throw(error);
         }
 
-        return AnswerParser.Parse<T>(response);
+        return response;
     }
 }
 
@@ -131,8 +163,10 @@ internal sealed class TolerantEnumConverter : JsonConverterFactory
 
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
-            if (reader.TokenType is JsonTokenType.String)
-                return Values.GetValueOrDefault(reader.GetString()!);
+            var text = reader.TokenType is JsonTokenType.String ? reader.GetString()! : $"{reader.TokenType}";
+            if (Values.TryGetValue(text, out var value))
+                return value;
+            Surprises.UnknownValue = $"the unknown {typeof(T).Name} '{text}'";
             reader.Skip();
             return default;
         }

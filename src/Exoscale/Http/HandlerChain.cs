@@ -14,7 +14,7 @@ internal static class HandlerChain
             new ParseHandler(options.AttemptTimeout, clock),
             new ErrorHandler(clock),
             new RateHandler(options.MaxConcurrency, waits, clock),
-            new RetryHandler(options.MaxRetries, waits, clock));
+            new RetryHandler(options.MaxRetries, waits, clock) { Observer = options.Observer });
     }
 
     private static HttpMessageHandler Link(HttpMessageHandler innermost, params IEnumerable<DelegatingHandler> outwards) =>
@@ -27,6 +27,8 @@ internal static class HandlerChain
 
 internal sealed class RetryHandler(int maxRetries, RetryWaits waits, TimeProvider clock) : DelegatingHandler
 {
+    public Action<ExoscaleCall>? Observer { get; init; }
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var repeats = SafeCalls.Contains(request.Method) ? maxRetries : 0;
@@ -39,6 +41,8 @@ internal sealed class RetryHandler(int maxRetries, RetryWaits waits, TimeProvide
             }
             catch (ExoscaleException e) when (e.IsTransient && repeat < repeats)
             {
+                var path = request.RequestUri!.AbsolutePath.Split("/v2/")[^1];
+                Observer?.Invoke(ExoscaleCall.Failed(request.Method.Method, path, null, e));
                 wait = waits.Before(repeat, e.RetryAfter);
             }
 

@@ -20,6 +20,13 @@ public sealed class IamApi(ExoscaleRequests requests)
     public async Task<IReadOnlyList<ApiKey>> ListKeysAsync(CancellationToken cancellationToken = default) =>
         (await requests.GetAsync<Keys>("api-key", cancellationToken)).ApiKeys ?? [];
 
+    public Task<ApiKey> GetKeyAsync(string key, CancellationToken cancellationToken = default) =>
+        requests.GetAsync<ApiKey>($"api-key/{Uri.EscapeDataString(key)}", cancellationToken);
+
+    /// <summary>A call needs the consent of this policy, and of its role's.</summary>
+    public Task<IamPolicy> GetOrganizationPolicyAsync(CancellationToken cancellationToken = default) =>
+        requests.GetAsync<IamPolicy>("iam-organization-policy", cancellationToken);
+
     /// <summary>Only this response contains the key's secret.</summary>
     public Task<NewApiKey> CreateKeyAsync(string name, Guid roleId, CancellationToken cancellationToken = default) =>
         requests.PostAsync<NewApiKey>("api-key", new { Name = name, RoleId = roleId }, cancellationToken);

@@ -38,7 +38,15 @@ internal sealed class InstanceApi(ExoscaleRequests requests) : IInstanceApi
     public Task<Operation> RemoveProtectionAsync(Guid id, CancellationToken cancellationToken) =>
         requests.PutAsync($"{Path(id)}:remove-protection", null, cancellationToken);
 
+    public async Task<Uri> GetConsoleAsync(Guid id, CancellationToken cancellationToken)
+    {
+        var (host, path) = await requests.GetAsync<ConsoleProxy>($"console/{id}", cancellationToken);
+        return new($"https://portal.exoscale.com/vnc?host={Uri.EscapeDataString(host)}&path={Uri.EscapeDataString(path)}");
+    }
+
     private static string Path(Guid id) => $"instance/{id}";
+
+    private sealed record ConsoleProxy(string Host, string Path);
 
     private sealed record Answer(IReadOnlyList<Instance> Instances);
 }
@@ -70,6 +78,9 @@ public interface IInstanceApi
     Task<Operation> AddProtectionAsync(Guid id, CancellationToken cancellationToken = default);
 
     Task<Operation> RemoveProtectionAsync(Guid id, CancellationToken cancellationToken = default);
+
+    /// <summary>A page that shows the instance's screen. It is valid for 60 seconds.</summary>
+    Task<Uri> GetConsoleAsync(Guid id, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 }
 
 /// <summary>Lists omit some members. They are empty or null there.</summary>
@@ -88,6 +99,8 @@ public sealed record Instance
     public DateTimeOffset? CreatedAt { get; init; }
 
     public ResourceRef? InstanceType { get; init; }
+
+    public ResourceRef? Template { get; init; }
 
     /// <summary>Null until an address is assigned, and for instances without one.</summary>
     public string? PublicIp { get; init; }
