@@ -165,7 +165,8 @@ network:
 
 # The operating system of every node.
 operatingSystem:
-  # Flatcar Container Linux version, registered as a custom template when the zone does not have it yet.
+  # Flatcar Container Linux version, registered as a custom template when the zone does not have it yet. With
+  # operatingSystem.pinned, existing nodes get it too.
   version: 4757.2.4
   # Address of the qcow2 image; empty takes Flatcar's own for the version.
   imageUrl: ""
@@ -174,6 +175,9 @@ operatingSystem:
   imageMd5: ""
   # How new instances boot the image: uefi or legacy. Change it only if they do not boot.
   bootMode: uefi
+  # Whether all nodes keep operatingSystem.version, instead of following Flatcar's stable channel. Nodes with another
+  # version install it, and reboot in the maintenance windows.
+  pinned: false
 
 # Who may reach the nodes and the API server.
 access:
@@ -209,8 +213,13 @@ addOns:
   coreDns: true
   # Resource metrics for kubectl top and autoscaling.
   metricsServer: true
-  # The ingress controller behind the workers' ports 80 and 443: nginx (F5 NGINX Ingress Controller) or none.
+  # The ingress controller behind the workers' ports 80 and 443: nginx (F5 NGINX Ingress Controller), traefik (Ingress
+  # and the Gateway API) or none.
   ingress: nginx
+  # A second controller that runs, but gets no requests from outside: nginx, traefik or none. It prepares a move.
+  standbyIngress: none
+  # A managed elastic IP that leads to ports 80 and 443 of the workers, and stays when they are replaced.
+  ingressElasticIp: false
   # Persistent volumes on Exoscale's block storage, and their snapshots. Masterplan's own API key must be allowed to
   # manage IAM roles and API keys.
   volumes: true
@@ -324,7 +333,9 @@ images:
   coreDns: registry.k8s.io/coredns/coredns:v1.14.7@sha256:7efd3c635b03efd68c4e8398fc45f0d993d0e9ab016f72c1cefb0fd6d01aa286
   # metrics-server.
   metricsServer: registry.k8s.io/metrics-server/metrics-server:v0.9.1@sha256:9b0ba1926e1d3089673f45461c3c1416109dea33b3ba3434048defd380df329b
-  # The ingress controller.
+  # The ingress controller Traefik.
+  traefik: docker.io/library/traefik:v3.7.13
+  # The ingress controller NGINX.
   ingress: docker.io/nginx/nginx-ingress:5.5.4@sha256:379143154a02d16e4b7d56ad505636bdf73b2c190825ef023c803958ba5eb57c
   # kube-network-policies.
   networkPolicies: registry.k8s.io/networking/kube-network-policies:v1.1.2@sha256:c671f98e444825d57c590c92da1b5e66070917c4d3dff1f9279775e6b73254fe

@@ -128,6 +128,7 @@ public sealed class SimulatedNodesModule : IRehearsalModule
     public void MapRoutes(IEndpointRouteBuilder routes)
     {
         var policy = routes.ServiceProvider.GetRequiredService<Cloud.Resources.SecurityPolicy>();
-        routes.ServiceProvider.GetRequiredService<SimulatedNodes>().MapRoutes(routes, new(policy.SshNetworksOf));
+        var nodes = routes.ServiceProvider.GetRequiredService<SimulatedNodes>();
+        nodes.MapRoutes(routes, new(policy.SshNetworksOf, nodes.World.Faults));
     }
 }

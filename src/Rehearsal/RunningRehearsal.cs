@@ -117,8 +117,10 @@ internal static class RehearsalServices
         services.AddSingleton(_ => new LatencyLog(folder.Latencies));
         services.AddSingleton(_ => new CloudState(folder.Journal, clock));
         services.AddSingleton(registration.Addresses);
-        services.AddSingleton(new SignatureCheck(description.ApiKey, description.ApiSecret, clock));
-        services.AddSingleton(provider => new RoleCheck(description.ApiKey, provider.GetRequiredService<CloudState>()));
+        services.AddSingleton(provider =>
+            new SignatureCheck(description.ApiKey, description.ApiSecret, clock) { Faults = provider.GetRequiredService<FaultPlan>() });
+        services.AddSingleton(provider =>
+            new RoleCheck(description.ApiKey, provider.GetRequiredService<CloudState>(), provider.GetRequiredService<FaultPlan>()));
         services.AddSingleton(new UserDataCheck(description.ApiSecret));
         services.AddSingleton<OperationQueue>().AddSingleton<Forwarders>().AddSingleton<SecurityPolicy>().AddSingleton<ApiFaults>()
             .AddSingleton<CloudEndpoint>();

@@ -11,6 +11,10 @@ public sealed partial class DocumentedPolicyTests
     /// <summary>The client's methods, and Exoscale's names of the operations that they call.</summary>
     private const string Operations = """
         ZoneApi.ListAsync list-zones
+        ZoneApi.GetTimeAsync list-zones
+        IInstanceApi.GetConsoleAsync get-console-proxy-url
+        IamApi.GetKeyAsync get-api-key
+        IamApi.GetOrganizationPolicyAsync get-iam-organization-policy
         IInstanceTypeApi.ListAsync list-instance-types
         QuotaApi.ListAsync list-quotas
         IOperationApi.GetAsync get-operation

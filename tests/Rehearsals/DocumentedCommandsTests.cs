@@ -49,11 +49,21 @@ public sealed partial class DocumentedCommandsTests
         await using var stage = Stage.OfProcesses();
         (await stage.BashAsync("./masterplan rehearsal start --speed 100")).ShouldSucceed();
         var page = await ReadAsync("exoscale.md");
-        var spec = Spec().Match(page).Groups[1].Value;
         var commands = Lines().Matches(page).Select(line => line.Value).ToList();
-        commands[0].ShouldStartWith("./masterplan plan");
+        commands[0].ShouldStartWith("./masterplan init");
         commands[^1].ShouldStartWith("./masterplan teardown");
-        (await stage.BashAsync($"cat > prod.yaml <<'END'\n{spec}END\n{string.Join('\n', commands)}")).ShouldSucceed();
+        (await stage.BashAsync(string.Join('\n', commands))).ShouldSucceed();
+    }
+
+    [Fact]
+    public async Task Init_writes_a_spec_and_overwrites_none()
+    {
+        await using var stage = Stage.OfProcesses();
+        (await stage.BashAsync("./masterplan init shop; echo '# mine' >>shop.yaml")).ShouldSucceed().Output.ShouldContain("CHF 49");
+
+        (await stage.BashAsync("./masterplan init shop --preset production")).ShouldExitWith(2).Errors.ShouldContain("exists");
+
+        (await stage.BashAsync("cat shop.yaml")).Output.ShouldMatch("(?s)standard.small.*# mine");
     }
 
     private static async Task BreakAndRepairAsync(Stage stage, string page)
@@ -85,11 +95,7 @@ public sealed partial class DocumentedCommandsTests
     [GeneratedRegex("run ([0-9a-f]+) suspended")]
     private static partial Regex SuspendedRun();
 
-    [GeneratedRegex("```yaml\n(.*?)```", RegexOptions.Singleline)]
-    private static partial Regex Spec();
-
-    /// <summary>The lines of code blocks, and what stands in the table.</summary>
-    [GeneratedRegex(@"^\./masterplan [^\n]+|(?<=`)\(umask [^`]+", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\./masterplan [^\n]+", RegexOptions.Multiline)]
     private static partial Regex Lines();
 
     [GeneratedRegex("```bash\n(.*?)```", RegexOptions.Singleline)]

@@ -18,14 +18,23 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
 
         // The ledger's instance counts under any name.
         if (await CloudResources.InstancesAsync(scope, node.Name) is [var ours, ..])
-            return await AdvanceAsync(scope, ours);
+            return await WithdrawAsync(scope, ours.Id) is { IsSettled: false } leaving ? leaving : await AdvanceAsync(scope, ours);
         await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         await scope.Registry.ForgetNodeAsync(scope.Plan, node, scope.CancellationToken);
         scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
         return CloudStep.Settled;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => PreviewAsync(scope, NodeOf(scope));
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var node = NodeOf(scope);
+        if (await scope.FindInstanceAsync(node) is { ResourceId: { } id })
+            await WithdrawAsync(scope, scope.IsAssumed(node) ? null : Guid.Parse(id));
+        await PreviewAsync(scope, node);
+    }
+
+    private async Task<CloudStep> WithdrawAsync(ClusterScope scope, Guid? instance) =>
+        scope.Context.Get(ForTeardown) ? CloudStep.Settled : await IngressAddress.WithdrawAsync(scope, NodeOf(scope), instance);
 
     internal static async Task PreviewAsync(ClusterScope scope, string node)
     {

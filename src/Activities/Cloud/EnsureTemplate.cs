@@ -22,6 +22,8 @@ public sealed class EnsureTemplate : CloudActivity, IPreviewed
             var ours = listed.Where(template => template.Name == name && (Ownership.IsOurs(template) || $"{template.Id}" == held));
             if (ours.MaxBy(template => template.CreatedAt) is { } found)
             {
+                if (held != $"{found.Id}")
+                    await TemplateTrial.BeginAsync(scope, $"{found.Id}");
                 await scope.RecordAsync(ResourceKinds.Template, name, found.Id.ToString());
                 continue;
             }

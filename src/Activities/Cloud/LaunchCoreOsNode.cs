@@ -43,6 +43,13 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         }
 
         var instance = instances[0];
+        if (entry is { SshAddress: not null } && instance.Template is { } old && await TemplateTrial.IsGivenUpAsync(scope, node, old.Id))
+            return await ReplaceAsync(scope, node, entry, instance, "which never answered");
+        return await AdoptAsync(scope, node, entry, instance);
+    }
+
+    private static async Task<CloudStep> AdoptAsync(ClusterScope scope, PlannedNode node, LedgerEntry? entry, Instance instance)
+    {
         // A machine of another data folder has a new host key. The cloud's list vouches for the machine.
         if (entry?.ResourceId != instance.Id.ToString())
         {
@@ -65,8 +72,7 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
             InstanceState.Stopped when network is not null && instance.PrivateNetworks.All(one => one.Id != network.Id) =>
                 await AttachPrivateNetworks.AttachAsync(scope, node, network, instance.Id),
             InstanceState.Stopped => await StartAsync(scope, node, instance.Id),
-            InstanceState.Error => await DeleteAsync(scope, instance, "in state error") is { IsSettled: false } deleting
-                ? deleting : await CreateAsync(scope, node, entry),
+            InstanceState.Error => await ReplaceAsync(scope, node, entry, instance, "in state error"),
             _ => CloudStep.Waiting($"Instance '{node.Name}' is {instance.State.ToString().ToLower(CultureInfo.InvariantCulture)}"),
         };
     }
@@ -80,6 +86,9 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         return [.. (await CloudResources.InstancesAsync(scope, name)).Where(instance => instance.Name == name && !instance.IsLeaving)];
     }
 
+    private static async Task<CloudStep> ReplaceAsync(ClusterScope scope, PlannedNode node, LedgerEntry? entry, Instance old, string why) =>
+        await DeleteAsync(scope, old, why) is { IsSettled: false } deleting ? deleting : await CreateAsync(scope, node, entry);
+
     private static async Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance, string why)
     {
         scope.Preview?.Losses.Enqueue($"Instance '{instance.Name}' ({instance.Id}), {why}, is deleted with everything on its disk.");
@@ -90,6 +99,9 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
 
     private static async Task<CloudStep> CreateAsync(ClusterScope scope, PlannedNode node, LedgerEntry? old)
     {
+        if (await TemplateTrial.ObstacleAsync(scope, node) is { } waiting)
+            return CloudStep.Waiting(waiting);
+
         // A new machine has a new host key and no configuration.
         await scope.ForgetMachineAsync(node);
         // The request pins the binaries, which downloads them.

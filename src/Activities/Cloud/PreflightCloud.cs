@@ -92,7 +92,7 @@ public static class CloudPreflight
         foreach (var (path, resource, needed) in new[]
         {
             ("workers.count", "instance", plan.AllNodes.Count() - instancesHeld),
-            ("", "elastic-ip", 1 - elasticIpsHeld),
+            ("", "elastic-ip", plan.ElasticIps.Count - elasticIpsHeld),
         })
         {
             if (quotas.FirstOrDefault(quota => quota.Resource == resource) is { } quota && quota.Free < needed)
@@ -117,7 +117,7 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
             await cloud.InstanceTypes.ListAsync(cancellationToken),
             await cloud.Quotas.ListAsync(cancellationToken),
             held.Count(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true } && plan.SpareCalled(entry.Name) is null),
-            held.Count(entry => entry is { Kind: ResourceKinds.ElasticIp, IsMade: true } && entry.Name == plan.ElasticIpDescription))
+            held.Count(entry => entry is { Kind: ResourceKinds.ElasticIp, IsMade: true } && plan.ElasticIps.Contains(entry.Name)))
                 .ToList();
         if (plan.Spec.Network.Private.Length > 0 || plan.Spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0))
             faults.AddRange(await NetworksAsync(plan, cloud, cancellationToken));
@@ -188,6 +188,7 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
         var held = await scope.HeldAsync();
         // This run adopts the machines of the plan.
         var left = (await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken))
+            .Where(instance => scope.Preview?.FindDeleted(instance.Name) is null)
             .Where(instance => scope.Plan.AllNodes.All(node => node.Name != instance.Name));
         foreach (var unknown in UnknownMachines.Of(scope.Plan, held, left))
             scope.ReportDrift(unknown);

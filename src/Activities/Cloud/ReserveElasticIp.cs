@@ -2,17 +2,21 @@ using Masterplan.Exoscale.ElasticIps;
 
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Cloud", "Reserves the elastic IP at which people reach the API servers.", DisplayName = "Reserve elastic IP")]
+[Activity("Masterplan", "Cloud", "Reserves the elastic IP at which people reach the API servers, and that of ingress.",
+    DisplayName = "Reserve elastic IP")]
 public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 {
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
+        await AdvanceAsync(scope) is { IsSettled: false } step ? step : await IngressAddress.ReserveAsync(scope);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
         var name = scope.Plan.ElasticIpDescription;
+        var ofIngress = await IngressAddress.EntryAsync(scope);
         var ours = (await CloudResources.ElasticIpsAsync(scope))
+            .Where(ip => ip.Description != scope.Plan.IngressIpDescription && $"{ip.Id}" != ofIngress?.ResourceId)
             .FirstOrDefault(ip => ip.Description?.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal) != true);
         var check = HealthCheck(scope.Plan.Spec.Kubernetes.ApiPort);
         if (ours?.Healthcheck is { } found && (found.Mode, found.Port, found.Uri) != (check.Mode, check.Port, check.Uri))

@@ -16,6 +16,7 @@ using Masterplan.Activities.Patches;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Repair;
 using Masterplan.Activities.Undeletion;
+using Masterplan.Exoscale.Http;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Composition;
@@ -67,7 +68,10 @@ public static class ClusterServices
         .AddSingleton(endpoint)
         .AddSingleton(provider => new Tempo(provider.GetRequiredService<CloudEndpoint>().Speed))
         .AddSingleton<IClouds>(provider =>
-            new Clouds(provider.GetRequiredService<CloudEndpoint>(), guard is null ? null : () => guard(provider)));
+            new Clouds(provider.GetRequiredService<CloudEndpoint>(), guard is null ? null : () => guard(provider))
+            {
+                Observer = provider.GetService<Action<ExoscaleCall>>(),
+            });
 
     public static IServiceCollection AddNodes(this IServiceCollection services, HttpMessageHandler mirrors) => services
         .AddSingleton<INodeConnector, SshConnector>()
@@ -91,6 +95,8 @@ internal sealed class Clouds(CloudEndpoint endpoint, Func<DelegatingHandler>? gu
 {
     private readonly ConcurrentDictionary<string, Lazy<ExoscaleApi>> _zones = new(StringComparer.Ordinal);
 
+    public Action<ExoscaleCall>? Observer { get; init; }
+
     public bool IsRehearsal => endpoint.IsRehearsal;
 
     public IExoscaleApi Zone(string zone) => _zones.GetOrAdd(zone, name => new(() => Create(name))).Value;
@@ -107,6 +113,7 @@ internal sealed class Clouds(CloudEndpoint endpoint, Func<DelegatingHandler>? gu
         var options = new ExoscaleOptions
         {
             Zone = zone, ApiKey = endpoint.ApiKey, ApiSecret = endpoint.ApiSecret, Endpoint = address, Speed = endpoint.Speed,
+            Observer = Observer,
         };
         var connection = Surroundings.Current.Transport(ExoscaleApi.Connection(options));
         if (guard?.Invoke() is { } first)

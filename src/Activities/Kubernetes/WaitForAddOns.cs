@@ -18,6 +18,8 @@ public sealed class WaitForAddOns : ClusterActivity, IUnplanned
             // The workflow of an earlier release may have no step for the add-on.
             if (await api.GetAsync(ObjectPath.Of(objects[0]), scope.CancellationToken) is null)
                 missing.Add(addOn.Name);
+            else if (addOn is TraefikAddOn && await TraefikAddOn.StartingAsync(scope, api) is { } starting)
+                waiting.Add(starting);
             else
                 waiting.AddRange(await StartingAsync(scope, api, objects));
         }

@@ -45,11 +45,11 @@ public static class ObjectPath
             : "api")}/{version}/{space}{Plural($"{manifest["kind"]}".ToLowerInvariant())}/{metadata["name"]}";
     }
 
-    /// <summary>Kubernetes forms them by the same rule (apimachinery, UnsafeGuessKindToResource).</summary>
+    /// <summary>Kubernetes forms them by the same rule (apimachinery, UnsafeGuessKindToResource). CRDs choose theirs.</summary>
     private static string Plural(string kind) => kind[^1] switch
     {
         's' => $"{kind}es",
-        'y' => $"{kind[..^1]}ies",
+        'y' when kind != "gateway" => $"{kind[..^1]}ies",
         _ => $"{kind}s",
     };
 }

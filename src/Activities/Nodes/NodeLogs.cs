@@ -34,7 +34,7 @@ public static class NodeLogs
         return logs;
     }
 
-    private static IEnumerable<string> Units(ClusterPlan plan, NodeRole role)
+    internal static IEnumerable<string> Units(ClusterPlan plan, NodeRole role)
     {
         yield return NodeUnits.Kubelet;
         yield return NodeUnits.Containerd;

@@ -102,6 +102,10 @@ public interface INodeConnector
     /// <summary>Records the first host key of a node, and refuses another one later.</summary>
     Task<INode> OpenAsync(NodeTarget target, CancellationToken cancellationToken = default);
 
+    /// <summary>Opens a connection to a node's port, and sends nothing.</summary>
+    Task<PortState> ProbeAsync(string address, int port, CancellationToken cancellationToken) =>
+        PortProbe.RunAsync(address, port, cancellationToken);
+
     async Task<INode> OpenAnyAsync(IReadOnlyList<NodeTarget> targets, CancellationToken cancellationToken)
     {
         foreach (var target in targets.SkipLast(1))

@@ -68,6 +68,8 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
             state = await DownloadAsync(scope, node);
         if (state is not ("active" or "inactive"))
             return Progress.NotYet($"Node '{node.Name}' answers; its binaries are not unpacked yet ({state})");
+        if ((await scope.NodeAsync(node.Name)).ConfiguredAt is null)
+            await TemplateTrial.EndAsync(scope, scope.Plan.Node(node.Name));
         scope.Context.Set(Answered, true);
         return Progress.Done;
     }
@@ -91,6 +93,18 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
         (await node.RunAsync(new("test", "-x", NodeArtifacts.Unpacked(scope.Plan.Node(node.Name).Role)), scope.CancellationToken)).Succeeded
             && await UnpackingAsync(scope, node) == "inactive";
 
+    /// <summary>Until some instance has answered, a replacement would fail for the same reason, and delete the evidence.</summary>
+    private static async Task KeepFirstAsync(ClusterScope scope, string name)
+    {
+        var isFirst = await TemplateTrial.IsOpenAsync(scope, scope.Plan.Node(name)) || !await TemplateTrial.HasAnyNodeAnsweredAsync(scope);
+        if (!isFirst || await Silence.ObserveAsync(scope, await scope.LaunchedAsync(name)) is not { } silence)
+            return;
+
+        var cause = silence.Cause(scope.Plan.Spec, hasAnswered: false);
+        throw new SilentInstanceException($"Node '{name}' has never answered, and is kept. {silence.Describe()} {cause} "
+            + $"`masterplan ssh {scope.Cluster} {name} --console` opens its console.");
+    }
+
     protected override async Task<Progress> ExpireAsync(ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause,
         CancellationToken cancellationToken)
     {
@@ -98,6 +112,9 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
             .NodeAsync(ClusterOf(context), context.Get(Node) ?? "", cancellationToken);
         if (memory.HostKey is not null)
             return await base.ExpireAsync(context, last, deadline, cause, cancellationToken);
+
+        var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
+        await KeepFirstAsync(new(context, plan, cancellationToken), memory.Name);
         context.Set(Answered, false);
         return Progress.Done;
     }

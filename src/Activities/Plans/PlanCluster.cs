@@ -70,7 +70,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         var (context, preview) = (scope.Context, scope.Preview!);
         var known = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
         if (AsksForChange(context))
-            preview.Accept(Revise(context, known).Spec);
+            preview.Accept(preview.NextSpec ?? Revise(context, known).Spec);
         if (preview.Stored is { } stored && await EtcdUpgrade.IsDueAsync(scope, stored, preview.Plan.Spec))
             await scope.DescribeAsync(BackupEtcd.Effect);
 

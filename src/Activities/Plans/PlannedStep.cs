@@ -93,7 +93,7 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
         "Deleting" or "Removing" or "Releasing" or "Evicting" => PlannedStep.Delete,
         "Applying" when change.Fields is null => PlannedStep.Create,
         "Applying" => OfExisting(),
-        "Cordoning" or "Scaling" => PlannedStep.Change,
+        "Cordoning" or "Scaling" or "Detaching" => PlannedStep.Change,
         _ when isNew => PlannedStep.Create,
         "Starting" or "Restarting" => PlannedStep.Restart,
         "Labelling" or "Correcting" or "Returning" => OfExisting(),

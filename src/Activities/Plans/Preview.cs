@@ -35,6 +35,9 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public Footprint Footprint { get; init; } = Footprint.Routine;
 
+    /// <summary>In a plan of several runs: the checked spec of the next bootstrap, which the stored one would refuse.</summary>
+    public ClusterSpec? NextSpec { get; set; }
+
     /// <summary>Null until the run would change the state of an upgrade.</summary>
     public UpgradeRecord? Upgrade { get; set; }
 

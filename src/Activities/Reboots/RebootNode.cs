@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
 
 namespace Masterplan.Activities.Lifecycle;
 
@@ -12,6 +13,9 @@ public sealed class RebootNode : NodeActivity, IPreviewed
 
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
     private const string BootBefore = "BootBefore";
+
+    /// <summary>The next reboot takes another Traefik away. But a broken one must not end all reboots.</summary>
+    private static readonly TimeSpan IngressPatience = TimeSpan.FromMinutes(10);
 
     /// <summary>The kubelet delays a shutdown while it ends its pods. Meanwhile, logind refuses another reboot.</summary>
     private static readonly NodeCommand IsShuttingDown = new(
@@ -34,6 +38,9 @@ public sealed class RebootNode : NodeActivity, IPreviewed
 
         if (!await HasReportedAsync(scope, name, boot))
             return Progress.NotYet($"Node '{name}' has booted; its kubelet has not reported since");
+        if (scope.Plan.Spec.AddOns.Ingress == IngressRules.Traefik && Spent(scope.Context) < IngressPatience
+            && await TraefikAddOn.StartingAsync(scope, await scope.AnyApiServerAsync(), name) is { } starting)
+            return Progress.NotYet(starting);
 
         return Progress.Done;
     }

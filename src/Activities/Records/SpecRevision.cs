@@ -30,7 +30,7 @@ public static class SpecRevision
         if (stored is null)
             CheckNew(next.Spec);
         else if (stored.LastKnown is { } current)
-            Compare(current, name, next.Spec);
+            Compare(current, name, next.Spec, request.FollowsOtherRuns);
         return next;
 
         ResolvedSpec Resolve(string text) => stored?.Revise(text, request.AdoptsDefaults) ?? ResolvedSpec.OfNewCluster(text, name);
@@ -88,7 +88,8 @@ public static class SpecRevision
     private static IReadOnlyList<int> Skipped(WorkersSpec pool, int count) =>
         pool.Autoscale.IsOn() && count > pool.Count ? [.. pool.Skip.Order().Skip(count - pool.Count)] : pool.Skip;
 
-    private static void Compare(ClusterSpec current, string name, ClusterSpec wanted)
+    /// <summary>The differences that need an upgrade or a removal.</summary>
+    private static List<ConfigurationFault> OfOtherOperations(ClusterSpec current, string name, ClusterSpec wanted)
     {
         var faults = new List<ConfigurationFault>();
         if (wanted.Kubernetes.Version != current.Kubernetes.Version)
@@ -100,7 +101,7 @@ public static class SpecRevision
         var workers = new ClusterPlan(wanted).Workers.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         var leftOut = new ClusterPlan(current).Workers.Where(node => !workers.Contains(node.Name))
             .ToLookup(node => node.PoolName, node => node.Name, StringComparer.Ordinal);
-        var (wantedPools, currentPools) = (wanted.PoolsOfWorkers(), current.Pools());
+        var wantedPools = wanted.PoolsOfWorkers();
         foreach (var (_, pool, held) in current.PoolsOfWorkers())
         {
             var (path, _, next) = wantedPools.FirstOrDefault(other => other.Name == pool, ("workerPools", pool, new()));
@@ -115,6 +116,13 @@ public static class SpecRevision
                         + $"remove them with `masterplan worker-remove {name} --node {string.Join(" --node ", lost)}`."));
         }
 
+        return faults;
+    }
+
+    private static void Compare(ClusterSpec current, string name, ClusterSpec wanted, bool followsOtherRuns)
+    {
+        var faults = followsOtherRuns ? [] : OfOtherOperations(current, name, wanted);
+        var currentPools = current.Pools();
         foreach (var (path, pool, next) in wanted.Pools())
             if (currentPools.Any(held => held.Name == pool && held.Pool.Count > 0 && held.Pool.AntiAffinity != next.AntiAffinity))
                 faults.Add(new($"{path}.antiAffinity", "It cannot be changed for existing nodes. Keep it, or use a new pool for workers."));
@@ -156,4 +164,7 @@ public sealed record SpecRequest(string Yaml)
 
     /// <summary>Versions and images that the text does not name become those of this release.</summary>
     public bool AdoptsDefaults { get; init; }
+
+    /// <summary>For checks and plans: other runs remove nodes and upgrade before this text is stored.</summary>
+    internal bool FollowsOtherRuns { get; init; }
 }

@@ -12,9 +12,18 @@ public sealed record AddOnsSpec
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public bool MetricsServer { get; init; } = true;
 
-    [Description("The ingress controller behind the workers' ports 80 and 443: nginx (F5 NGINX Ingress Controller) or none.")]
+    [Description("The ingress controller behind the workers' ports 80 and 443: nginx (F5 NGINX Ingress Controller), "
+        + "traefik (Ingress and the Gateway API) or none.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public string Ingress { get; init; } = "nginx";
+
+    [Description("A second controller that runs, but gets no requests from outside: nginx, traefik or none. It prepares a move.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public string StandbyIngress { get; init; } = "none";
+
+    [Description("A managed elastic IP that leads to ports 80 and 443 of the workers, and stays when they are replaced.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public bool IngressElasticIp { get; init; }
 
     [Description("Persistent volumes on Exoscale's block storage, and their snapshots. Masterplan's own API key must be allowed to manage "
         + "IAM roles and API keys.")]
@@ -63,7 +72,11 @@ public sealed record ImagesSpec
     public string MetricsServer { get; init; } = "registry.k8s.io/metrics-server/metrics-server:v0.9.1"
         + "@sha256:9b0ba1926e1d3089673f45461c3c1416109dea33b3ba3434048defd380df329b";
 
-    [Description("The ingress controller.")]
+    [Description("The ingress controller Traefik.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminUnlessDefault)]
+    public string Traefik { get; init; } = "docker.io/library/traefik:v3.7.13";
+
+    [Description("The ingress controller NGINX.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminUnlessDefault)]
     public string Ingress { get; init; } = $"docker.io/nginx/nginx-ingress:{SupportedVersions.NginxIngress}"
         + "@sha256:379143154a02d16e4b7d56ad505636bdf73b2c190825ef023c803958ba5eb57c";

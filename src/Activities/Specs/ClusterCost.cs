@@ -25,7 +25,7 @@ public static class ClusterCost
     /// <summary>Without traffic and private templates. Null if the price of an instance type is unknown.</summary>
     public static decimal? PerMonth(ClusterPlan plan)
     {
-        var perHour = ElasticIp;
+        var perHour = ElasticIp * plan.ElasticIps.Count;
         foreach (var node in plan.AllNodes)
         {
             if (!Instances.TryGetValue(node.Pool.FullInstanceType(), out var price))

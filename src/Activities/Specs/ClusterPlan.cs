@@ -36,6 +36,12 @@ public sealed class ClusterPlan
 
     public string ElasticIpDescription => $"{Name}: Kubernetes API";
 
+    internal string IngressIpDescription => $"{Name}: ingress";
+
+    /// <summary>Without those of Services.</summary>
+    internal IReadOnlyList<string> ElasticIps =>
+        Spec.AddOns.IngressElasticIp ? [ElasticIpDescription, IngressIpDescription] : [ElasticIpDescription];
+
     /// <summary>The Service's namespace and name follow.</summary>
     public string ServiceIpPrefix => $"{Name}: Service ";
 
@@ -58,7 +64,7 @@ public sealed class ClusterPlan
     [
         .. Templates.Select(template => (ResourceKinds.Template, template.Name)),
         (ResourceKinds.SshKey, SshKeyName),
-        (ResourceKinds.ElasticIp, ElasticIpDescription),
+        .. ElasticIps.Select(name => (ResourceKinds.ElasticIp, name)),
         .. Groups.Select(group => (ResourceKinds.SecurityGroup, group.Name)),
         .. AntiAffinityGroups.Select(group => (ResourceKinds.AntiAffinityGroup, group)),
         .. Spec.AddOns.Volumes ? [(ResourceKinds.IamRole, VolumeKeyName), (ResourceKinds.ApiKey, VolumeKeyName)]

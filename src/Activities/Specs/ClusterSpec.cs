@@ -180,7 +180,8 @@ public sealed record NetworkSpec
 
 public sealed record OperatingSystemSpec
 {
-    [Description("Flatcar Container Linux version, registered as a custom template when the zone does not have it yet.")]
+    [Description("Flatcar Container Linux version, registered as a custom template when the zone does not have it yet. "
+        + "With operatingSystem.pinned, existing nodes get it too.")]
     [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Operator)]
     public string Version { get; init; } = SupportedVersions.OperatingSystem;
 
@@ -196,4 +197,9 @@ public sealed record OperatingSystemSpec
     [Description("How new instances boot the image: uefi or legacy. Change it only if they do not boot.")]
     [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Operator)]
     public string BootMode { get; init; } = "uefi";
+
+    [Description("Whether all nodes keep operatingSystem.version, instead of following Flatcar's stable channel. "
+        + "Nodes with another version install it, and reboot in the maintenance windows.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public bool Pinned { get; init; }
 }

@@ -219,8 +219,8 @@ public static class ClusterSpecRules
             yield return new("network.plugin", $"'{spec.Network.Plugin}' is not known; use flannel or cilium.");
         if (spec.Network.Plugin == "cilium" && !spec.AddOns.NetworkPolicies)
             yield return new("addOns.networkPolicies", "Cilium always enforces network policies; leave this member out.");
-        if (spec.AddOns.Ingress is not ("nginx" or "none"))
-            yield return new("addOns.ingress", $"'{spec.AddOns.Ingress}' is not known; use nginx or none.");
+        foreach (var fault in IngressRules.Faults(spec))
+            yield return fault;
         if (spec.AddOns.Autoscaler is { Length: > 0 } server && !IsHostAndPort(server))
             yield return new("addOns.autoscaler", $"'{server}' is not a host and its port; one is masterplan.example.org:8443.");
         if (spec.OperatingSystem.ImageMd5.Length > 0 && !Md5Pattern.IsMatch(spec.OperatingSystem.ImageMd5))

@@ -28,7 +28,7 @@ public sealed record NewerDefault(string Field, string Current, string Default, 
         return field.Path switch
         {
             // The version names the template, so it has to match the user's own image.
-            "operatingSystem.version" => spec.OperatingSystem is { ImageUrl: "", ImageMd5: "" },
+            "operatingSystem.version" => spec.OperatingSystem is { ImageUrl: "", ImageMd5: "", Pinned: false },
             // An upgrade skips no minor version.
             SpecField.Kubernetes => KubernetesVersion.TryParse(field.Text, out var running)
                 && KubernetesVersion.Parse(offered).Minor <= running.Minor + 1,

@@ -34,11 +34,17 @@ public sealed class UpgradePreflight : ClusterActivity, IPreviewed
         report.Warnings.ForEach(scope.Warn);
     }
 
+    /// <summary>Masters that an earlier run of the same plan removes are still members of etcd.</summary>
+    private static ClusterPlan WithPresentMasters(ClusterScope scope) =>
+        scope.Preview?.Stored is { } stored && stored.Masters.Count > scope.Plan.Masters.Count
+            ? new(scope.Plan.Spec with { Masters = stored.Masters })
+            : scope.Plan;
+
     private async Task<UpgradeReport> ReadAsync(ClusterScope scope)
     {
         var target = scope.Context.Get(TargetVersion) ?? "";
         var review = scope.Context.GetRequiredService<UpgradeReview>();
-        var report = await review.ReadAsync(scope.Plan, target, scope.CancellationToken);
+        var report = await review.ReadAsync(WithPresentMasters(scope), target, scope.CancellationToken);
         await scope.Service<SettingsReview>().AddToAsync(report, scope.Plan, target, scope.CancellationToken);
         report.VersionFaults.AddRange(UpgradeRules.Beside(scope.FindUpgrade(), target));
 

@@ -31,6 +31,8 @@ internal static class ClusterEndpoints
         api.MapPost("/clusters/{name}/backups/fetch", FetchAsync).Audited("Fetch a backup")
             .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster with it if it is unknown here.", 400);
         api.MapDryRun();
+        api.MapApplyPlan();
+        api.MapDoctor();
         api.MapSecrets();
         MapKnown(api.MapGroup("/clusters/{name}").AddEndpointFilter(RefuseUnknownAsync));
     }
@@ -38,6 +40,7 @@ internal static class ClusterEndpoints
     private static void MapKnown(RouteGroupBuilder known)
     {
         known.MapSpec();
+        known.MapNodes();
         known.MapGet("/certificates", CertificatesAsync)
             .Answers<IReadOnlyList<CertificateLine>>("The certificates of a cluster, the first to end first.", 404);
         known.MapGet("/backups", BackupsAsync).Answers<IReadOnlyList<EtcdBackup>>("The backups of a cluster, newest first.", 404);

@@ -40,7 +40,8 @@ internal static class ClusterStatusText
         foreach (var machine in status.UnknownMachines)
             Console.WriteLine($"Attention: {machine}");
         WriteRuns(status);
-        Output.PrintTable(["NODE", "ROLE", "ADDRESS", "KUBELET", "STATE"], status.Nodes.Select(node => Row(node, status)));
+        Output.PrintTable(["NODE", "ROLE", "ADDRESS", "KUBELET", "STATE", "OS"], status.Nodes.Select(node => Row(node, status)));
+        WriteChoices(status);
         foreach (var etcd in status.Etcd)
             Console.WriteLine($"{etcd.Id}-etcd: {etcd.Summary}.");
         if (status.Etcd.Count == 0 && status.ApiServer is not null)
@@ -51,8 +52,6 @@ internal static class ClusterStatusText
             Console.WriteLine($"Rotation: {rotation.Text}");
         foreach (var client in status.Rotation?.OldCredentials ?? [])
             Console.WriteLine(Printable.Line($"  {client}"));
-        if (status.IsProtected)
-            Console.WriteLine("Protection: a teardown is refused.");
         if (status.Upgrade is { } upgrade)
             Console.WriteLine($"Upgrade: {upgrade.Text}");
         if (status.Patches is { } patches)
@@ -69,6 +68,16 @@ internal static class ClusterStatusText
             Console.WriteLine("No run is active.");
     }
 
+    private static void WriteChoices(ClusterStatus status)
+    {
+        if (status.IngressAddress is { } address)
+            Console.WriteLine($"Ingress: {address}, ports 80 and 443.");
+        if (status.PinnedOperatingSystem is { } version)
+            Console.WriteLine($"Flatcar: pinned to {version}.");
+        if (status.IsProtected)
+            Console.WriteLine("Protection: a teardown is refused.");
+    }
+
     private static string Heading(ClusterStatus status)
     {
         var cloud = CloudName.Suffix(status.IsRehearsal ? CloudChoice.Rehearsal : status.Cloud);
@@ -80,7 +89,8 @@ internal static class ClusterStatusText
     private static string[] Row(ClusterNode node, ClusterStatus status)
     {
         var isPending = status.PendingReboots?.Nodes.Contains(node.Name) == true;
-        return [node.Name, node.Role, node.Address ?? "", node.Kubernetes, isPending ? $"{node.State}, reboot pending" : node.State];
+        var state = isPending ? $"{node.State}, reboot pending" : node.State;
+        return [node.Name, node.Role, node.Address ?? "", node.Kubernetes, state, node.OperatingSystem];
     }
 
     private static void WriteBackups(ClusterStatus status)

@@ -86,7 +86,12 @@ internal static class RootCommandFactory
 
     private static IEnumerable<Command> Others() =>
     [
+        InitCommand.Create(),
+        DoctorCommand.Create(),
+        ApplyCommand.Create(),
         StatusCommand.Create(),
+        SshCommand.Create(),
+        LogsCommand.Create(),
         PlanCommand.Create(),
         SpecCommand.Create(),
         KubeconfigCommand.Create(),

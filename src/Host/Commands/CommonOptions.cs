@@ -40,6 +40,11 @@ internal static class CommonOptions
         CompletionSources = { context => CompletionCommand.Clusters(context.ParseResult).Select(name => new CompletionItem(name)) },
     };
 
+    public static Argument<string> Node { get; } = new("node")
+    {
+        HelpName = "node", Description = "The node's name, as demo-master-1 or master-1.",
+    };
+
     public static Command WithRehearsal(this Command command)
     {
         command.Options.Add(Server);
@@ -108,6 +113,9 @@ internal static class CommonOptions
 
     public static string ClusterPath(this ParseResult parsed, string below) =>
         $"api/clusters/{Uri.EscapeDataString(parsed.GetValue(Cluster)!)}{below}";
+
+    public static string NodePath(this ParseResult parsed, string below) =>
+        parsed.ClusterPath($"/nodes/{Uri.EscapeDataString(parsed.GetValue(Node)!)}{below}");
 
     public static RehearsalStart Rehearsal(this ParseResult parsed) => new()
     {

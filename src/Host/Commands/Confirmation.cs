@@ -102,18 +102,26 @@ internal sealed record Question(IReadOnlyList<string> Lines)
 
     public string? Name { get; init; }
 
+    private static TextWriter Terminal => Console.IsErrorRedirected ? Console.Out : Console.Error;
+
+    /// <summary>Null at the end of the input.</summary>
+    public static async Task<string?> ReadAsync(string prompt, CancellationToken cancellationToken)
+    {
+        await Terminal.WriteAsync(prompt);
+        await Terminal.FlushAsync(cancellationToken);
+
+        // Reading the console cannot be cancelled.
+        return (await Task.Run(Console.ReadLine, CancellationToken.None).WaitAsync(cancellationToken))?.Trim();
+    }
+
     public async Task<bool> AskAsync(CancellationToken cancellationToken)
     {
-        var terminal = Console.IsErrorRedirected ? Console.Out : Console.Error;
         foreach (var line in Lines)
-            await terminal.WriteLineAsync(Printable.Line(line));
-        await terminal.WriteAsync(Name is null ? "Continue? [y/N] " : $"Type '{Name}' to continue: ");
-        await terminal.FlushAsync(cancellationToken);
-        // Reading the console cannot be cancelled.
-        var answer = (await Task.Run(Console.ReadLine, CancellationToken.None).WaitAsync(cancellationToken))?.Trim() ?? "";
+            await Terminal.WriteLineAsync(Printable.Line(line));
+        var answer = await ReadAsync(Name is null ? "Continue? [y/N] " : $"Type '{Name}' to continue: ", cancellationToken) ?? "";
         var isAccepted = Name is null ? answer.ToLowerInvariant() is "y" or "yes" : answer == Name;
         if (!isAccepted)
-            await terminal.WriteLineAsync("Nothing was started.");
+            await Terminal.WriteLineAsync("Nothing was started.");
         return isAccepted;
     }
 }

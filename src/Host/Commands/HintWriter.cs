@@ -7,7 +7,7 @@ namespace Masterplan.Host.Commands;
 internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : TextWriter
 {
     /// <summary>The output of these commands is a file's content.</summary>
-    private static readonly string[] PrintingFiles = ["kubeconfig", "ssh-key", "spec", "completion"];
+    private static readonly string[] PrintingFiles = ["kubeconfig", "ssh-key", "spec", "completion", "logs"];
 
     public override Encoding Encoding => console.Encoding;
 

@@ -7,6 +7,9 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
 {
     private readonly long _started = Surroundings.Current.Clock.GetTimestamp();
 
+    /// <summary>The command starts another run if this one succeeds.</summary>
+    public bool HasSuccessor { get; init; }
+
     private bool IsJson => parsed.GetValue(CommonOptions.Json);
 
     public static async Task<int> RunAsync(ParseResult parsed, Operation operation, RunInput input, CancellationToken cancellationToken)
@@ -50,7 +53,8 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         var took = Surroundings.Current.Clock.GetElapsedTime(_started);
         summary = summary with { Server = host.Server, Seconds = Math.Round(took.TotalSeconds, 3) };
         view.End(summary with { Cloud = summary.Cloud ?? cloud });
-        await host.FinishAsync(cancellationToken);
+        if (!HasSuccessor || !summary.IsSuccess)
+            await host.FinishAsync(cancellationToken);
         return summary.ExitCode;
     }
 }

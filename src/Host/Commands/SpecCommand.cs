@@ -19,15 +19,22 @@ internal static class SpecCommand
 
     public static string ReadFile(FileInfo file)
     {
-        var isInput = file.ToString() == "-";
-        var source = isInput ? "Standard input" : $"'{file.FullName}'";
-        if (!isInput && !file.Exists)
-            throw new ConfigurationException("The option --spec", "", $"There is no file {source}.");
-        var text = Read(isInput ? Console.OpenStandardInput : file.OpenRead, source);
+        var text = ReadText(file);
         if (SpecText.IsBlank(text))
-            Console.Error.WriteLine($"masterplan: {source} is empty, so the stored spec is used. A new cluster gets the defaults.");
+            Console.Error.WriteLine($"masterplan: {SourceOf(file)} is empty, so the stored spec is used. A new cluster gets the defaults.");
         return text;
     }
+
+    public static string ReadText(FileInfo file)
+    {
+        if (file.ToString() == "-")
+            return Read(Console.OpenStandardInput, SourceOf(file));
+        if (!file.Exists)
+            throw new ConfigurationException("The option --spec", "", $"There is no file {SourceOf(file)}.");
+        return Read(file.OpenRead, SourceOf(file));
+    }
+
+    private static string SourceOf(FileInfo file) => file.ToString() == "-" ? "Standard input" : $"'{file.FullName}'";
 
     private static string Read(Func<Stream> open, string source)
     {

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Notifications;
+using Masterplan.Exoscale.Http;
 using Masterplan.Host.Clusters.Messaging;
 using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Clusters.Schedules;
@@ -107,8 +108,10 @@ internal static class HostServices
     /// <summary>The host awaits the endpoint before anything that needs it is resolved.</summary>
     private static IServiceCollection AddCloud(this IServiceCollection services, CloudLink? cloud)
     {
+        services.AddSingleton<CloudCallLog>();
         if (cloud is null)
             return services;
+        services.AddSingleton<Action<ExoscaleCall>>(provider => provider.GetRequiredService<CloudCallLog>().Add);
         services.AddCloud(_ => cloud.Endpoint.GetAwaiter().GetResult(),
             provider => new LeaseGuard(provider.GetRequiredService<IHostLease>()));
         services.AddSingleton(_ => new Activities.Nodes.Artifacts.PinnedDownloads(Mirrors.CreateHandler()));

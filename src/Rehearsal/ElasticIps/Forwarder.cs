@@ -102,6 +102,9 @@ internal sealed class Forwarder(string address, HealthCheckRecord check, Pace pa
             var healthy = _targets.Values.Where(t => t.IsHealthy && t.Target.IsOpen).Select(t => t.Target)
                 .OrderBy(t => t.Address, StringComparer.Ordinal).ToList();
             var first = healthy.Count == 0 ? 0 : _turn++ % healthy.Count;
+            // Exoscale tries no second instance, and browsers do not retry as the clients of an API server do.
+            if (check.Mode == "http")
+                return [.. healthy.Skip(first).Take(1)];
             return [.. healthy.Skip(first), .. healthy.Take(first)];
         }
     }

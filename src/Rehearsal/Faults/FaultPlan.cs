@@ -72,10 +72,13 @@ public static class FaultNames
     public const string BusyElasticIp = "busy-elastic-ip";
     public const string NoPrivateGroups = "no-private-groups";
     public const string LegacyBoot = "legacy-boot";
+    public const string NarrowPolicy = "narrow-policy";
+    public const string ClockSkew = "clock-skew";
+    public const string WrongAddress = "wrong-address";
 
     public static IReadOnlyList<string> All { get; } =
     [
         Api5xx, Api429, LostResponse, OperationFailure, SlowBoot, DeadNode, ConnectionReset, EtcdPortBusy, SlowApiServer, PdbBlocks,
-        Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot, EtcdFull,
+        Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot, EtcdFull, NarrowPolicy, ClockSkew, WrongAddress,
     ];
 }

@@ -9,14 +9,16 @@ public static class WaitChain
     private static readonly string[] Resources = ["register-template", "create-elastic-ip", "create-security-group",
         "create-anti-affinity-group"];
 
-    /// <summary>Cloud resources, all instances in parallel, then etcd, API server, workers and add-ons.</summary>
+    /// <summary>Cloud resources, a new template's first master, the other instances, etcd, API server, workers, add-ons.</summary>
     public static double OfBuild(ClusterPlan plan, IReadOnlyCollection<LatencyLog.Entry> waits)
     {
         var log = new Waits(waits);
-        var masters = plan.Masters.Max(node => log.Launch(node.Name));
+        var alone = log.Longest("register-template") > 0 ? 1 : 0;
+        var first = plan.Masters.Take(alone).Sum(node => log.Launch(node.Name));
+        var masters = plan.Masters.Skip(alone).Select(node => log.Launch(node.Name)).DefaultIfEmpty(0).Max();
         var workers = plan.Workers.Select(node => log.Launch(node.Name) + log.Longest(node.Name, LatencySteps.ImagePull))
             .DefaultIfEmpty(0).Max();
-        return Resources.Max(log.Longest) + Math.Max(masters + ControlPlane(plan, log), workers) + Joining(plan, log);
+        return Resources.Max(log.Longest) + first + Math.Max(masters + ControlPlane(plan, log), workers) + Joining(plan, log);
     }
 
     /// <summary>Preparations in parallel, then one node after another.</summary>

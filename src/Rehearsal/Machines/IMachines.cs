@@ -35,6 +35,8 @@ public sealed record Machine(Guid Id, string Name, string Address, string UserDa
     public IReadOnlyList<string> PrivateAddresses { get; init; } = [];
 
     public bool IsUefi { get; init; }
+
+    public string? ImageVersion { get; init; }
 }
 
 /// <summary>Without a firewall, security groups only limit the traffic through elastic IPs.</summary>

@@ -224,9 +224,7 @@ public sealed class SimulatedMachine : IDisposable
     {
         Disk.WriteText("/etc/hostname", Name + "\n");
         Disk.WriteText("/etc/machine-id", Id.ToString("N") + "\n", "0444");
-        Disk.WriteText("/etc/os-release",
-            "NAME=\"Flatcar Container Linux by Kinvolk\"\nID=flatcar\nVERSION_ID=4757.2.1\nPRETTY_NAME=\"Flatcar Container Linux by "
-                + "Kinvolk 4757.2.1 (Oklo)\"\n");
+        new FlatcarUpdates(Disk).Boot(_machine.ImageVersion ?? FlatcarUpdates.UsualVersion);
         Disk.WriteText("/etc/resolv.conf", "nameserver 127.0.0.53\n");
         // Flatcar's baselayout has this folder, but not /opt/cni/bin.
         Disk.MakeFolder("/opt/bin");
@@ -237,6 +235,8 @@ public sealed class SimulatedMachine : IDisposable
 
     private void BeginBoot()
     {
+        var flatcar = new FlatcarUpdates(Disk);
+        flatcar.Boot(flatcar.AfterReboot);
         Disk.Delete("/run");
         Disk.MakeFolder("/run");
         Commands.Transients.Sweep();

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Lifecycle;
 using Masterplan.Rehearsal.Nodes.Client;
+using Masterplan.Rehearsal.Nodes.Commands;
 using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Rehearsal.Nodes;
@@ -25,8 +25,7 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
     private IReadOnlyList<string> Update()
     {
         var running = _machines.Values.Where(machine => machine.IsUp).OrderBy(machine => machine.Name, StringComparer.Ordinal).ToList();
-        running.ForEach(machine => machine.Disk.WriteText(RebootNode.Flag, ""));
-        return [.. running.Select(machine => machine.Name)];
+        return [.. running.Where(machine => new FlatcarUpdates(machine.Disk).Announce()).Select(machine => machine.Name)];
     }
 
     public SimulatedMachine? At(string address) => World.Network.At(address);
@@ -96,6 +95,9 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
 
     private bool IsStruckDead(Machine machine)
     {
+        // A silent first instance is kept. The fault legacy-boot rehearses that.
+        if (_machines.Count == 1)
+            return false;
         var mark = Path.Combine(World.StateFolder, "dead-node");
         if (!faults.IsOn(FaultNames.DeadNode) || File.Exists(mark) || !faults.Strikes(FaultNames.DeadNode, "instance", 0.4, atMost: 1))
             return false;

@@ -41,6 +41,8 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
         return [.. Machines().Select(one => Describe(one.Machine, one.State)).OrderBy(node => node.Name, StringComparer.Ordinal)];
     }
 
+    public bool HasElasticIp(Guid instance) => _cloud.Instances.Find(instance)?.ElasticIps.Any() == true;
+
     public IReadOnlyList<CloudResource> Resources() =>
     [
         .. _cloud.Instances.All.Select(one => Resource("instance", one.Id, one.Name, one)),

@@ -14,6 +14,8 @@ public sealed partial class FlatcarTests
     [
         "sh", "bash", // app-shells/bash
         "crictl", // app-containers/cri-tools
+        "flatcar-update", // coreos-base/coreos-init
+        "update_engine_client", // coreos-base/update_engine
         "curl", // net-misc/curl
         "find", // sys-apps/findutils
         "awk", // app-alternatives/awk

@@ -47,7 +47,7 @@ public sealed class ClusterSpecReaderTests
               version: v3.5.0
             access: open
             addOns:
-              ingress: traefik
+              ingress: envoy
             """;
         Should.Throw<ConfigurationException>(() => ClusterSpecReader.Read(Yaml, "my_cluster")).Message.ShouldBe(
             """
@@ -62,7 +62,7 @@ public sealed class ClusterSpecReaderTests
               kubernetes.version: '1.36' is not a version; write it as v1.36.5. (line 9)
               etcd.version: v3.5.0 does not fit Kubernetes 1.36; use v3.6.x or v3.7.x. (line 12)
               kubernetes.serviceCidr: 10.244.128.0/17 overlaps the pods' network 10.244.0.0/16 (network.podCidr); give them separate ranges. (line 10)
-              addOns.ingress: 'traefik' is not known; use nginx or none. (line 15)
+              addOns.ingress: 'envoy' is not known; use nginx, traefik or none. (line 15)
             """);
     }
 

@@ -25,6 +25,16 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
     }
 
     [LabFact]
+    public async Task Ssh_runs_a_command_whose_line_the_logs_show()
+    {
+        (await lab.Cloud.RunAsync("ssh", "lab", "worker-1", "echo \"hello from $(id -un)\" | systemd-cat; sudo journalctl --sync; exit 7")).ShouldExitWith(7);
+
+        var logs = (await lab.Cloud.RunAsync("logs", "lab", "worker-1", "--since", "10m")).ShouldExitWith(0);
+
+        logs.Lines.ShouldContain(line => line.GetProperty("text").GetString()!.EndsWith("hello from core", StringComparison.Ordinal));
+    }
+
+    [LabFact]
     public async Task Second_bootstrap_touches_no_file_restarts_no_unit_and_changes_nothing_in_the_cloud()
     {
         var (before, calls) = (await StateAsync(), await lab.Cloud.MutationsAsync());

@@ -29,7 +29,7 @@ public sealed class WaitChainTests
         }
 
         Wait("demo-master-1", LatencySteps.EtcdElection, 2);
-        WaitChain.OfBuild(Plan, waits).ShouldBe(90 + 22 + 40 + (4 + 12 + 8) + 8);
+        WaitChain.OfBuild(Plan, waits).ShouldBe(90 + (20 + 40) + 22 + 40 + (4 + 12 + 8) + 8);
         foreach (var node in Plan.Workers)
         {
             Wait(node.Name, LatencySteps.ImagePull, 12);
@@ -40,7 +40,7 @@ public sealed class WaitChainTests
         }
 
         // Workers pull the images of static pods while the control plane starts.
-        WaitChain.OfBuild(Plan, waits).ShouldBe(90 + 22 + 40 + (4 + 12 + 8) + (2 + 8 + 12 + 5));
+        WaitChain.OfBuild(Plan, waits).ShouldBe(90 + (20 + 40) + 22 + 40 + (4 + 12 + 8) + (2 + 8 + 12 + 5));
     }
 
     [Fact]

@@ -17,8 +17,8 @@ public sealed class EveryFieldTests
         }
         """;
 
-    /// <summary>This cluster has no Service of type LoadBalancer, and no Cilium.</summary>
-    private static readonly string[] Unused = ["addOns.loadBalancers", "images.cilium", "images.ciliumOperator"];
+    /// <summary>This cluster has no Service of type LoadBalancer, no Cilium and no Traefik.</summary>
+    private static readonly string[] Unused = ["addOns.loadBalancers", "images.cilium", "images.ciliumOperator", "images.traefik"];
 
     /// <summary>For fields whose type does not suggest another valid value, by the end of their path.</summary>
     private static readonly Dictionary<string, JsonNode> Others = JsonNode.Parse("""
@@ -31,7 +31,7 @@ public sealed class EveryFieldTests
           "flannelCniPluginVersion": "v1.9.2-flannel1", "operatingSystem.version": "4757.2.5", "imageUrl": "https://example.org/flatcar.qcow2",
           "imageMd5": "0123456789abcdef0123456789abcdef", "bootMode": "legacy", "Cidrs": ["127.0.0.0/8", "203.0.113.0/24"],
           "issuer": "https://other.example.org", "clientId": "other", "certificateAuthority": "no certificate", "Claim": "other",
-          "addOns.ingress": "none", "addOns.autoscaler": "other.example.org:8443", "mirror": "https://mirror.example.org",
+          "addOns.ingress": "none", "standbyIngress": "traefik", "addOns.autoscaler": "other.example.org:8443", "mirror": "https://mirror.example.org",
           "registries": {"docker.io": "https://mirror.example.org"}, "timeZone": "Europe/Zurich", "start": "02:00", "bucket": "backups",
           "checksums": {"https://example.org/file": "SHA512"},
           "backup.endpoint": "https://s3.example.org", "settingsVersion": 1, "days": ["Sat"], "freezes": ["2026-12-24"],

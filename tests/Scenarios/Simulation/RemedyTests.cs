@@ -9,7 +9,7 @@ namespace Masterplan.Scenarios.Simulation;
 
 public sealed partial class RemedyTests
 {
-    private static readonly string[] OnlyShowing = ["status", "ssh-key", "artifacts", "approvals", "notifications"];
+    private static readonly string[] OnlyShowing = ["status", "doctor", "logs", "ssh", "support-bundle", "artifacts", "approvals", "notifications"];
 
     [Fact]
     public void Data_of_each_incident_has_the_commands_of_its_text_and_each_of_them_parses()

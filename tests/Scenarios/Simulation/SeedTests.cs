@@ -59,9 +59,12 @@ public sealed class SeedTests
     [InlineData("masters-lost", "cluster-recovery")]
     [InlineData("namespace-deleted", "object-undelete")]
     [InlineData("rotation", "cluster-rotation")]
+    [InlineData("apply", "worker-remove")]
+    [InlineData("ingress-address", "cluster-bootstrap")]
+    [InlineData("os-pin", "cluster-bootstrap")]
     [InlineData("protection", "cluster-unprotect")]
     [Trait("Length", "long")]
-    public async Task Cluster_survives_its_worst_day_among_other_events(string kind, string workflow)
+    public async Task Cluster_survives_a_rare_episode_among_other_events(string kind, string workflow)
     {
         var history = Enumerable.Range(1, 1000)
             .Select(seed => History.Of(seed, 25, null))
@@ -72,6 +75,14 @@ public sealed class SeedTests
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         outcome.Story.ShouldContain(line => line.Text == $"The run of {workflow} has succeeded.", outcome.Told());
+    }
+
+    [Fact]
+    public Task A_history_gets_the_gateway_api_without_a_download()
+    {
+        var whole = History.Of(3001, 400, null);
+        var episode = whole.Episodes.First(one => one.Lead!.Kind.Name == "ingress-address") with { At = whole.Start.AddHours(2) };
+        return PlayAsync(whole with { Days = 2, Episodes = [episode], Teardown = whole.Teardown with { At = whole.Start.AddDays(2) } });
     }
 
     internal static async Task PlayAsync(History history)

@@ -42,6 +42,13 @@ internal abstract record AddOn(string Name, string Title) : IAddOn, ICertificate
     /// <summary>Throws a <see cref="ConfigurationException"/> while the installed add-on must not be removed.</summary>
     public virtual Task GuardRemovalAsync(ClusterScope scope, KubernetesApi api) => Task.CompletedTask;
 
+    /// <summary>The objects to apply. Those that <see cref="Render"/> lacks stay when the add-on is removed.</summary>
+    public virtual Task<IReadOnlyList<JsonObject>> DesiredAsync(ClusterScope scope, KubernetesApi api) =>
+        Task.FromResult(Render(scope.Plan, ReadSecrets(scope)));
+
+    /// <summary>Precedes the change of an object of this kind, or without a kind the removal. Returns what it waits for.</summary>
+    public virtual Task<string?> PrepareAsync(ClusterScope scope, KubernetesApi api, string? kind) => Task.FromResult<string?>(null);
+
     public Dictionary<string, string> ReadSecrets(ClusterScope scope) =>
         Secrets.ToDictionary(secret => secret.Placeholder, secret => secret.Read(scope) ?? "", StringComparer.Ordinal);
 

@@ -7,6 +7,7 @@ internal static class AddOnInstaller
     [
         ("/api/v1", "secrets"), ("/api/v1", "configmaps"), ("/api/v1", "persistentvolumeclaims"), ("/api/v1", "services"),
         ("/apis/apps/v1", "deployments"), ("/apis/apps/v1", "statefulsets"), ("/apis/apps/v1", "daemonsets"),
+        ("/apis/gateway.networking.k8s.io/v1", "gateways"), ("/apis/gateway.networking.k8s.io/v1", "httproutes"),
     ];
 
     public static async Task<Progress> AdvanceAsync(ClusterScope scope, AddOn addOn) =>
@@ -23,8 +24,8 @@ internal static class AddOnInstaller
 
     private static async Task<Progress> ApplyAsync(ClusterScope scope, KubernetesApi api, AddOn addOn)
     {
-        var hasNewKinds = false;
-        foreach (var expected in addOn.Render(scope.Plan, addOn.ReadSecrets(scope)))
+        var (hasNewKinds, progress) = (false, Progress.Done);
+        foreach (var expected in await addOn.DesiredAsync(scope, api))
         {
             var isKind = expected["kind"]!.GetValue<string>() == "CustomResourceDefinition";
             if (hasNewKinds && !isKind && scope.Preview is null)
@@ -34,6 +35,12 @@ internal static class AddOnInstaller
             TunedFields.Keep(expected, live);
             if (ObjectDrift.IsAsDesired(expected, live))
                 continue;
+            if (await addOn.PrepareAsync(scope, api, $"{expected["kind"]}") is { } waiting)
+            {
+                progress = Progress.NotYet(waiting);
+                continue;
+            }
+
             var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
             if (live is not null && !IsOurs(live) && scope.Preview is { Stored: { } stored } preview && !addOn.IsWanted(stored))
                 preview.Losses.Enqueue($"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
@@ -42,7 +49,7 @@ internal static class AddOnInstaller
             hasNewKinds |= isKind;
         }
 
-        return Progress.Done;
+        return progress;
     }
 
     /// <summary>An add-on that Masterplan did not install stays.</summary>
@@ -50,9 +57,12 @@ internal static class AddOnInstaller
     {
         // Objects are deleted in reverse, so the first one shows whether the add-on exists.
         var paths = addOn.Render(scope.Plan).Select(ObjectPath.Of).ToList();
-        if (!IsOurs(await api.GetAsync(paths[0], scope.CancellationToken)))
+        var first = await api.GetAsync(paths[0], scope.CancellationToken);
+        if (!IsOurs(first) || first!["metadata"]!["deletionTimestamp"] is not null)
             return Progress.Done;
         await addOn.GuardRemovalAsync(scope, api);
+        if (await addOn.PrepareAsync(scope, api, kind: null) is { } waiting)
+            return Progress.NotYet(waiting);
         foreach (var path in paths.AsEnumerable().Reverse())
         {
             if (await api.GetAsync(path, scope.CancellationToken) is { } live && IsOurs(live) && !await HoldsOthersAsync(scope, api, live))

@@ -14,7 +14,7 @@ public sealed record ClusterArtifacts(IReadOnlyList<string> Binaries, IReadOnlyL
             .Select(container => container!["image"]!.GetValue<string>());
         string[] helm = plan.Spec.Charts.Count > 0 ? [NodeArtifacts.HelmUrl(plan.Spec)] : [];
         return new(
-            [.. NodeArtifacts.Urls(plan.Spec, version), .. helm],
+            [.. NodeArtifacts.Urls(plan.Spec, version), .. helm, .. GatewayDefinitions.Urls(plan.Spec)],
             [.. Components.Select(name => Nodes.Files.Images.Component(name, version)), Nodes.Files.Images.Etcd(plan.Spec),
                 plan.Spec.Images.Haproxy, plan.Spec.Images.Pause, .. addOns.Distinct()]);
     }

@@ -11,7 +11,10 @@ internal sealed record IngressAddOn() : AddOn(AddOnManifests.Ingress, "the ingre
     protected override IReadOnlyList<AddOnSecret> Secrets =>
         [new(Token, scope => scope.Plan.Spec.GuardsIngress() ? scope.Secrets.IngressToken(scope.Cluster) : null)];
 
-    public override bool IsWanted(ClusterSpec spec) => spec.AddOns.Ingress == "nginx";
+    public override bool IsWanted(ClusterSpec spec) => spec.AddOns.Runs(IngressRules.Nginx);
+
+    public override Task<string?> PrepareAsync(ClusterScope scope, KubernetesApi api, string? kind) =>
+        IngressHandover.BeforeNginxAsync(scope, api, kind);
 
     /// <summary>
     /// The controller believes the client address in a PROXY header, and every pod can connect to it. So it serves only connections
@@ -19,6 +22,8 @@ internal sealed record IngressAddOn() : AddOn(AddOnManifests.Ingress, "the ingre
     /// </summary>
     protected override void Adjust(List<JsonObject> objects, AddOnValues values)
     {
+        if (values.Spec.AddOns.StandbyIngress == IngressRules.Nginx)
+            IngressHandover.MarkStandby(objects);
         if (!values.Spec.GuardsIngress())
             return;
         var token = values.Secret(Token);

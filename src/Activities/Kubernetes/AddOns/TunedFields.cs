@@ -12,7 +12,7 @@ internal static class TunedFields
 
     public static void Keep(JsonObject desired, JsonObject? live)
     {
-        if (live is null)
+        if (live is null || IsStandby(desired) != IsStandby(live))
             return;
         // A removed annotation has no manager, and is a choice too.
         if (desired["metadata"]!["annotations"] is JsonObject annotations)
@@ -29,6 +29,8 @@ internal static class TunedFields
         foreach (var container in ContainersOf(desired).Where(container => others.Exists(spec => SetsResources(spec, container))))
             Copy(ContainersOf(live).FirstOrDefault(other => $"{other["name"]}" == $"{container["name"]}"), container, "resources");
     }
+
+    private static bool IsStandby(JsonObject item) => item["metadata"]!["labels"]?[IngressHandover.StandbyLabel] is not null;
 
     private static bool SetsResources(JsonObject spec, JsonObject container) =>
         spec["f:template"]?["f:spec"]?["f:containers"]?[$"k:{{\"name\":\"{container["name"]}\"}}"]?["f:resources"] is not null;

@@ -150,6 +150,9 @@ public interface IArtifactSource
     /// <summary>How far the download for <see cref="Sha512Async"/> is, such as "12 of 56 MB". Null if that is unknown.</summary>
     string? ProgressOf(string url) => null;
 
+    /// <summary>For a source that downloads nothing: the text that stands in for a manifest.</summary>
+    string? Substitute(string url) => null;
+
     /// <summary>True if upstream cannot be reached.</summary>
     Task<bool> IsPublishedAsync(string url, CancellationToken cancellationToken = default);
 

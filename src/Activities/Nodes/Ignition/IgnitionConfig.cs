@@ -46,7 +46,7 @@ public static class IgnitionConfig
         ClusterPlan plan, PlannedNode node, KubernetesVersion version, IReadOnlyDictionary<string, string>? checksums) =>
     [
         Text("/etc/hostname", ConfigText.Word(node.Name, "/etc/hostname") + "\n"),
-        Text("/etc/flatcar/update.conf", "REBOOT_STRATEGY=off\n"),
+        Text(PinOperatingSystem.Path, PinOperatingSystem.Configuration(plan.Spec.OperatingSystem.Pinned)),
         Text("/etc/modules-load.d/kubernetes.conf", "overlay\nbr_netfilter\n"),
         Text("/etc/sysctl.d/90-kubernetes.conf",
             "net.ipv4.ip_forward=1\nnet.bridge.bridge-nf-call-iptables=1\nvm.overcommit_memory=1\nvm.panic_on_oom=0\n"

@@ -50,7 +50,8 @@ internal sealed class BootstrapOperation : Operation
 
     public override Consent Consent => Consent.Plan;
 
-    public static SpecRequest RequestOf(RunInput input) => new(input.Text(Spec)) { AdoptsDefaults = input.Flag(AdoptDefaults) };
+    public static SpecRequest RequestOf(RunInput input) =>
+        new(input.Text(Spec)) { AdoptsDefaults = input.Flag(AdoptDefaults), FollowsOtherRuns = input.FollowsOtherRuns };
 
     /// <summary>Returns the cluster as it would be after the run.</summary>
     public static async Task<ClusterPlan> CheckedPlanAsync(OperationScope scope)

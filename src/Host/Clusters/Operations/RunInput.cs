@@ -7,6 +7,9 @@ internal sealed class RunInput(IDictionary<string, object?> values)
 
     public IDictionary<string, object?> Values { get; } = values;
 
+    /// <summary>For checks and plans: other runs remove nodes and upgrade before this one starts.</summary>
+    public bool FollowsOtherRuns { get; init; }
+
     public string Cluster => Text(ClusterName);
 
     public string Webhook => Text(WebhookName);

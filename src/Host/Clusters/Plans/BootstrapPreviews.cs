@@ -17,7 +17,11 @@ internal sealed class BootstrapPreviews(
     private static readonly Operation Bootstrap = Operation.Of<BootstrapOperation>();
 
     /// <summary>With <paramref name="onlyChanged"/>, a cluster whose spec stays the same is not looked at.</summary>
-    public async Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken)
+    public Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken) =>
+        ReadAsync(input, onlyChanged, plan => WalkAsync(plan, input, cancellationToken), cancellationToken);
+
+    public async Task<BootstrapPreview> ReadAsync(
+        RunInput input, bool onlyChanged, Func<ClusterPlan, Task<BootstrapPlan>> look, CancellationToken cancellationToken)
     {
         var checks = new ClusterChecks(services, input, cancellationToken);
         await checks.SameCloudAsync();
@@ -34,7 +38,7 @@ internal sealed class BootstrapPreviews(
 
         var startsEmpty = input.Flag(BootstrapOperation.StartEmpty);
         var skipsWalk = onlyChanged && changes.Count == 0 && !startsEmpty;
-        var found = skipsWalk ? new([], [], []) : await WalkAsync(plan, input, cancellationToken);
+        var found = skipsWalk ? new([], [], []) : await look(plan);
         var policies = await NewPoliciesAsync(current, plan, cancellationToken);
 
         var version = known?.Version ?? plan.Spec.Kubernetes.Version;
@@ -102,7 +106,7 @@ internal sealed class BootstrapPreviews(
                 + $"Ingress connections may be closed once. Afterwards: {afterwards}";
         }
 
-        if (current.OperatingSystem.Version != wanted.OperatingSystem.Version)
+        if (current.OperatingSystem.Version != wanted.OperatingSystem.Version && !wanted.OperatingSystem.Pinned)
         {
             yield return "Only new nodes start from the new image of the operating system. "
                 + "Existing nodes update themselves.";
@@ -138,9 +142,11 @@ internal sealed class BootstrapPreviews(
         if (!launches)
             return [];
 
+        var isNewImage = plan.AllNodes.Count() > 1 && found.Created.Contains($"{ResourceKinds.Template} {plan.TemplateName}");
         IReadOnlyList<BootstrapPreview.Link> ofMasters =
         [
             new("cloud resources side by side, the OS template longest", 90),
+            .. isNewImage ? [new("one master alone, until it answers", 70)] : Array.Empty<BootstrapPreview.Link>(),
             new("all instances at once", 30),
             new("boot until SSH answers", 40),
             new("masters together: images, etcd, election", 17),

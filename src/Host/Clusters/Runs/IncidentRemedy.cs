@@ -33,12 +33,13 @@ internal static class IncidentRemedy
 
     private static readonly Advice Machines = new(
         "Check in Exoscale's portal that the instance runs, and that `operatorCidrs` allow this host. "
-        + $"`masterplan ssh-key {Name}` prints the key of the user core. {SilentNode.Text}",
+        + $"`masterplan doctor {Name}` tries the way to each node. {SilentNode.Text}",
         SilentNode.Ways);
 
     private static readonly Advice Services = new(
-        "Repair the unit or static pod that the message names; `journalctl` and `crictl logs` on the node "
-        + $"show more. To restore its files, cancel this run and run `masterplan bootstrap {Name}`.",
+        "Repair the unit or static pod that the message names. "
+        + $"`masterplan logs {Name} NODE UNIT` shows more. "
+        + $"To restore its files, cancel this run and run `masterplan bootstrap {Name}`.",
         Remedy.RepairUnit, Remedy.Run(Remedy.FilesDiffer, Cancel, $"bootstrap {Name}"));
 
     private static readonly Advice NodeOrService = new($"{SilentNode.Text} {Services.Text}", [.. SilentNode.Ways, .. Services.Ways]);
@@ -99,10 +100,15 @@ internal static class IncidentRemedy
             $"Take the upgrade back with `masterplan rollback {Name}`, or decide to be asked again.",
             RollBack),
         [nameof(ConfigurationException)] = Spec,
+        [nameof(SilentInstanceException)] = new(
+            $"If the spec is wrong, use `runs cancel` instead of a retry, then `masterplan apply {Name} --spec FILE`. "
+            + $"For a new instance, delete this one in Exoscale's portal. `masterplan support-bundle {Name}` saves the evidence.",
+            Remedy.StartMachine, Remedy.RestartMachine, Remedy.DeleteMachine(Remedy.MasterLost), Remedy.DeleteMachine(Remedy.WorkerLost),
+            Remedy.Run(Remedy.SpecIsWrong, Cancel, $"apply {Name} --spec FILE")),
         [nameof(Activities.Drills.DrillException)] = "Change or delete the objects that the message names, or remove its other cause.",
         [nameof(ExoscaleException)] = Cloud,
         [nameof(NodeException)] = new(
-            $"Repair the node as the message says. `masterplan ssh-key {Name}` prints the key of the user core.",
+            $"Repair the node as the message says. `masterplan ssh {Name} NODE` logs in to it.",
             [.. BringBack, MakeRoom]),
         [nameof(EtcdException)] = new(
             $"Repair etcd as the message says. `masterplan status {Name}` shows its members.",
@@ -150,6 +156,9 @@ internal static class IncidentRemedy
             RepairWebhook),
         [nameof(PrepareNodes)] = Downloads,
         [nameof(PrepareNode)] = Downloads,
+        [nameof(PinOperatingSystem)] = new(
+            $"Check that the pinned version exists, and that the nodes reach Flatcar's update server. {SilentNode.Text}",
+            SilentNode.Ways),
         [nameof(CopyBackups)] = Bucket,
         [nameof(RestoreEtcd)] = new(
             "Start the named master and its kubelet, or end the process that holds the named port.",

@@ -48,6 +48,12 @@ internal sealed record ClusterStatus
 
     public string? ElasticIp { get; init; }
 
+    /// <summary>Null unless ingress has an elastic IP.</summary>
+    public string? IngressAddress { get; init; }
+
+    /// <summary>Null unless the spec pins the version of Flatcar.</summary>
+    public string? PinnedOperatingSystem { get; init; }
+
     public bool IsRehearsal => CloudChoice.IsRehearsalAddress(ElasticIp);
 
     public required IReadOnlyList<ClusterNode> Nodes { get; init; }
@@ -105,6 +111,9 @@ internal sealed record ClusterStatus
 /// <summary>The role is <c>master</c> or <c>worker</c>. The state is <c>Ready</c>, or the reason why not.</summary>
 internal sealed record ClusterNode(string Name, string Role, string? Address, string Kubernetes, string State)
 {
+    /// <summary>As the kubelet reports it, such as "Flatcar 4757.2.1". Empty if it is unknown.</summary>
+    public string OperatingSystem { get; init; } = "";
+
     public bool IsReady => State.StartsWith("Ready", StringComparison.Ordinal);
 }
 

@@ -37,10 +37,8 @@ internal sealed class ClusterStatusReader(
         var held = await ledger.ListAsync(cluster, cancellationToken);
         var row = (await registry.FindAsync(cluster, cancellationToken))!;
         var stored = row.ReadSpec();
-        var spares = plan.SparesAmong(held.Select(entry => entry.Name));
         var (days, unreadable) = ReadCertificateDays(plan, cancellationToken);
         var isReadable = unreadable is null;
-
         return new()
         {
             Cluster = cluster,
@@ -53,7 +51,9 @@ internal sealed class ClusterStatusReader(
             Zone = plan.Spec.Zone,
             ApiServer = look.ApiServer,
             ElasticIp = ElasticIpOf(plan, held),
-            Nodes = [.. plan.AllNodes.Concat(spares).Select(node => Describe(node, held, look))],
+            IngressAddress = held.FirstOrDefault(entry => entry.Name == plan.IngressIpDescription)?.Address,
+            PinnedOperatingSystem = plan.Spec.OperatingSystem is { Pinned: true } system ? system.Version : null,
+            Nodes = NodesOf(plan, held, look),
             UnappliedSettings = isReadable ? await UnappliedAsync(plan, cancellationToken) : null,
             Leftovers = await leftovers.WarningsAsync(cluster, cancellationToken),
             Findings = isReadable ? await FindingsAsync(plan, held, look, cancellationToken) : look.Findings,
@@ -187,6 +187,12 @@ internal sealed class ClusterStatusReader(
         return elasticIps.FirstOrDefault(entry => entry.Name == plan.ElasticIpDescription)?.Address;
     }
 
+    private static List<ClusterNode> NodesOf(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, ClusterObservation look)
+    {
+        var spares = plan.SparesAmong(held.Select(entry => entry.Name));
+        return [.. plan.AllNodes.Concat(spares).Select(node => Describe(node, held, look))];
+    }
+
     private static ClusterNode Describe(PlannedNode node, IReadOnlyList<LedgerEntry> held, ClusterObservation look)
     {
         var entry = held.FirstOrDefault(entry => entry.Kind == ResourceKinds.Instance && entry.Name == node.Name);
@@ -197,7 +203,18 @@ internal sealed class ClusterStatusReader(
 
         var readiness = found.IsReady() ? "Ready" : found.WhyNotReady();
         var cordon = found.IsCordoned() ? ", cordoned" : "";
-        return new(node.Name, role, address, found.KubeletVersion() ?? "", readiness + cordon);
+        return new(node.Name, role, address, found.KubeletVersion() ?? "", readiness + cordon)
+        {
+            OperatingSystem = NameAndVersion(found.Status?.NodeInfo?.OsImage ?? ""),
+        };
+    }
+
+    /// <summary>Shortens a name such as "Flatcar Container Linux by Kinvolk 4757.2.1 (Oklo)".</summary>
+    private static string NameAndVersion(string image)
+    {
+        var words = image.Split(' ');
+        var version = Array.Find(words, word => word is [>= '0' and <= '9', ..]);
+        return $"{words[0]} {version}".Trim();
     }
 
     private static string StateWithoutNode(string? address, ClusterObservation look)

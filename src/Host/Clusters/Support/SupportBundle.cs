@@ -31,6 +31,7 @@ internal sealed class SupportBundle(IServiceProvider services, string cluster, C
         var archive = new CleanArchive(zip, redactor, cancellationToken);
         await archive.AddAsync("versions.json", Versions(status));
         await archive.AddAsync("status.json", status);
+        await archive.AddAsync("exoscale-calls.json", Get<CloudCallLog>().Read());
         foreach (var run in runs)
             await archive.AddAsync($"runs/{run.CreatedAt:yyyyMMdd-HHmmss}-{run.DefinitionId}-{run.Id}.json", await DetailAsync(run));
         if (spec is null)

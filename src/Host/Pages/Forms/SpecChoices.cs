@@ -32,7 +32,8 @@ internal sealed class SpecChoices(IEnumerable<IClouds> clouds, IEnumerable<IArti
             ["kubernetes.version"] = await versions,
             ["masters.count"] = [new("1"), new("3"), new("5")],
             ["network.plugin"] = [new("flannel"), new("cilium")],
-            ["addOns.ingress"] = [new("nginx"), new("none")],
+            ["addOns.ingress"] = [new("nginx"), new("traefik"), new("none")],
+            ["addOns.standbyIngress"] = [new("none"), new("nginx"), new("traefik")],
             ["operatingSystem.bootMode"] = [new("uefi"), new("legacy")],
         };
     }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Rehearsal.Kubernetes.Api;
 
 namespace Masterplan.Host.Simulation.Actors;
 
@@ -34,6 +35,8 @@ internal sealed partial class Releases(KubernetesVersion first, TimeProvider clo
 
     public Task<string> ImageMd5Async(string url, CancellationToken cancellationToken = default) =>
         Task.FromResult(Hash(url)[..32]);
+
+    public string? Substitute(string url) => GatewayKinds.DefinitionAt(url);
 
     private PublishedFile? Find(string url)
     {

@@ -112,7 +112,7 @@ internal sealed record TypedCommand(IReadOnlyList<string> Arguments, string Show
     /// <summary>The run that it has started or steered.</summary>
     public string? Run { get; init; }
 
-    public bool IsNewRun => Output.StartsWith("""{"event":"run-started""", StringComparison.Ordinal);
+    public bool IsNewRun => Output.Contains("""{"event":"run-started""", StringComparison.Ordinal);
 
     /// <summary>The content of its file.</summary>
     public ClusterSpec? Spec { get; init; }

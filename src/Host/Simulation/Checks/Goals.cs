@@ -1,6 +1,7 @@
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Events;
+using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
@@ -53,12 +54,36 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
             scene.Break(Promise.Success, $"{typed} has failed, although it has reached its goal.");
     }
 
+    private static string? Unpinned(IEnumerable<NodeState> nodes, ClusterSpec spec)
+    {
+        var others =
+            from node in nodes
+            let flatcar = new FlatcarUpdates(node.Machine.Disk)
+            where spec.OperatingSystem.Pinned && node.IsReady
+            where !flatcar.IsDisabled || flatcar.AfterReboot != spec.OperatingSystem.Version
+            select $"'{node.Name}' does not get the pinned Flatcar";
+        return others.FirstOrDefault();
+    }
+
+    private string? Unpublished(IEnumerable<NodeState> nodes, ClusterSpec spec)
+    {
+        var lacking =
+            from node in nodes
+            where spec.AddOns.IngressElasticIp && WasCalm
+            where scene.Plan.FindNode(node.Name) is { HasPublicAddress: true } && !scene.World.HasElasticIp(node.Id)
+            select $"'{node.Name}' is not behind its elastic IP";
+        return lacking.FirstOrDefault();
+    }
+
     private string? Missed(IReadOnlyList<NodeState> nodes) => typed.Arguments switch
     {
         ["upgrade", .., "--rehearse"] or ["backup", .., "--verify"] => null,
         ["upgrade" or "patch", ..] => OtherVersion(nodes, typed.ValueOf("--to")),
         ["rollback", ..] => OtherVersion(nodes, Kept(nodes).Select(node => node.Kubelet).FirstOrDefault()),
-        ["bootstrap", .., "--spec", _] when typed.Spec is { } spec => Unbuilt(nodes, new ClusterPlan(spec).AllNodes),
+        ["bootstrap", .., "--spec", _] when typed.Spec is { } spec =>
+            Unbuilt(nodes, new ClusterPlan(spec).AllNodes) ?? Unpinned(nodes, spec) ?? Unpublished(nodes, spec),
+        ["apply", ..] when typed.Spec is { } spec && WasCalm && nodes.Count != new ClusterPlan(spec).AllNodes.Count() =>
+            $"the cluster has {nodes.Count} machines",
         [WorkflowIds.WorkerAdd, ..] => Unbuilt(nodes, AddedWorker()),
         [WorkflowIds.WorkerRemove, .., var name] when Has(nodes, name) => $"'{name}' still exists",
         [WorkflowIds.MasterRemove, .., var count] when nodes.Count(scene.IsMaster) > int.Parse(count) =>

@@ -34,7 +34,8 @@ internal sealed class Safety
         Goals.Watch(scene);
         scene.Terminal.Accepted += typed =>
         {
-            if (typed.Arguments[0] is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove)
+            if (typed.Arguments[0] is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove
+                || typed is { Arguments: ["apply", ..], IsNewRun: true })
                 _removal = typed;
         };
     }
@@ -85,6 +86,8 @@ internal sealed class Safety
             return true;
         if (_removal?.ValueOf("--node") == node.Name && _scene.Runs.Has(WorkflowIds.WorkerRemove))
             return true;
+        if (_removal?.Spec is { } applied && _scene.Runs.Has(WorkflowIds.WorkerRemove))
+            return new ClusterPlan(applied).FindNode(node.Name) is null;
         if (_removal?.ValueOf("--masters") is not { } staying || !_scene.Runs.Has(WorkflowIds.MasterRemove))
             return false;
         return _scene.IsMaster(node) && int.Parse(node.Name.Split('-')[^1]) > int.Parse(staying);

@@ -10,7 +10,8 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     {
     }
 
-    public static IReadOnlyList<EventKind> All => field ??= [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All];
+    public static IReadOnlyList<EventKind> All => field ??=
+        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All];
 
     /// <summary>These may strike during any episode.</summary>
     public static IReadOnlyList<EventKind> Striking => field ??=

@@ -1,3 +1,4 @@
+using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Events;
@@ -31,8 +32,7 @@ internal static class MachineEvents
     public static bool UpdateOperatingSystem(Scene scene)
     {
         var running = scene.World.Nodes().Where(node => node.IsReady).ToList();
-        running.ForEach(node => node.Machine.Disk.WriteText(RebootNode.Flag, ""));
-        return running.Count > 0;
+        return running.FindAll(node => new FlatcarUpdates(node.Machine.Disk).Announce()).Count > 0;
     }
 
     public static NodeState? Victim(Scene scene, Random random, NodeRole role)

@@ -15,6 +15,7 @@ internal sealed class CloudEndpoint(IEnumerable<IResource> resources, SignatureC
     public async Task HandleAsync(HttpContext context)
     {
         var request = context.Request;
+        context.Response.Headers.Date = $"{signature.Now:R}";
         var body = await ReadAsync(request, context.RequestAborted);
         try
         {
@@ -142,6 +143,10 @@ internal sealed class SignatureCheck(string key, string secret, TimeProvider clo
 {
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
+    public FaultPlan? Faults { get; init; }
+
+    public DateTimeOffset Now => clock.GetUtcNow().AddMinutes(Faults?.IsOn(FaultNames.ClockSkew) == true ? 20 : 0);
+
     public bool Accepts(string? authorization, string method, string target, ReadOnlySpan<byte> body)
     {
         if (authorization is null || !authorization.StartsWith($"{RequestSignature.Scheme} ", StringComparison.Ordinal))
@@ -176,19 +181,38 @@ internal sealed class SignatureCheck(string key, string secret, TimeProvider clo
 
     private bool IsCurrent(long expires)
     {
-        var now = clock.GetUtcNow();
+        var now = Now;
         return expires > now.ToUnixTimeSeconds() && expires <= (now + Longest).ToUnixTimeSeconds();
     }
 }
 
-/// <summary>Limits issued keys to the calls that their role names. The rehearsal's own key may make all calls.</summary>
-internal sealed class RoleCheck(string ownKey, CloudState state)
+/// <summary>Limits issued keys to the calls that their role names. Only a fault limits the rehearsal's own key.</summary>
+internal sealed class RoleCheck(string ownKey, CloudState state, FaultPlan faults)
 {
     // Clients poll their operations, but the policies in Exoscale's documentation do not name that call.
     private static readonly string[] Free = ["GET zone", "GET operation/*"];
 
+    /// <summary>No list has this key or its role.</summary>
+    public ApiKeyRecord OwnKey => new(ownKey, "rehearsal", Guid.AllBitsSet);
+
+    public IamRoleRecord OwnRole
+    {
+        get
+        {
+            const string Narrow = """
+                "compute": {"type": "rules", "rules": [
+                  {"action": "deny", "expression": "operation == 'create-instance'"}, {"action": "allow", "expression": "true"}]}
+                """;
+            var services = faults.IsOn(FaultNames.NarrowPolicy) ? Narrow : "";
+            var policy = JsonElement.Parse($$"""{"default-service-strategy": "allow", "services": { {{services}} } }""");
+            return new(OwnKey.RoleId, OwnKey.Name, null, policy, new Dictionary<string, string>());
+        }
+    }
+
     public void Demand(string? key, Route route, string zone)
     {
+        if (route.Pattern == "POST instance" && faults.IsOn(FaultNames.NarrowPolicy))
+            throw new Refusal(403, "Forbidden by role policy: create-instance");
         if (key == ownKey || Free.Contains(route.Pattern))
             return;
         var issued = state.ApiKeys.Find(key ?? "") ?? throw new Refusal(403, "Invalid request signature");

@@ -1,18 +1,20 @@
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: a role with keys cannot be deleted.</summary>
-internal sealed class IamResource(CloudState state, OperationQueue queue, SignatureCheck signature) : IResource
+internal sealed class IamResource(CloudState state, OperationQueue queue, SignatureCheck signature, RoleCheck roles) : IResource
 {
     private const string Kind = "iam-role";
 
     public IEnumerable<Route> Routes =>
     [
         new("GET iam-role", _ => Json.Of(("iam-roles", Json.Array(state.IamRoles.All.Select(Shape))))),
-        new("GET iam-role/*", call => Shape(Find(call.Id))),
+        new("GET iam-role/*", call => Shape(call.Id == roles.OwnKey.RoleId ? roles.OwnRole : Find(call.Id))),
+        new("GET iam-organization-policy", _ => Json.Of(("default-service-strategy", "allow"), ("services", new JsonObject()))),
         new("POST iam-role", Create),
         new("PUT iam-role/*:policy", call => Put(Find(call.Id) with { Policy = call.Body.Json }, "update-iam-role-policy")),
         new("DELETE iam-role/*", Delete),
         new("GET api-key", _ => Json.Of(("api-keys", Json.Array(state.ApiKeys.All.Select(Shape))))),
+        new("GET api-key/*", call => Shape(FindKey(call.Ids[0]))),
         new("POST api-key", CreateKey),
         new("DELETE api-key/*", DeleteKey),
     ];
@@ -35,6 +37,9 @@ internal sealed class IamResource(CloudState state, OperationQueue queue, Signat
     private static JsonObject Shape(ApiKeyRecord key) => Json.Of(("key", key.Key), ("name", key.Name), ("role-id", key.RoleId));
 
     private IamRoleRecord Find(Guid id) => state.IamRoles.Find(id) ?? throw Refusal.NotFound("IAM role");
+
+    private ApiKeyRecord FindKey(string key) =>
+        key == roles.OwnKey.Key ? roles.OwnKey : state.ApiKeys.Find(key) ?? throw Refusal.NotFound("API key");
 
     private JsonObject Create(Call call)
     {

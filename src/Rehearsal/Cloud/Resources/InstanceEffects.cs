@@ -103,6 +103,7 @@ internal sealed class InstanceEffects(CloudState state, IMachines machines) : IR
         {
             PrivateAddresses = addresses,
             IsUefi = template?.BootMode == "uefi",
+            ImageVersion = template?.Version,
         };
     }
 }

@@ -13,6 +13,7 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
     [
         new("GET instance", List),
         new("GET instance/*", call => InstanceShape.Whole(Find(call), state)),
+        new("GET console/*", call => Json.Of(("host", "console.invalid"), ("path", $"{Find(call).Id}"))),
         new("PUT instance/*", Update),
         new("DELETE instance/*", Delete),
         new("PUT instance/*:start",

@@ -19,6 +19,23 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
         node.MapPost("/delete", Enter<string[]>("delete", Delete));
         node.MapPost("/fetch", Enter<NodeAccessMessages.Fetch>("fetch", Fetch));
         node.MapPost("/client", Enter<string>("client", (machine, _) => machine.State.ClientAddress ?? ""));
+        node.MapGet("/ports/{port}", context =>
+        {
+            var values = context.Request.RouteValues;
+            return context.Response.WriteAsync($"{Probe($"{values["address"]}", int.Parse($"{values["port"]}"))}");
+        });
+    }
+
+    /// <summary>A security group drops packets, and so does a machine without a kernel. A failed Ignition has a network.</summary>
+    private PortState Probe(string address, int port)
+    {
+        if (find(address) is not { } machine || (!machine.IsUp && machine.State.Phase != MachineState.Phases.Failed))
+            return PortState.Silent;
+        if (port != 22)
+            return machine.Ports.All.Any(listener => listener.Port == port) ? PortState.Open : PortState.Refused;
+        if (Filter?.Admits(machine) == false)
+            return PortState.Silent;
+        return machine.IsUp ? PortState.Open : PortState.Refused;
     }
 
     private RequestDelegate Enter<T>(string verb, Func<SimulatedMachine, T, object> act) =>

@@ -121,6 +121,9 @@ internal sealed class RehearsalConnector(CloudEndpoint cloud, HostKeys hostKeys)
             (key, token) => hostKeys.CheckAsync(target, key, token), () => turn.Release(), through);
     }
 
+    public async Task<PortState> ProbeAsync(string address, int port, CancellationToken cancellationToken) =>
+        Enum.Parse<PortState>(await _http.GetStringAsync($"rehearsal/nodes/{address}/ports/{port}", cancellationToken));
+
     public void Dispose() => _http.Dispose();
 }
 
@@ -138,6 +141,8 @@ internal sealed partial class RehearsalArtifacts : IArtifactSource
 
     public Task<string> ImageMd5Async(string url, CancellationToken cancellationToken = default) =>
         Task.FromResult(Convert.ToHexStringLower(SHA512.HashData(Encoding.UTF8.GetBytes(url)))[..32]);
+
+    public string? Substitute(string url) => GatewayKinds.DefinitionAt(url);
 
     [GeneratedRegex(@"/v\d+\.\d+\.(\d{1,6})/")]
     private static partial Regex Patch();

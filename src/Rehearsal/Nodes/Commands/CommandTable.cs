@@ -30,6 +30,9 @@ public sealed class CommandTable
         _programs["systemd-run"] = Transients.Run;
         _programs["nsenter"] = Transients.Enter;
         _programs["unshare"] = invocation => Task.FromResult(Transients.Extract(invocation));
+        _programs["flatcar-update"] = invocation => Task.FromResult(new FlatcarUpdates(machine.Disk).Update(invocation));
+        _programs["update_engine_client"] = invocation => Task.FromResult(new FlatcarUpdates(machine.Disk).Client(invocation));
+        _programs["hostname"] = _ => Task.FromResult(Ok($"{machine.Name}\n"));
         _programs["flock"] = RunLocked;
         _programs["helm"] = new HelmCommand(machine).Run;
         _programs["sysctl"] = invocation => Task.FromResult(new KernelCommands(machine).Sysctl(invocation));
@@ -63,6 +66,8 @@ public sealed class CommandTable
                 return SnapshotFiles.Copy(_machine, source, target);
             if (argv is ["awk", _, "/var/log/kubernetes/audit/audit.log"])
                 return Ok(string.Join('\n', _machine.Audit.Lines()));
+            if (argv is ["sh", "-c", _, "pod-logs", var pod, var since, var count])
+                return Ok(string.Concat(LogOfPod(pod, DateTimeOffset.Parse($"{since}Z")).TakeLast(int.Parse(count))));
             if (argv is ["cat", "/proc/meminfo"])
                 return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
             if (_programs.TryGetValue(name, out var program))
@@ -107,6 +112,8 @@ public sealed class CommandTable
 
     private CommandResult ReadJournal(Invocation invocation)
     {
+        if (invocation.Arguments is ["-q", "--utc", "-o", "short-iso-precise", "-n", var last, .. var filter])
+            return Ok(string.Concat(DatedJournal(filter).TakeLast(int.Parse(last))));
         if (invocation.Arguments is ["-n", var most])
             return Ok(string.Concat(JournalOfAllUnits(int.Parse(most))));
         if (invocation.Arguments is not ["-u", var unit, "-n", var count, .. var format] || format is not ([] or ["-o", "cat"]))
@@ -115,6 +122,23 @@ public sealed class CommandTable
             .Select(l => format.Length > 0 ? $"{l.Text}\n" : $"{l.At:MMM dd HH:mm:ss} {_machine.Name} {unit}: {l.Text}\n");
         return Ok(string.Concat(lines));
     }
+
+    private IEnumerable<string> LogOfPod(string name, DateTimeOffset since) =>
+        from pod in _machine.Containers.Pods
+        where pod.Name == name
+        from line in pod.Logs.Values.SelectMany(log => log.Last(int.MaxValue))
+        where line.At >= since
+        select $"{line.At:O} {line.Text}\n";
+
+    private IEnumerable<string> DatedJournal(string[] filter) =>
+        from unit in _machine.Units.All
+        let name = filter is [.., "-u", var named] ? named : null
+        let since = filter is ["--since", var time, ..] ? long.Parse(time[1..]) : 0
+        where name is null || unit.Key == name || unit.Key == $"{name}.service"
+        from line in unit.Value.Log.Last(int.MaxValue)
+        where line.At.ToUnixTimeSeconds() >= since
+        orderby line.At
+        select $"{line.At:O} {_machine.Name} {unit.Key}: {line.Text}\n";
 
     private IEnumerable<string> JournalOfAllUnits(int count)
     {

@@ -1,0 +1,107 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Exoscale.ElasticIps;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Cloud;
+
+[Activity("Masterplan", "Cloud",
+    "Attaches the elastic IP of ingress to new workers, and waits until they serve it. Releases it if the spec has none.",
+    DisplayName = "Publish ingress")]
+public sealed class PublishIngress : CloudActivity, IPreviewed
+{
+    private const string ServingSince = "ServingSince";
+
+    /// <summary>A repair must not wait for good. The health check keeps requests from a worker that cannot serve them.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    {
+        if (await IngressAddress.EntryAsync(scope) is null)
+            return CloudStep.Settled;
+
+        var ip = await IngressAddress.FindAsync(scope);
+        if (!scope.Plan.Spec.AddOns.IngressElasticIp)
+            return await ReleaseAsync(scope, ip);
+        if (ip is null)
+        {
+            scope.Warn($"The elastic IP of ingress was deleted. `masterplan bootstrap {scope.Cluster}` reserves a new one.");
+            return CloudStep.Settled;
+        }
+
+        if (await AttachAsync(scope, ip.Id) is { IsSettled: false } attaching)
+            return attaching;
+        if (await HasTraefikAsync(scope) && await IngressAddress.CorrectCheckAsync(scope, ip) is { IsSettled: false } correcting)
+            return correcting;
+        return await WaitAsync(scope);
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    /// <summary>After a cancelled move, the spec names Traefik while NGINX still serves.</summary>
+    private static async Task<bool> HasTraefikAsync(ClusterScope scope) =>
+        IngressAddress.IsTraefik(scope)
+        && (scope.Preview is not null || !await IngressHandover.HasNginxThePortsAsync(scope, await scope.AnyApiServerAsync()));
+
+    private static async Task<CloudStep> AttachAsync(ClusterScope scope, Guid ip)
+    {
+        var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name).ToHashSet();
+        var assumed = scope.Preview?.Part<AssumedAttachments>().Nodes;
+        var missing = (await WorkersAsync(scope))
+            .Where(worker => worker.State == InstanceState.Running && !worker.Has(ip))
+            .Where(worker => assumed?.Add(worker.Name) ?? configured.Contains(worker.Name))
+            .ToList();
+        if (missing.Count > 0 && scope.Preview is null)
+            scope.Context.SetProperty(ServingSince, "");
+
+        return await CloudStep.ChangeAllAsync(scope, missing,
+            worker => scope.Cloud.ElasticIps.AttachAsync(ip, worker.Id, scope.CancellationToken),
+            worker => $"Attaching the elastic IP of ingress to '{worker.Name}'");
+    }
+
+    /// <summary>The next step may take another worker away.</summary>
+    private static async Task<CloudStep> WaitAsync(ClusterScope scope)
+    {
+        if (scope.Context.GetProperty<string>(ServingSince) is "" && IngressAddress.IsTraefik(scope)
+            && await TraefikAddOn.StartingAsync(scope, await scope.AnyApiServerAsync()) is { } starting)
+        {
+            if (Spent(scope.Context) < Patience)
+                return CloudStep.Waiting(starting);
+            scope.Warn($"{starting}. The elastic IP sends no requests there until it is.");
+        }
+
+        return IngressAddress.IsInGrace(scope, ServingSince) ? CloudStep.Waiting("Exoscale checks the new workers") : CloudStep.Settled;
+    }
+
+    private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, ElasticIp? ip)
+    {
+        if (ip is not null)
+        {
+            scope.Preview?.Losses.Enqueue($"The address {ip.Ip} of ingress is released.");
+            var holders = (await WorkersAsync(scope)).Where(worker => worker.Has(ip.Id));
+            if (await IngressAddress.DetachAsync(scope, ip.Id, [.. holders]) is { IsSettled: false } detaching)
+                return detaching;
+
+            var releasing = await CloudStep.ChangeAsync(scope, "Releasing the elastic IP of ingress",
+                () => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken));
+            if (!releasing.IsSettled)
+                return releasing;
+        }
+
+        await scope.ForgetAsync(ResourceKinds.ElasticIp, scope.Plan.IngressIpDescription);
+        return CloudStep.Settled;
+    }
+
+    /// <summary>Those with a public address. Lists do not show which elastic IPs an instance has.</summary>
+    internal static async Task<IEnumerable<Instance>> WorkersAsync(ClusterScope scope)
+    {
+        var entries = (await scope.HeldAsync())
+            .Where(entry => entry is { Kind: ResourceKinds.Instance, ResourceId: not null, Address: not null })
+            .Where(entry => scope.Plan.FindNode(entry.Name) is { Role: NodeRole.Worker });
+        return (await Task.WhenAll(entries.Select(FindAsync))).OfType<Instance>();
+
+        async Task<Instance?> FindAsync(LedgerEntry entry) => scope.IsAssumed(entry.Name)
+            ? new() { Name = entry.Name, State = InstanceState.Running }
+            : await scope.Cloud.Instances.FindAsync(Guid.Parse(entry.ResourceId!), scope.CancellationToken);
+    }
+}

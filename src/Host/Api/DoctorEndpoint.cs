@@ -1,0 +1,49 @@
+using System.ComponentModel;
+using Masterplan.Host.Clusters.Doctor;
+
+namespace Masterplan.Host.Api;
+
+internal sealed record DoctorRequest(
+    [property: Description("The cluster's name. Without a spec, it must exist.")] string? Cluster = null,
+    [property: Description("A spec as YAML. Without it, the cluster's own is checked, or the defaults.")] string? Spec = null);
+
+internal static class DoctorEndpoint
+{
+    private const string Unnamed = "new-cluster";
+
+    public static void MapDoctor(this IEndpointRouteBuilder api) =>
+        api.MapPost("/doctor", AnswerAsync).Audited("Ask the doctor", AccessRole.Operator)
+            .Answers<IReadOnlyList<DoctorLine>>("Checks the account, the sources and a cluster's care. Changes nothing.", 400);
+
+    private static async Task<IReadOnlyList<DoctorLine>> AnswerAsync(DoctorRequest request, HttpContext context)
+    {
+        var (services, token, yaml) = (context.RequestServices, context.RequestAborted, request.Spec ?? "");
+        var name = request.Cluster ?? (ClusterSpecReader.NameIn(yaml) is { Length: > 0 } written ? written : Unnamed);
+        var input = new RunInput(RunInput.Of(name, (BootstrapOperation.Spec, yaml)).Values) { FollowsOtherRuns = true };
+        var asked = new OperationScope(services, input, token);
+        var known = request is { Cluster: not null, Spec: null } ? await asked.KnownAsync() : await asked.FindAsync();
+        var spec = SpecRevision.Revise(known, name, BootstrapOperation.RequestOf(input)).Spec;
+
+        // The checks send the bucket's key to the address in the spec.
+        var guards = new ClusterChecks(services, input, token);
+        if (!context.User.IsAtLeast(AccessRole.Admin))
+            await guards.GuardedAsync();
+        await guards.SameCloudAsync();
+        await guards.SecretsAsync();
+
+        var scope = new ClusterScope(services, "", new(spec) { CreatedAt = known?.CreatedAt }, token);
+        var sources = new SourceChecks(scope).RunAsync();
+        List<DoctorLine> lines = [.. await new AccountChecks(scope).RunAsync(), .. await sources];
+        if (known?.ReadSpec() is { Problem: null })
+            lines.AddRange(await new CareChecks(await asked.OfClusterAsync()).RunAsync());
+
+        // Nobody has chosen the defaults, whose operatorCidrs serve only a rehearsal.
+        if (known is null && request.Spec is null)
+        {
+            lines[lines.FindIndex(line => line.Check == "spec")] =
+                DoctorLine.Unknown("spec", "None was given, so the checks assume six nodes.", "`masterplan init NAME` writes one.");
+        }
+
+        return lines;
+    }
+}

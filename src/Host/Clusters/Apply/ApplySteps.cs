@@ -1,0 +1,79 @@
+namespace Masterplan.Host.Clusters.Apply;
+
+/// <summary>One run of an apply, and the cluster after it.</summary>
+internal sealed record ApplyStep(Operation Operation, RunInput Input, string Title, ClusterSpec After);
+
+/// <summary>Chooses the operations that make a cluster equal to a file.</summary>
+internal static class ApplySteps
+{
+    /// <summary>Workers leave before an upgrade, which may fail at a broken one. If others take their place, they leave last.</summary>
+    public static IEnumerable<ApplyStep> Between(ClusterSpec current, ClusterSpec wanted, RunInput file)
+    {
+        var leaving = Names(current).Except(Names(wanted)).ToList();
+        var hasSuccessors = leaving.Count > 0 && Names(wanted).Except(Names(current)).Any();
+        if (leaving.Count > 0 && !hasSuccessors)
+        {
+            current = WithWorkers(current, current.WorkerPools, new ClusterPlan(wanted).Workers);
+            yield return Removal(leaving, current);
+        }
+
+        if (wanted.Masters.Count is var count && count < current.Masters.Count)
+        {
+            current = current with { Masters = current.Masters with { Count = count } };
+            yield return Step<MasterRemoveOperation>(MasterRemoveOperation.Masters, count, $"Lower the masters to {count}", current);
+        }
+
+        if (wanted.Kubernetes.Version is var version && version != current.Kubernetes.Version)
+        {
+            current = current with { Kubernetes = current.Kubernetes with { Version = version } };
+            yield return Step<UpgradeOperation>(UpgradeOperation.Version, version, $"Upgrade to {version}", current);
+        }
+
+        if (hasSuccessors)
+        {
+            var both = WithBoth(current, wanted, leaving);
+            yield return Step<BootstrapOperation>(BootstrapOperation.Spec, SpecWriter.Write(both), "Add the new workers", both);
+            yield return Removal(leaving, wanted);
+        }
+
+        yield return Last(wanted, file);
+    }
+
+    public static ApplyStep Last(ClusterSpec wanted, RunInput file) =>
+        new(Operation.Of<BootstrapOperation>(), file, "Apply the spec", wanted);
+
+    /// <summary>A pool that loses workers keeps its settings meanwhile. New ones might replace a machine that is about to leave.</summary>
+    private static ClusterSpec WithBoth(ClusterSpec current, ClusterSpec wanted, List<string> leaving)
+    {
+        var before = new ClusterPlan(current);
+        var shrinking = leaving.ConvertAll(name => before.Node(name).PoolName);
+        var pools = current.WorkerPools.Where(pool => shrinking.Contains(pool.Name)).UnionBy(wanted.WorkerPools, pool => pool.Name);
+        var spec = shrinking.Contains(ClusterPlan.PoolName(null)) ? wanted with { Workers = current.Workers } : wanted;
+        return WithWorkers(spec, pools, [.. before.Workers, .. new ClusterPlan(wanted).Workers]);
+    }
+
+    private static ApplyStep Removal(List<string> nodes, ClusterSpec after) =>
+        Step<WorkerRemoveOperation>(WorkerRemoveOperation.Nodes, string.Join(',', nodes), "Remove " + string.Join(", ", nodes), after);
+
+    private static ApplyStep Step<T>(OperationInput input, object value, string title, ClusterSpec after)
+        where T : Operation =>
+        new(Operation.Of<T>(), new(RunInput.Of(after.Name, (input, value)).Values) { FollowsOtherRuns = true }, title, after);
+
+    private static IEnumerable<string> Names(ClusterSpec spec) => new ClusterPlan(spec).Workers.Select(node => node.Name);
+
+    private static ClusterSpec WithWorkers(ClusterSpec spec, IEnumerable<WorkerPoolSpec> pools, IReadOnlyList<PlannedNode> workers)
+    {
+        return spec with
+        {
+            Workers = Numbered(spec.Workers, ClusterPlan.PoolName(null)),
+            WorkerPools = [.. pools.Select(pool => Numbered(pool, pool.Name))],
+        };
+
+        T Numbered<T>(T pool, string name)
+            where T : WorkersSpec
+        {
+            var numbers = workers.Where(node => node.PoolName == name).Select(node => node.Number).ToHashSet();
+            return pool with { Count = numbers.Count, Skip = [.. Enumerable.Range(1, numbers.DefaultIfEmpty().Max()).Except(numbers)] };
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using Masterplan.Activities.Drills;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Notifications;
+using static Masterplan.Host.Clusters.Doctor.DoctorLine;
+
+namespace Masterplan.Host.Clusters.Doctor;
+
+/// <summary>For a cluster that exists: the way to each node, and what unattended care still lacks.</summary>
+internal sealed class CareChecks(ClusterScope scope)
+{
+    private const int NodesAtOnce = 64;
+
+    /// <summary>It has NGINX 1.31.3. See https://nginx.org/en/security_advisories.html.</summary>
+    private const string ImageWithAdvisories = "/nginx-ingress:5.5.4";
+
+    public async Task<List<DoctorLine>> RunAsync()
+    {
+        var lines = new List<DoctorLine>();
+        foreach (var batch in scope.Plan.AllNodes.Chunk(NodesAtOnce))
+            lines.AddRange(await Task.WhenAll(batch.Select(node => TryAsync(scope, node.Name, NodeAsync))));
+        if (scope.Plan.Spec.AddOns.IngressElasticIp)
+            lines.Add(await TryAsync(scope, "ingress", IngressAsync));
+        return [.. lines, await BackupAsync("backup"), Channels("notifications"), Schedules("schedules"), Advisories("advisories")];
+    }
+
+    private async Task<DoctorLine> NodeAsync(string name)
+    {
+        var launch = $"`masterplan bootstrap {scope.Cluster}` launches it.";
+        if (await scope.FindInstanceAsync(name) is not { SshAddress: { } address } entry)
+            return Warning(name, "It has no instance yet.", launch);
+
+        // A first connection would pin the host key.
+        var hasAnswered = (await scope.NodeAsync(name)).HostKey is not null;
+        var console = $"`masterplan ssh {scope.Cluster} {name} --console` opens its console.";
+        var fault = hasAnswered ? await ConnectAsync(entry) : null;
+        if (hasAnswered && fault is null)
+            return Ok(name, $"SSH works at {address}.");
+        if (fault is { IsTransient: false })
+            return Failed(name, fault.Message, console);
+
+        if (await Silence.ObserveAsync(scope, entry) is not { } silence)
+            return Failed(name, "Its instance was deleted.", $"`masterplan status {scope.Cluster}` names the way to replace it.");
+        if (!hasAnswered && silence.Ssh == PortState.Open)
+            return Warning(name, "SSH answers, but no run has logged in yet.", "Retry or repeat the run that launched it.");
+        return Failed(name, silence.Describe(), $"{silence.Cause(scope.Plan.Spec, hasAnswered)} {console}");
+    }
+
+    private async Task<NodeException?> ConnectAsync(LedgerEntry entry)
+    {
+        try
+        {
+            await using var node = await scope.OpenAsync(entry);
+            await node.MustRunAsync(scope.CancellationToken, "true");
+            return null;
+        }
+        catch (NodeException fault)
+        {
+            return fault;
+        }
+    }
+
+    private async Task<DoctorLine> IngressAsync(string check)
+    {
+        var remedy = $"Run `masterplan bootstrap {scope.Cluster}`. Edited workflows need the step 'Publish ingress'.";
+        if (await IngressAddress.FindAsync(scope) is not { } ip)
+            return Failed(check, "Its elastic IP does not exist.", remedy);
+
+        var workers = await PublishIngress.WorkersAsync(scope);
+        var lacking = string.Join(", ", workers.Where(worker => !worker.Has(ip.Id)).Select(worker => worker.Name));
+        return lacking.Length == 0
+            ? Ok(check, $"{ip.Ip} is attached to every public worker.")
+            : Warning(check, $"{ip.Ip} is not attached to {lacking}.", remedy);
+    }
+
+    private async Task<DoctorLine> BackupAsync(string check)
+    {
+        var drills = DrillView.Of(await scope.Service<DrillReports>().ListAsync(scope.Cluster, scope.CancellationToken));
+        var remedy = $"Run `masterplan backup {scope.Cluster}`, then `masterplan backup {scope.Cluster} --verify`.";
+        if (drills.DescribeFailure() is { } failure)
+            return Warning(check, failure, remedy);
+        return drills.Proven is null ? Warning(check, "No backup is proven.", remedy) : Ok(check, drills.DescribeProof(scope.Cluster));
+    }
+
+    private DoctorLine Channels(string check) => scope.Service<NotificationChannels>().Names() is { Count: > 0 } names
+        ? Ok(check, "Problems go to: " + string.Join(", ", names))
+        : Warning(check, "There is no channel, so problems reach nobody.", "Add one with `masterplan notifications add`.");
+
+    private DoctorLine Schedules(string check) => scope.Service<HostSetup>().Role == HostRole.Serves
+        ? Ok(check, "A server runs them.")
+        : Warning(check, "No server runs on this data folder, so nothing backs up, renews or repairs.", "Keep `masterplan serve` running.");
+
+    private DoctorLine Advisories(string check)
+    {
+        var spec = scope.Plan.Spec;
+        var image = spec.Images.Ingress.Split('@')[0];
+        return spec.AddOns.Runs(IngressRules.Nginx) && image.EndsWith(ImageWithAdvisories, StringComparison.Ordinal)
+            ? Warning(check, $"The image {image} has known advisories.", "Move to Traefik, or name a newer one in images.ingress.")
+            : Ok(check, "This release knows none for the cluster's images.");
+    }
+}

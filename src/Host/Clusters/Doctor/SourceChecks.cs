@@ -1,0 +1,72 @@
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Artifacts;
+using static Masterplan.Host.Clusters.Doctor.DoctorLine;
+
+namespace Masterplan.Host.Clusters.Doctor;
+
+/// <summary>The image, the downloads and the bucket, as this host reaches them.</summary>
+internal sealed class SourceChecks(ClusterScope scope)
+{
+    private ClusterSpec Spec => scope.Plan.Spec;
+
+    public Task<DoctorLine[]> RunAsync() => Task.WhenAll(
+        TryAsync(scope, "image", ImageAsync), TryAsync(scope, "downloads", DownloadsAsync), TryAsync(scope, "bucket", BucketAsync));
+
+    private async Task<DoctorLine> ImageAsync(string check)
+    {
+        var held = (await scope.HeldAsync()).Where(entry => entry.IsMade).Select(entry => entry.Name);
+        var urls = scope.Plan.Templates.ExceptBy(held, template => template.Name).Select(template => template.Url).ToList();
+        if (urls.Count == 0)
+            return Ok(check, $"The template '{scope.Plan.TemplateName}' is registered.");
+        if (Spec.OperatingSystem.ImageMd5.Length == 0)
+            urls.Add($"{scope.Plan.ImageUrl}.DIGESTS");
+        return await FindAsync(check, urls, "Correct operatingSystem.version or operatingSystem.imageUrl.");
+    }
+
+    private async Task<DoctorLine> DownloadsAsync(string check)
+    {
+        var remedy = $"Correct the versions, or fill the mirror with what `masterplan artifacts list {scope.Cluster}` shows.";
+        if (scope.MirrorLogin() is not null)
+            return Unknown(check, "The mirror needs a password, and was not asked.", remedy);
+
+        var binaries = ClusterArtifacts.Of(scope.Plan, KubernetesVersion.Parse(Spec.Kubernetes.Version)).Binaries;
+        return await FindAsync(check, [.. binaries.Select(url => NodeArtifacts.Download(Spec, url))], remedy);
+    }
+
+    private async Task<DoctorLine> FindAsync(string check, List<string> urls, string remedy)
+    {
+        var source = scope.Service<IArtifactSource>();
+        var found = await Task.WhenAll(urls.Select(url => source.FindAsync(url, scope.CancellationToken)));
+        var missing = string.Join(", ", urls.Where((_, index) => found[index] is null).Select(PinnedDownloads.Shown));
+        if (missing.Length > 0)
+            return Failed(check, $"Not found: {missing}", remedy);
+
+        return Ok(check, scope.Service<IClouds>().IsRehearsal ? "A rehearsal downloads nothing." : "This host finds every file.");
+    }
+
+    private async Task<DoctorLine> BucketAsync(string check)
+    {
+        var isRehearsal = scope.Service<IClouds>().IsRehearsal;
+        if (BucketAddress.Of(Spec, isRehearsal) is not { } address)
+            return Warning(check, "There is no bucket, so backups are lost with this machine.", "Name one in backup.bucket.");
+
+        const string Remedy = $"Create the bucket, and set {BucketKey.IdSetting} and {BucketKey.SecretSetting}.";
+        if (scope.FindService<BucketKey>() is not { } key)
+        {
+            var message = $"This host has no key for bucket '{address.Name}'.";
+            return isRehearsal ? Warning(check, message, Remedy) : Failed(check, message, Remedy);
+        }
+
+        try
+        {
+            using var bucket = new Bucket(address, key);
+            await bucket.ListAsync($"{scope.Cluster}/", scope.CancellationToken);
+            return Ok(check, $"The key may list '{address}'. Writing was not tried.");
+        }
+        catch (BucketException fault)
+        {
+            return Failed(check, fault.Message, Remedy);
+        }
+    }
+}

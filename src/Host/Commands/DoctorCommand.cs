@@ -1,0 +1,33 @@
+using Masterplan.Host.Clusters.Doctor;
+
+namespace Masterplan.Host.Commands;
+
+internal static class DoctorCommand
+{
+    private static readonly Argument<string?> Cluster = new("name")
+    {
+        HelpName = "name", Description = "The cluster's name.", Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    public static Command Create() =>
+        CommonOptions.Create("doctor", "Check the account, a spec and a cluster, and name remedies. Changes nothing.",
+            Cluster, SpecCommand.File).WithRehearsal().Running(RunAsync);
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var spec = parsed.GetValue(SpecCommand.File) is { } file ? SpecCommand.ReadFile(file) : null;
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
+        host.Patience = TimeSpan.FromMinutes(10);
+        var request = new DoctorRequest(parsed.GetValue(Cluster), spec);
+        var lines = await host.PostAsync<List<DoctorLine>>("api/doctor", request, cancellationToken);
+        parsed.Print(lines, () => lines.ForEach(Write));
+        return lines.Exists(line => line.Status == DoctorLine.Failure) ? ExitCodes.Failed : ExitCodes.Success;
+    }
+
+    private static void Write(DoctorLine line)
+    {
+        Console.WriteLine(Printable.Line($"{line.Status,-8} {line.Check}: {line.Message}"));
+        if (line.Remedy is { } remedy)
+            Console.WriteLine(Printable.Line($"         {remedy}"));
+    }
+}

@@ -1,0 +1,104 @@
+namespace Masterplan.Host.Commands;
+
+/// <summary>The commented spec that <c>init</c> writes.</summary>
+internal sealed record FirstSpec(string Name)
+{
+    public const string Trial = "trial";
+    public const string Production = "production";
+
+    public static IReadOnlyList<string> Zones { get; } =
+        ["ch-gva-2", "ch-dk-2", "de-fra-1", "de-muc-1", "at-vie-1", "at-vie-2", "bg-sof-1", "hr-zag-1"];
+
+    public string Preset { get; init; } = Trial;
+
+    public string Zone { get; init; } = Zones[0];
+
+    /// <summary>Empty for a spec that only serves a rehearsal.</summary>
+    public IReadOnlyList<string> OperatorCidrs { get; init; } = [];
+
+    public string Bucket { get; init; } = $"{Name}-backups";
+
+    /// <summary>Another zone, in the same country if it has two.</summary>
+    public string BucketZone =>
+        Zones.FirstOrDefault(other => other != Zone && Zone.StartsWith(other[..3], StringComparison.Ordinal)) ?? "at-vie-1";
+
+    public decimal? CostPerMonth => ClusterCost.PerMonth(new(Check()));
+
+    public string Yaml => $"""
+        # Apply changes with: masterplan apply {Name} --spec {Name}.yaml
+        name: {YamlText.Scalar(Name)}
+        zone: {YamlText.Scalar(Zone)}
+        kubernetes:
+          version: {SupportedVersions.Kubernetes}  # raise it to upgrade
+
+        access:
+          # Who can reach SSH. It must include the public address of the machine that runs Masterplan.
+          operatorCidrs: {Networks}
+          # Who can reach the API. Exoscale's elastic IP needs an open port; clients need a certificate.
+          apiCidrs: [0.0.0.0/0]
+
+        {Sizes}
+
+        """;
+
+    private string Networks => OperatorCidrs.Count == 0
+        ? "[127.0.0.0/8]  # only for a rehearsal"
+        : "[" + string.Join(", ", OperatorCidrs.Select(YamlText.Scalar)) + "]";
+
+    private string Sizes => Preset == Production ? OfProduction : OfTrial;
+
+    private static string OfTrial => """
+        # With one master, the API is away whenever it restarts.
+        masters: {count: 1, instanceType: standard.small, diskGib: 30}
+        workers: {count: 1, instanceType: standard.small, diskGib: 20}
+
+        addOns:
+          ingress: traefik  # Ingress and the Gateway API, at the worker's address
+          volumes: false  # they need an API key that may manage IAM
+        """;
+
+    private string OfProduction => $$"""
+        masters: {count: 3, instanceType: standard.medium, diskGib: 50}
+        workers: {count: 3, instanceType: standard.large, diskGib: 100}
+
+        # A teardown is refused until an admin lifts this.
+        protected: true
+
+        addOns:
+          ingress: traefik  # Ingress and the Gateway API
+          ingressElasticIp: true  # one address for DNS, which outlives the workers
+
+        # Create this bucket in {{BucketZone}}, so that backups survive the loss of the cluster's zone.
+        backup:
+          bucket: {{YamlText.Scalar(Bucket)}}
+          endpoint: https://sos-{{BucketZone}}.exo.io
+        """;
+
+    /// <summary>Throws with every fault.</summary>
+    public ClusterSpec Check()
+    {
+        var faults = new List<ConfigurationFault>();
+        if (Preset is not (Trial or Production))
+            faults.Add(new("--preset", $"'{Preset}' is not known; use trial or production."));
+        if (!Zones.Contains(Zone))
+            faults.Add(new("--zone", $"'{Zone}' is not known; use one of {string.Join(", ", Zones)}."));
+        if (Bucket.Length == 0)
+            faults.Add(new("--bucket", "It is empty."));
+
+        var values = new ClusterSpec
+        {
+            Name = Name,
+            Access = OperatorCidrs.Count > 0 ? new() { OperatorCidrs = OperatorCidrs } : new(),
+            Backup = new() { Bucket = Preset == Production ? Bucket : "" },
+        };
+        faults.AddRange(ClusterSpecRules.Check(values));
+        return faults.Count == 0 ? ClusterSpecReader.Read(Yaml, Name) : throw new ConfigurationException("The new spec", faults);
+    }
+
+    /// <summary>A single address means only itself.</summary>
+    public FirstSpec WithNetworks(params IEnumerable<string> lists)
+    {
+        var networks = lists.SelectMany(list => list.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries));
+        return this with { OperatorCidrs = [.. networks.Select(one => one.Contains('/') ? one : $"{one}/32").Distinct()] };
+    }
+}

@@ -1,0 +1,102 @@
+namespace Masterplan.Host.Commands;
+
+internal static class InitCommand
+{
+    private static readonly Option<string?> Preset = CommonOptions.Of<string?>("--preset", "PRESET",
+        "'trial' (default): two small nodes. 'production': six nodes, protection, a bucket and an address for ingress.");
+
+    private static readonly Option<string?> Zone = CommonOptions.Of<string?>("--zone", "ZONE", "The Exoscale zone (default: ch-gva-2).");
+
+    private static readonly Option<string[]> Networks = CommonOptions.Of<string[]>("--operator-cidr", "CIDR",
+        "An address or network that may reach SSH. May be repeated. Without it, the spec serves only a rehearsal.");
+
+    private static readonly Option<string?> Bucket =
+        CommonOptions.Of<string?>("--bucket", "NAME", "Production: the bucket for backups (default: NAME-backups).");
+
+    public static Command Create() => CommonOptions.Create("init", "Write a short spec to NAME.yaml. Asks for what no option says.",
+        CommonOptions.Cluster, Preset, Zone, Networks, Bucket).Running(RunAsync);
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var spec = new FirstSpec(parsed.GetValue(CommonOptions.Cluster)!);
+        spec = spec.WithNetworks(parsed.GetValue(Networks) ?? []) with
+        {
+            Preset = parsed.GetValue(Preset) ?? spec.Preset,
+            Zone = parsed.GetValue(Zone) ?? spec.Zone,
+            Bucket = parsed.GetValue(Bucket) ?? spec.Bucket,
+        };
+        spec.Check();
+        var file = $"{spec.Name}.yaml";
+        if (Path.Exists(file))
+            throw new ConfigurationException($"The file '{file}'", "", "It exists, and was not changed. Move it, or choose another name.");
+
+        if (Question.HasTerminal && !parsed.GetValue(CommonOptions.Json))
+            spec = await AskAsync(parsed, spec, cancellationToken);
+        if (spec.Preset == FirstSpec.Trial && parsed.GetValue(Bucket) is not null)
+            throw new ConfigurationException("The option --bucket", "", "It belongs to `--preset production`.");
+
+        await using (var target = new FileStream(file, FileMode.CreateNew))
+            await target.WriteAsync(Encoding.UTF8.GetBytes(spec.Yaml), CancellationToken.None);
+        parsed.Print([new WrittenFile(Path.GetFullPath(file), spec.Preset, spec.CostPerMonth)], () => Explain(spec, file));
+        return ExitCodes.Success;
+    }
+
+    private static async Task<FirstSpec> AskAsync(ParseResult parsed, FirstSpec spec, CancellationToken token)
+    {
+        if (parsed.GetValue(Preset) is null)
+        {
+            var production = new FirstSpec(spec.Name) { Preset = FirstSpec.Production };
+            var question = $"""
+                  trial       CHF {spec.CostPerMonth,3} a month: one master and one worker
+                  production  CHF {production.CostPerMonth,3} a month: three of each, protection, backups in
+                              another zone, and a stable address for ingress
+                Which cluster? [trial]
+                """;
+            spec = await AskAsync(spec, question, answer => spec with { Preset = answer.ToLowerInvariant() }, token);
+        }
+
+        if (parsed.GetValue(Zone) is null)
+            spec = await AskAsync(spec, $"Zone? [{spec.Zone}]", answer => spec with { Zone = answer.ToLowerInvariant() }, token);
+        if (spec.OperatorCidrs.Count == 0)
+            spec = await AskAsync(spec, "Your public IPv4 address, for SSH? [only a rehearsal]", text => spec.WithNetworks(text), token);
+        if (spec.Preset == FirstSpec.Production && parsed.GetValue(Bucket) is null)
+            spec = await AskAsync(spec, $"Bucket in {spec.BucketZone}? [{spec.Bucket}]", answer => spec with { Bucket = answer }, token);
+        return spec;
+    }
+
+    /// <summary>Asks again after a bad answer.</summary>
+    private static async Task<FirstSpec> AskAsync(FirstSpec spec, string question, Func<string, FirstSpec> take, CancellationToken token)
+    {
+        while (true)
+        {
+            var answer = await Question.ReadAsync($"{question} ", token)
+                ?? throw new CommandException("Nothing was written.", ExitCodes.Cancelled);
+            try
+            {
+                var next = answer.Length == 0 ? spec : take(answer);
+                next.Check();
+                return next;
+            }
+            catch (ConfigurationException refusal)
+            {
+                await Console.Error.WriteLineAsync(string.Join('\n', refusal.Faults));
+            }
+        }
+    }
+
+    private static void Explain(FirstSpec spec, string file)
+    {
+        var ssh = string.Join(", ", spec.OperatorCidrs.DefaultIfEmpty("nobody yet. For Exoscale, write your address into operatorCidrs"));
+        Console.WriteLine($"Wrote {file}: a {spec.Preset} cluster in {spec.Zone}, whose nodes run Flatcar.");
+        Console.WriteLine($"On Exoscale it costs about CHF {spec.CostPerMonth} a month, or {spec.CostPerMonth / 730:0.00} an hour.");
+        Console.WriteLine($"SSH is open to {ssh}.");
+        Console.WriteLine("The API is open to the internet. Clients need a certificate.");
+        if (spec.Preset == FirstSpec.Production)
+            Console.WriteLine($"Create the bucket '{spec.Bucket}' in {spec.BucketZone} before you build it.");
+        Console.WriteLine($"Next: ./masterplan doctor {spec.Name} --spec {file}");
+        Console.WriteLine($"Then: ./masterplan apply {spec.Name} --spec {file}");
+    }
+}
+
+/// <summary>The cost is in CHF.</summary>
+internal sealed record WrittenFile(string File, string Preset, decimal? CostPerMonth);

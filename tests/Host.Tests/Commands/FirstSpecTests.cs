@@ -1,0 +1,33 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Commands;
+
+namespace Masterplan.Host.Tests.Commands;
+
+public sealed class FirstSpecTests
+{
+    [Fact]
+    public void Production_has_protection_a_stable_ingress_and_a_bucket_in_another_zone()
+    {
+        foreach (var zone in FirstSpec.Zones)
+        {
+            var first = new FirstSpec("no") { Preset = FirstSpec.Production, Zone = zone }.WithNetworks("203.0.113.7, 198.51.100.0/24");
+
+            var spec = ClusterSpecReader.Read(first.Yaml, "no");
+
+            (spec.Zone, spec.Protected, spec.AddOns.Ingress, spec.AddOns.IngressElasticIp).ShouldBe((zone, true, "traefik", true));
+            spec.Backup.Endpoint.ShouldMatch($"^https://sos-(?!{zone})");
+            spec.Access.OperatorCidrs.ShouldBe(["203.0.113.7/32", "198.51.100.0/24"]);
+            (first.CostPerMonth, new FirstSpec("no").CostPerMonth).ShouldBe((373, 49));
+            SpecWarnings.Of(spec).Concat(SpecWarnings.Of(new FirstSpec("no").Check())).ShouldBeEmpty();
+        }
+    }
+
+    [Fact]
+    public void Every_bad_answer_is_named()
+    {
+        var first = new FirstSpec("../x") { Preset = "huge", Zone = "mars" }.WithNetworks("1.2.3");
+
+        Should.Throw<ConfigurationException>(first.Check).Message.ShouldMatch("(?s)--preset.*--zone.*name.*operatorCidrs");
+    }
+}

@@ -1,0 +1,117 @@
+using System.IO.Compression;
+using System.Text.Json.Nodes;
+using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
+
+namespace Masterplan.Scenarios.FirstCluster;
+
+public sealed class FirstContactTests
+{
+    [Theory]
+    [InlineData("narrow-policy", "policy", "create-instance")]
+    [InlineData("quota", "quota", "'instance' is 4")]
+    [InlineData("clock-skew", "clock", "20 min")]
+    public async Task Doctor_names_a_fault_of_the_account_and_changes_nothing(string fault, string check, string cause)
+    {
+        await using var stage = new Stage();
+
+        var ended = (await stage.RunAsync("doctor", "--faults", fault)).ShouldExitWith(15);
+
+        var first = ended.Lines.First(line => line["status"] == "failed");
+        first["check"].ShouldBe(check);
+        first["message"].ShouldContain(cause);
+        ended.Lines.ShouldAllBe(line => line["status"] == "ok" || line["remedy"].Length > 0);
+        (await stage.MutationsAsync()).Count.ShouldBe(0);
+        await stage.SucceedAsync("doctor --faults none");
+    }
+
+    [Theory]
+    [InlineData("legacy-boot", "operatingSystem.bootMode", "operatorCidrs", "operatingSystem: {bootMode: legacy}")]
+    [InlineData("wrong-address", "access.operatorCidrs", "bootMode", "access: {operatorCidrs: [192.0.2.77/32]}")]
+    public async Task A_silent_first_master_is_kept_alone_and_its_remedy_works(string fault, string cause, string other, string fix)
+    {
+        await using var stage = new Stage();
+
+        var suspended = (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(3, 1), "--faults", fault)).ShouldExitWith(3);
+
+        var incident = suspended.Incidents.ShouldHaveSingleItem();
+        incident.ShouldMatch($"is running. Port 22 times out.*{cause}.*ssh demo demo-master-1 --console");
+        incident.ShouldNotContain(other);
+        (await stage.MutationsAsync()).ByKind["instance"].ShouldBe(1);
+        (await stage.RunAsync("doctor", "demo")).ShouldExitWith(15).Output.ShouldContain(cause);
+        (await stage.SucceedAsync("ssh demo demo-master-1 --console")).Summary["url"].ShouldStartWith("https://portal.exoscale.com/vnc?");
+
+        await stage.SucceedAsync($"runs cancel {suspended.Run}");
+        (await stage.RefuseAsync($"apply demo --yes --spec {stage.Spec(1, 0, "kubernetes: {version: v1.37.1}")}")).ShouldContain("teardown");
+        await stage.SucceedAsync($"apply demo --yes --spec {stage.Spec(3, 1, ApplyTests.Bare + fix)}");
+        var advice = (await stage.SucceedAsync("doctor demo")).Lines.Where(line => line["status"] != "ok").Select(line => line["check"]);
+        advice.ShouldBe(["key", "bucket", "backup", "notifications", "schedules"]);
+    }
+
+    [Fact]
+    public async Task A_new_image_of_an_existing_cluster_gets_one_instance_until_that_answers()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        using var portal = new Portal(stage);
+        var file = stage.Spec(1, 4, ApplyTests.Bare + "operatingSystem: {version: 4800.2.0}");
+
+        var suspended = (await stage.RunAsync("bootstrap", "demo", "--spec", file, "--faults", "legacy-boot")).ShouldExitWith(3);
+
+        var order = (await stage.ChangesAsync(suspended.Run)).Where(change => change.Contains("ing instance")).ShouldHaveSingleItem();
+        await stage.InjectAsync();
+        await portal.DeleteAsync(order.Split('\'')[1]);
+        await stage.SucceedAsync($"runs retry {suspended.Run}");
+    }
+
+    [Fact]
+    public async Task The_bundle_marks_the_refused_call_and_has_no_secret()
+    {
+        await using var stage = new Stage();
+        var suspended = (await stage.RunAsync("bootstrap", "demo", "--faults", "narrow-policy")).ShouldExitWith(3);
+        suspended.Incidents.ShouldHaveSingleItem().ShouldContain("role policy");
+        var file = stage.Write("") + ".zip";
+
+        await stage.SucceedAsync($"support-bundle demo --output {file}");
+
+        await using var zip = await ZipFile.OpenReadAsync(file);
+        var calls = (await JsonNode.ParseAsync(await zip.GetEntry("exoscale-calls.json")!.OpenAsync()))!.AsArray();
+        calls.Where(call => call!["unexpected"] is not null).Select(call => $"{call!["call"]}").ShouldBe(["POST instance"]);
+        var stored = await File.ReadAllLinesAsync(Path.Combine(stage.Data, "exoscale-calls.log"));
+        $"{JsonNode.Parse(stored.Single(line => line.Contains("POST api-key")))!["answer"]}".ShouldContain("\"secret\":\"[redacted]\"");
+    }
+
+    [Fact]
+    public async Task Logs_need_no_api_and_only_an_admin_logs_in()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        await stage.HangAsync("demo-master-2");
+        await stage.HangAsync("demo-master-3");
+        var log = (await stage.MachineAsync("demo-master-1")).Units.Get("kubelet").Log;
+        var remote = await stage.ServeAsync(TestContext.Current.CancellationToken);
+        log.Add("older");
+        stage.Pass(TimeSpan.FromMinutes(10));
+        log.Add("newer password=sesame");
+
+        var recent = (await remote.RunAsync("logs", "demo", "master-1", "kubelet", "--since", "5m")).ShouldSucceed();
+
+        recent.Output.ShouldContain("newer password=[redacted]");
+        recent.Output.ShouldNotContain("older");
+        recent.Errors.ShouldContain("rehearsal");
+        (await stage.SucceedAsync("logs demo master-1 kubernetes-etcd")).Lines.ShouldNotBeEmpty();
+        (await stage.RefuseAsync("logs demo master-1 etcd")).ShouldContain("kubernetes-etcd");
+        (await stage.RefuseAsync("logs demo master-1 --since soon")).ShouldContain("1h");
+        (await stage.RefuseAsync("logs demo master-9")).ShouldContain("does not exist");
+
+        using var following = stage.Start("logs", "demo", "master-1", "kubelet", "--follow");
+        await following.NextAsync(line => line.Text.Contains("newer"));
+        log.Add("newest");
+        (await following.NextAsync(line => line.Text.Contains("newe")))!.Text.ShouldContain("newest");
+
+        (await remote.RunAsync("ssh", "demo", "worker-1", "hostname")).ShouldExitWith(16);
+        (await stage.SucceedAsync("ssh demo worker-1 hostname")).Output.ShouldBe("demo-worker-1");
+        (await stage.RefuseAsync("ssh demo worker-1")).ShouldContain("no shell");
+        (await stage.SucceedAsync("audit")).Output.ShouldContain("Run over SSH on demo-worker-1: hostname");
+    }
+}

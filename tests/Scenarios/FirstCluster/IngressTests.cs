@@ -1,0 +1,74 @@
+using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
+
+namespace Masterplan.Scenarios.FirstCluster;
+
+public sealed class IngressTests
+{
+    private const string Stable = "ingress: traefik, ingressElasticIp: true";
+
+    [Fact]
+    public async Task The_address_outlives_every_worker_and_is_released_on_request()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await stage.SucceedAsPlannedAsync(Bootstrap(stage, Stable));
+        await stage.ShouldHaveNothingToDoAsync();
+        var address = (await stage.SucceedAsync("status demo")).Summary["ingressAddress"];
+
+        var plan = await stage.SucceedAsPlannedAsync(Bootstrap(stage, Stable, disk: 60));
+        await stage.SucceedAsPlannedAsync("worker-add demo --workers 3");
+        var removal = await stage.ChangesAsync((await stage.SucceedAsync("worker-remove demo --workers 2")).Run);
+
+        plan.Steps.Count(step => step.What.StartsWith("Detaching the elastic IP", StringComparison.Ordinal)).ShouldBe(3);
+        string.Join('\n', removal).ShouldMatch("(?s)Detaching the elastic IP.*Deleting instance");
+        (await stage.SucceedAsync("doctor demo")).Output.ShouldContain($"{address} is attached to every public worker");
+        (await stage.SucceedAsPlannedAsync(Bootstrap(stage, "ingress: none", disk: 60))).Losses.ShouldHaveSingleItem().ShouldContain(address);
+        await stage.KubectlSucceedsAsync("get crd httproutes.gateway.networking.k8s.io");
+
+        await stage.SucceedAsync(Bootstrap(stage, Stable, disk: 60));
+        await stage.SucceedAsPlannedAsync("teardown demo");
+        await stage.ShouldBeEmptyAsync();
+    }
+
+    [Fact]
+    public async Task The_ports_and_the_default_class_follow_the_active_controller()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await MoveAsync("nginx", "traefik");
+        var ingress = "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: shop}\nspec: {rules: [{host: shop}]}";
+        await stage.KubectlSucceedsAsync($"apply -f {stage.Write(ingress)}");
+
+        (await MoveAsync("traefik", "nginx")).ShouldHaveSingleItem().ShouldContain("default/shop");
+        await MoveAsync("nginx", "traefik");
+        await MoveAsync("traefik", "none");
+        await MoveAsync("nginx", "none");
+
+        async Task<IReadOnlyList<string>> MoveAsync(string active, string standby)
+        {
+            var plan = await stage.SucceedAsPlannedAsync(Bootstrap(stage, $"ingress: {active}, standbyIngress: {standby}, ingressElasticIp: true"));
+            await stage.ShouldHaveNothingToDoAsync();
+            (await stage.KubectlAsync("get", "services", "-A")).Lines.Single(line => line.Text.Contains("NodePort")).Text.ShouldContain(active);
+            var classes = (await stage.KubectlAsync("get", "ingressclasses", "-o", "jsonpath={range .items[*]}{.metadata.name} {.metadata.annotations};{end}")).Output;
+            classes.Split(';').Single(one => one.Contains("true")).ShouldStartWith(active);
+            return plan.Losses;
+        }
+    }
+
+    [Fact]
+    public async Task Contradicting_fields_are_refused_together()
+    {
+        await using var stage = new Stage();
+        var file = stage.Write("addOns: {standbyIngress: nginx, ingressElasticIp: true}\naccess: {ingressCidrs: [203.0.113.0/24]}");
+
+        (await stage.RefuseAsync($"plan demo --spec {file}")).ShouldMatch("(?s)addOns.standbyIngress.*addOns.ingressElasticIp");
+    }
+
+    private static string Bootstrap(Stage stage, string ingress, int disk = 100) => "bootstrap demo --spec " + stage.Write($$"""
+        masters: {count: 1}
+        workers: {count: 2, diskGib: {{disk}} }
+        maintenance: {maxSurge: 1}
+        addOns: {coreDns: false, metricsServer: false, volumes: false, networkPolicies: false, {{ingress}} }
+        """);
+}
