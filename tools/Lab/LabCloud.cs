@@ -109,13 +109,9 @@ public sealed class LabCloud : IAsyncDisposable
     public async Task<string> SpecAsync(ClusterSpec spec)
     {
         var path = Path.Combine(folder, "spec.yaml");
-        var here = spec with
+        var here = Commands.LabSpec.Of(spec, isReal, new() { Mirror = Mirror.Address, Checksums = mirror.Checksums }) with
         {
-            Access = spec.Access with { OperatorCidrs = [$"{Switch.Address}/32"] },
-            AddOns = isReal ? spec.AddOns : spec.AddOns with { Volumes = false, NetworkPolicies = false },
             Maintenance = spec.Maintenance with { TimeZone = TimeZone },
-            OperatingSystem = spec.OperatingSystem with { ImageMd5 = new string('0', 32) },
-            Artifacts = spec.Artifacts with { Mirror = Mirror.Address, Checksums = mirror.Checksums },
         };
         await File.WriteAllTextAsync(path, JsonSerializer.Serialize(here, SpecFormat));
         using var client = OpenApi();
@@ -126,6 +122,7 @@ public sealed class LabCloud : IAsyncDisposable
             var operation = await client.Templates.RegisterAsync(new(name, url, here.OperatingSystem.ImageMd5)
             {
                 BootMode = "uefi",
+                Description = Activities.Cloud.Ownership.OfTemplates,
                 DefaultUser = "core",
                 Version = here.OperatingSystem.Version,
             });

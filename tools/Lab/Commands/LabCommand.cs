@@ -21,6 +21,7 @@ internal static class LabCommand
                                                  all three also take a SPEC in place of VERSION
         ./lab run NAME ARGUMENTS…                masterplan on that cluster's cloud
         ./lab kubectl NAME ARGUMENTS…            kubectl through its elastic IP
+        ./lab curl NAME ARGUMENTS…               curl in its network, for the pages that the cluster serves
         ./lab conformance NAME                   runs Kubernetes' conformance tests from the lab's artifacts folder, and prints the counts
             … --parallel N                       runs N tests at once instead of 8
             … --focus REGEX, --skip REGEX        runs only the tests whose names match, or leaves them out
@@ -66,6 +67,7 @@ internal static class LabCommand
                 ["list"] => List(),
                 ["run", var name, .. var rest] => RunProgram(name, rest),
                 ["kubectl", var name, .. var rest] => await KubectlAsync(name, rest),
+                ["curl", var name, .. var rest] => Inside(name, ["curl", "--noproxy", "*", .. rest]),
                 ["conformance", var name, .. var options] => await ConformanceAsync(name, ConformanceOptions.Parse(options)),
                 ["ssh", var node, .. var command] when command.Length > 0 => Ssh(node, command),
                 ["down", .. var names] => await DownAsync(names),
@@ -241,6 +243,10 @@ internal static class LabCommand
     /// <summary>After a rotation, kubectl needs a new kubeconfig.</summary>
     private static int RunProgram(string name, string[] arguments)
     {
+        var file = Array.IndexOf(arguments, "--spec") + 1;
+        if (file > 0 && file < arguments.Length && LabDescription.Find(name) is { } target)
+            arguments[file] = LabSpec.Adapt(target, arguments[file]);
+
         var code = Inside(name, [LabCloud.Program, .. arguments]);
         if (arguments is ["rotate" or "runs", ..] && LabDescription.Find(name) is { } lab)
             File.Delete(lab.Kubeconfig);

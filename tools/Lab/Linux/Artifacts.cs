@@ -106,7 +106,8 @@ internal sealed class Artifacts(string folder)
         await using var target = File.Create(file);
         try
         {
-            if (OfSystem.Contains(url))
+            // Masterplan has the checksums of manifests.
+            if (OfSystem.Contains(url) || url.EndsWith(".yaml", StringComparison.Ordinal))
                 await (await http.GetStreamAsync(url)).CopyToAsync(target);
             else
                 await new UpstreamArtifacts(http).CopyAsync(url, target);
