@@ -96,7 +96,7 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         viewer.Errors.ShouldBeEmpty();
     }
 
-    /// <summary>Replaces the wait for a new node with a step that fails each second until the node answers.</summary>
+    /// <summary>Replaces the waits for a new node with a step that fails each second until the node answers.</summary>
     private static async Task UseNodesBeforeTheyBootAsync(TestServer server)
     {
         var definitions = server.Services.GetRequiredService<IWorkflowDefinitions>();
@@ -108,6 +108,9 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
             step[input]!["expression"]!["value"] = time;
         launch["variables"]!.AsArray().Single(variable => (string?)variable!["id"] == "answered")!["value"] = "true";
         await definitions.ImportAsync(launch.ToJsonString(), Token);
+        var first = (await definitions.FindAsync("bootstrap-first-master", cancellationToken: Token))!.Document;
+        first["root"]!["activities"]!.AsArray().Single(activity => (string?)activity!["id"] == "IsDue")!["condition"]!["expression"]!["value"] = "false";
+        await definitions.ImportAsync(first.ToJsonString(), Token);
     }
 
     /// <summary>Studio also shows the error, the number of the attempt and the time of the next one.</summary>
