@@ -37,6 +37,8 @@ public sealed class ClusterTests
         spec: {minAvailable: 2, selector: {matchLabels: {app: web}}}
         """;
 
+    private const string Content = "jsonpath={.metadata.labels}{.spec}{.data}{.rules}{.subjects}{.roleRef}{.value}";
+
     [Fact]
     public async Task Cluster_comes_up_and_kubectl_sees_ready_nodes()
     {
@@ -77,6 +79,42 @@ public sealed class ClusterTests
             await File.WriteAllTextAsync(file, body);
             return (await kubelet.Try("create", "--raw", $"/api/v1/namespaces/default/{path}", "-f", file)).Error;
         }
+    }
+
+    [Fact]
+    public async Task What_kubectl_creates_by_protobuf_equals_what_it_creates_by_json()
+    {
+        await using var cluster = new TestCluster(masters: 1, workers: 1);
+        var kubectl = await Ready(cluster);
+        string[] commands =
+        [
+            "deployment none --image=nginx --replicas=0 --port=80",
+            "cronjob nightly --image=busybox --schedule=@daily",
+            "secret generic word --from-literal=a=ü --from-literal=empty=",
+            "configmap plain --from-literal=a=b",
+            "role reader --verb=get,list --resource=pods",
+            "rolebinding readers --role=reader --serviceaccount=default:default",
+            "quota small --hard=cpu=1500m,pods=20",
+            "pdb half --selector=app=web --min-available=50%",
+            "pdb all --selector=app=web --max-unavailable=0",
+            "priorityclass low --value=-10",
+            "ingress web --rule=example.org/*=web:80,tls=word",
+        ];
+        var file = Path.Combine(cluster.Folder, "object.json");
+        foreach (var words in commands.Select(command => $"create {command} -o json".Split(' ')))
+        {
+            await File.WriteAllTextAsync(file, await kubectl.Run([.. words, "--dry-run=client"]), TestContext.Current.CancellationToken);
+            await kubectl.Run(words);
+            var stored = await kubectl.Run("get", "-f", file, "-o", Content);
+            await kubectl.Run("delete", "-f", file);
+            stored.ShouldBe((await kubectl.Run("create", "-f", file, "-o", Content)).Replace("\"creationTimestamp\":null,", "").Replace("\"creationTimestamp\":null", ""));
+        }
+
+        await kubectl.Run("create", "namespace", "shop");
+        await kubectl.Run("create", "deployment", "web", "--image=nginx", "-n", "shop");
+        await kubectl.Run("rollout", "status", "deployment/web", "-n", "shop", "--timeout=3m");
+        await kubectl.Run("create", "service", "clusterip", "web", "--tcp=80:http", "-n", "shop");
+        (await kubectl.Run("auth", "can-i", "get", "pods")).ShouldBe("yes\n");
     }
 
     [Fact]

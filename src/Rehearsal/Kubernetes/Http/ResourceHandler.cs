@@ -138,14 +138,17 @@ public sealed class ResourceHandler(ApiServer server)
 
     private static async Task<JsonNode?> ReadNode(HttpContext context)
     {
-        using var reader = new StreamReader(context.Request.Body);
+        using var body = new MemoryStream();
         // A request that has arrived whole takes effect, even if its client has given up.
-        var text = await reader.ReadToEndAsync(CancellationToken.None);
-        if (text.Length == 0)
+        await context.Request.Body.CopyToAsync(body, CancellationToken.None);
+        if (body.Length == 0)
             return null;
         if ((context.Request.ContentType ?? "").Contains("protobuf", StringComparison.Ordinal))
-            throw new ApiException(415, "UnsupportedMediaType",
-                "the body of the request was in an unknown format - accepted media types include: application/json, application/yaml");
+            return ProtobufBody.Read(body.ToArray());
+
+        body.Position = 0;
+        using var reader = new StreamReader(body);
+        var text = await reader.ReadToEndAsync(CancellationToken.None);
         return text.TrimStart()[0] is '{' or '[' ? Json.ParseFully(Encoding.UTF8.GetBytes(text)) : Yaml.Parse(text);
     }
 }
