@@ -13,7 +13,10 @@ internal sealed class LabProgram(string script)
     /// <summary>The peak is that of the Masterplan that the lab starts, in MiB.</summary>
     public async Task<(string[] Lines, double Peak)> RunAsync(params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(script, arguments) { RedirectStandardOutput = true })!;
+        // Without a terminal, no command asks.
+        var start = new ProcessStartInfo(script, arguments) { RedirectStandardOutput = true, RedirectStandardInput = true };
+        using var process = Process.Start(start)!;
+        process.StandardInput.Close();
         var output = process.StandardOutput.ReadToEndAsync();
         var peak = 0.0;
         while (!output.IsCompleted)

@@ -16,7 +16,21 @@ public sealed partial class DocumentedCommandsTests
 
         (await stage.BashAsync(Script(page, "## Build a cluster", "## Break it"))).ShouldSucceed();
         await BreakAndRepairAsync(stage, page);
-        (await stage.BashAsync(Script(page, "## Clean up", "Next: "))).ShouldSucceed();
+        (await stage.BashAsync(Script(page, "## Simulate a month", "Next: "))).ShouldSucceed();
+    }
+
+    /// <summary>All but <c>./test</c>, which is what runs this test.</summary>
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task The_readme_works_as_it_is_written()
+    {
+        await using var stage = Stage.OfProcesses();
+        var page = await ReadAsync("../README.md");
+        Commands().Replace(page, "").ShouldNotContain("```");
+        var lines = Script(page, "# Masterplan", "Licence").Split('\n').Where(line => !line.StartsWith("./test ", StringComparison.Ordinal));
+
+        foreach (var line in lines.Where(line => line.Length > 0))
+            (await stage.BashAsync(line)).ShouldSucceed();
     }
 
     /// <summary>Slow, because the step must reach its deadline of 30 simulated minutes. The whole tour includes it.</summary>
@@ -76,7 +90,7 @@ public sealed partial class DocumentedCommandsTests
         damage.Output.ShouldContain("NOSPACE");
         damage.Output.ShouldContain("database space exceeded");
 
-        var repaired = (await stage.BashAsync(Script(withId, "## Repair it", "## Clean up"))).ShouldSucceed();
+        var repaired = (await stage.BashAsync(Script(withId, "## Repair it", "## Simulate a month"))).ShouldSucceed();
         repaired.Output.ShouldContain($"run {id} succeeded");
     }
 

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Applications;
 
 [Activity("Masterplan", "Kubernetes", "Installs the spec's own manifests and Helm charts in their order, and removes those that left it.",
     DisplayName = "Apply manifests and charts")]
-public sealed class ApplyManifestsAndCharts : ClusterActivity, IPreviewed
+public sealed class ApplyManifestsAndCharts : ClusterActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

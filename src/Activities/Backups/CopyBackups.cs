@@ -10,7 +10,7 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
     {
         var isRehearsal = scope.Context.GetRequiredService<IClouds>().IsRehearsal;
         if (BucketAddress.Of(scope.Plan.Spec, isRehearsal) is not { } address)
-            return Progress.Done;
+            return Progress.Skipped;
 
         var failures = scope.Context.GetRequiredService<CopyFailures>();
         try

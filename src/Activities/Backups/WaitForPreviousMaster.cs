@@ -15,7 +15,7 @@ public sealed class WaitForPreviousMaster : NodeActivity, IUnplanned
         var previous = scope.Plan.Masters.TakeWhile(master => master.Name != name).LastOrDefault();
         var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
         if (previous is null || memory.ConfiguredAt is not null || !await IsRestoredAsync(scope, name))
-            return Progress.Done;
+            return Progress.Skipped;
 
         await using var node = await scope.OpenAsync(previous.Name);
         var listening = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");

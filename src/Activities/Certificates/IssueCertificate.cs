@@ -18,8 +18,8 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        await IssueAsync(scope, scope.Context.Get(Node) ?? "", scope.Context.Get(RenewBefore));
-        return Progress.Done;
+        var hasChanged = await IssueAsync(scope, scope.Context.Get(Node) ?? "", scope.Context.Get(RenewBefore));
+        return hasChanged ? Progress.Done : Progress.Skipped;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)
@@ -31,7 +31,7 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
         return AttemptAsync(scope);
     }
 
-    internal static async Task IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
+    internal static async Task<bool> IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
     {
         var holder = node.Length == 0 ? CertificateHolders.People : node;
         var profiles = await ProfilesAsync(scope, node);
@@ -44,6 +44,7 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
             || wanted.Any(pair => !held.TryGetValue(pair.Key, out var before) || before != pair.Value);
         if (hasChanged)
             scope.Secrets.SaveCertificates(scope.Cluster, holder, wanted);
+        return hasChanged;
 
         IssuedCertificate KeepOrIssue(CertificateProfile profile)
         {

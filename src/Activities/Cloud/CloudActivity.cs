@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Operations;
 namespace Masterplan.Activities.Cloud;
 
 /// <summary>A change whose outcome is unknown is looked up, never repeated blindly.</summary>
-public abstract class CloudActivity : ClusterActivity
+public abstract class CloudActivity : ClusterActivity, IOnlyChanges
 {
     private const string OperationsProperty = "Operations";
 
@@ -66,7 +66,7 @@ public abstract class CloudActivity : ClusterActivity
     private sealed record PendingOperation(Guid Id, string What, DateTimeOffset Since);
 }
 
-public abstract class CloudNodeActivity : NodeActivity
+public abstract class CloudNodeActivity : NodeActivity, IOnlyChanges
 {
     protected abstract Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node);
 

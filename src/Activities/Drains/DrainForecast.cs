@@ -13,6 +13,9 @@ public sealed record WorkloadForecast(string Kind, string Namespace, string Name
     /// <summary>Whether it gets an extra replica before a pod is evicted.</summary>
     public bool ExtraReplica { get; init; }
 
+    /// <summary>It moves, and is interrupted if its replicas start slowly.</summary>
+    public bool MayHaveGap { get; init; }
+
     /// <summary>Masterplan itself refuses the eviction, so a dry run of it shows nothing.</summary>
     internal bool IsLastBackend { get; init; }
 
@@ -21,6 +24,7 @@ public sealed record WorkloadForecast(string Kind, string Namespace, string Name
 
     public override string ToString() => Outcome switch
     {
+        Moves when MayHaveGap => $"{Id} moves, perhaps with a gap: {Reason}.",
         Moves => $"{Id} moves without a gap: {Reason}.",
         Interrupted => $"{Id} is interrupted: {Reason}.",
         _ => $"{Id} blocks the drain: {Reason}.",
@@ -148,10 +152,10 @@ internal sealed class DrainForecast(
         if (hosts > atOnce)
         {
             var reason = $"its replicas run on {hosts} nodes";
-            if (Exemption(workload) is not null)
-                reason += ", but without a budget, the next drain does not wait for a starting replica";
+            if (Exemption(workload) is null)
+                return Moves(workload, reason);
 
-            return Moves(workload, reason);
+            return Moves(workload, $"{reason}, and no budget makes the next drain wait for a starting replica") with { MayHaveGap = true };
         }
 
         if (Obstacle(workload) is not { } obstacle)
@@ -216,7 +220,7 @@ internal sealed class DrainForecast(
         var reason = "an extra replica starts first";
         var managers = FieldOwners.Managers(workload.Deployment!, "replicas");
         if (managers.FirstOrDefault(GitOps.Contains) is { } manager)
-            reason += $", but the run stops if '{manager}' resets the number";
+            reason += $". The run stops if '{manager}' resets the number";
 
         return Moves(workload, reason) with { ExtraReplica = true };
     }

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 [Activity("Masterplan", "Kubernetes",
     "Taints workers with PreferNoSchedule until they are uncordoned, so that evicted pods avoid them.",
     DisplayName = "Mark pending drains")]
-public sealed class MarkPendingDrains : ClusterActivity, IUnplanned
+public sealed class MarkPendingDrains : ClusterActivity, IUnplanned, IOnlyChanges
 {
     [Input(
         DisplayName = "Workers",

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
     "Removes the extra replicas that interrupted drains have left. "
         + "Keeps a number that somebody else has set since.",
     DisplayName = "Remove extra replicas")]
-public sealed class RemoveExtraReplicas : ClusterActivity, IPreviewed
+public sealed class RemoveExtraReplicas : ClusterActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

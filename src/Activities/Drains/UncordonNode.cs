@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes", "Allows new pods on a node again. A cordon that a person set stays.",
     DisplayName = "Uncordon node")]
-public sealed class UncordonNode : NodeActivity, IPreviewed
+public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

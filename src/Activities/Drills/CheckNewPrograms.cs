@@ -4,7 +4,7 @@ using Masterplan.Activities.Lifecycle.Settings;
 namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the programs of a Kubernetes version read the cluster's own flags, feature gates and kubelet "
-    + "settings. Adds their refusals to the dress rehearsal.", DisplayName = "Check new programs")]
+    + "settings. Adds their refusals to the upgrade trial.", DisplayName = "Check new programs")]
 public sealed class CheckNewPrograms : DrillActivity, IPreviewed
 {
     [Required]

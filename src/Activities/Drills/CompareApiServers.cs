@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the current and a new API server read a fresh snapshot, and create its objects in a dry run. "
-    + "Adds the differences to the dress rehearsal. The cluster is not changed.", DisplayName = "Compare API servers")]
+    + "Adds the differences to the upgrade trial. The cluster is not changed.", DisplayName = "Compare API servers")]
 public sealed class CompareApiServers : DrillActivity, IPreviewed
 {
     private const string NothingRan = "Controllers, kubelets, pods, webhooks and aggregated APIs, because none runs in the copy.";

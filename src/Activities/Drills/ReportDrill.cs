@@ -10,7 +10,7 @@ public sealed class ReportDrill : ClusterActivity, IUnplanned
     {
         var token = scope.CancellationToken;
         if (await scope.Service<DrillReports>().FindAsync(scope.Cluster, DrillKind.Drill, token) is not { } report)
-            return Progress.Done;
+            return Progress.Skipped;
 
         var cause = $"drill/{scope.Cluster}";
         var notifier = scope.Service<Notifier>();

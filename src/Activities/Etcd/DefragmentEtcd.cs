@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Etcd;
 
 [Activity("Masterplan", "etcd", "Returns unused space of both etcd clusters to the "
     + "disk, one member at a time and the leader last. Skipped while another run changes the cluster.", DisplayName = "Defragment etcd")]
-public sealed class DefragmentEtcd : ClusterActivity, IPreviewed
+public sealed class DefragmentEtcd : ClusterActivity, IPreviewed, IOnlyChanges
 {
     internal const string Effect = "Members of etcd that have much unused space are defragmented.";
 

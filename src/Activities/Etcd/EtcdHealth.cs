@@ -111,14 +111,24 @@ public static class EtcdVerdict
     {
         var parts = new List<string> { $"{healthy} of {total} members are healthy" };
         // Every member repeats the alarms as its errors.
-        var own = faults.Where(member => member.Fault is not null && !observation.Alarms.Contains(member.Fault.Trim()));
+        var own = faults.Where(member => member.Fault is not null && !observation.Alarms.Any(alarm => alarm.Trim() == member.Fault.Trim()));
         parts.AddRange(own.Select(member => $"'{member.Name}' {member.Fault}"));
-        parts.AddRange(observation.Alarms.Select(alarm => $"alarm {alarm}"));
-        if (observation.Alarms.Any(Defragmentation.IsNoSpace))
-            parts.Add("it is full, and refuses changes until you run `masterplan compact NAME`");
+        parts.AddRange(observation.Alarms.Select(alarm => InWords(alarm, observation)).Distinct());
         if (!observation.LinearizableRead)
             parts.Add("no linearizable read works");
         return string.Join("; ", parts);
+    }
+
+    /// <summary>etcd writes an alarm as "memberID:1 alarm:CORRUPT".</summary>
+    private static string InWords(string alarm, EtcdObservation observation)
+    {
+        if (Defragmentation.IsNoSpace(alarm))
+            return "it is full (NOSPACE), and refuses changes until you run `masterplan compact NAME`";
+        if (alarm.Trim().Split(':', ' ') is not [_, var id, _, "CORRUPT"])
+            return $"it has the alarm {alarm.Trim()}";
+
+        var member = observation.Members.FirstOrDefault(member => member.Status?.MemberId == id);
+        return $"the data of {(member is null ? $"member {id}" : $"'{member.Name}'")} is damaged (CORRUPT)";
     }
 }
 

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Writes the pod network into infra-etcd, where every flanneld reads it. Nodes may change only their subnets there.",
     DisplayName = "Write pod network")]
-public sealed class WriteFlannelNetwork : ClusterActivity, IPreviewed
+public sealed class WriteFlannelNetwork : ClusterActivity, IPreviewed, IOnlyChanges
 {
     public const string Key = "/coreos.com/network/config";
 

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Deletes the Node object of a node whose instance is gone. A running kubelet would register again.",
     DisplayName = "Delete Node object")]
-public sealed class DeleteNodeObject : NodeActivity, IPreviewed
+public sealed class DeleteNodeObject : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -15,7 +15,7 @@ public sealed class DeleteNodeObject : NodeActivity, IPreviewed
 
 [Activity("Masterplan", "Kubernetes", "Deletes Node objects that the plan no longer has, such as those of workers removed since a backup.",
     DisplayName = "Delete stray Node objects")]
-public sealed class DeleteStrayNodeObjects : ClusterActivity, IPreviewed
+public sealed class DeleteStrayNodeObjects : ClusterActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

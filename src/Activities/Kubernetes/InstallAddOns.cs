@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Applies the add-ons that the spec asks for, and removes those that it switches off.",
     DisplayName = "Install add-ons")]
-public sealed class InstallAddOns : ClusterActivity, IPreviewed
+public sealed class InstallAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 {
     private const string BeforeWorkers = "before-workers";
     private const string AfterWorkers = "after-workers";

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Kubernetes;
 [Activity("Masterplan", "Kubernetes",
     "Gives nodes the labels and taints of their role and pool, and removes old ones. Links each Node object to its instance.",
     DisplayName = "Label nodes")]
-public sealed class LabelNodes : ClusterActivity, IPreviewed
+public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Applies an add-on's objects to the API server, or "
     + "changes static pods on a node. A new pod starts only when the old one and its ports are gone.", DisplayName = "Push manifest")]
-public sealed class PushManifest : ClusterActivity, IPreviewed
+public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
 {
     [Required]
     [Input(DisplayName = "Manifest", Description = "The name of an add-on "

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Evicts a replica of each add-on whose replicas share a node while another worker has none.",
     DisplayName = "Spread add-ons")]
-public sealed class SpreadAddOns : ClusterActivity, IUnplanned
+public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
 {
     /// <summary>The scheduler may put a replica back, as when the other workers are full.</summary>
     private const int MostEvictions = 3;

@@ -9,7 +9,7 @@ public sealed class WaitForAddOns : ClusterActivity, IUnplanned
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         if (scope.Plan.Workers.Count == 0)
-            return Progress.Done;
+            return Progress.Skipped;
         var api = await scope.AnyApiServerAsync();
         var (waiting, missing) = (new List<string>(), new List<string>());
         foreach (var addOn in AddOn.All.Where(addOn => addOn.IsWanted(scope.Plan.Spec)))

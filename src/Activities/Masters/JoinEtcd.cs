@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Adds a master to etcd clusters that run already, without a vote at first. Does nothing for original members.",
     DisplayName = "Join etcd")]
-public sealed class JoinEtcd : NodeActivity, IPreviewed
+public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

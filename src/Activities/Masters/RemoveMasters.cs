@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Lifecycle.Masters;
 [Activity("Masterplan", "etcd",
     "Removes the masters that leave from both etcd clusters, one member at a time, and then from the spec.",
     DisplayName = "Remove masters")]
-public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed
+public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
     {

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Lifecycle;
 [Activity("Masterplan", "Nodes",
     "Brings a node's files, units and static pods in line with the plan, and restarts only what changed.",
     DisplayName = "Configure node")]
-public sealed class ConfigureNode : NodeActivity, IPreviewed
+public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

@@ -23,7 +23,7 @@ public sealed class ReportDrift : ClusterActivity
 
         // The half-done work of a run that has begun meanwhile is no drift.
         if (await scope.Service<IClusterRuns>().IsAnyUnderWayAsync(scope.Cluster, token))
-            return Progress.Done;
+            return Progress.Skipped;
 
         var cause = $"drift/{scope.Cluster}";
         var notifier = scope.Service<Notifier>();

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Releases locksmith's reboot semaphore for a node, and records how long the node took.",
     DisplayName = "Release reboot lock")]
-public sealed class GiveRebootLockBack : NodeActivity, IUnplanned
+public sealed class GiveRebootLockBack : NodeActivity, IUnplanned, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Nodes;
 [Activity("Masterplan", "Nodes",
     "Switches Flatcar's own updates off or on, as the spec says. Installs a pinned version, which the next reboot activates.",
     DisplayName = "Pin operating system")]
-public sealed class PinOperatingSystem : ClusterActivity, IPreviewed
+public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChanges
 {
     internal const string Path = "/etc/flatcar/update.conf";
 

@@ -23,6 +23,8 @@ public sealed class ClusterScope
 
     internal bool IsInStep => _context is not null;
 
+    internal bool HasChanged { get; private set; }
+
     /// <summary>Null in a run.</summary>
     internal Preview? Preview { get; }
 
@@ -85,6 +87,8 @@ public sealed class ClusterScope
     /// <summary>A preview lists the changes, and returns the default value.</summary>
     public Task<T> ChangeAsync<T>(IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade = null)
     {
+        if (changes.Count > 0)
+            HasChanged = true;
         if (Preview is null)
             return Service<ChangeLog>().MakeAsync(Run, Cluster, changes, make, isMade, CancellationToken);
         foreach (var change in changes)
@@ -151,7 +155,9 @@ public abstract class ClusterActivity : NamedClusterActivity
     protected sealed override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
         var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
-        return await AttemptAsync(new ClusterScope(context, plan, cancellationToken));
+        var scope = new ClusterScope(context, plan, cancellationToken);
+        var progress = await AttemptAsync(scope);
+        return progress.IsDone && this is IOnlyChanges && !scope.HasChanged ? Progress.Skipped : progress;
     }
 }
 

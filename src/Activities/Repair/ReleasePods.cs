@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Repair;
 [Activity("Masterplan", "Repair",
     "Marks a stopped worker as out of service, deletes its pods, and waits until its volumes are free for other nodes.",
     DisplayName = "Release pods and volumes")]
-public sealed class ReleasePods : NodeActivity
+public sealed class ReleasePods : NodeActivity, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

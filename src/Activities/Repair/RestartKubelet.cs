@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair", "Restarts the kubelet of a worker that is not Ready, and containerd if it has stopped.",
     DisplayName = "Restart kubelet")]
-public sealed class RestartKubelet : NodeActivity
+public sealed class RestartKubelet : NodeActivity, IOnlyChanges
 {
     [Output(DisplayName = "Restarted", Description = "False if the worker is Ready already, or its machine does not answer.")]
     public Output<bool> Restarted { get; set; } = default!;

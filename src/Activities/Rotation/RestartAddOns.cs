@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Rotation;
 
 [Activity("Masterplan", "Certificates", "Restarts the add-ons whose pods are from before the last rotation of the keys.",
     DisplayName = "Restart add-ons")]
-public sealed class RestartAddOns : ClusterActivity, IPreviewed
+public sealed class RestartAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 {
     private const string Annotation = "masterplan/rotated-at";
     private const string PublishedAuthority = "/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt";

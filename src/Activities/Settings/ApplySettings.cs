@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Lifecycle.Settings;
     "Gives the nodes the flags, kubelet fields, sysctls, modules and files of the spec, one node of each pool first. "
     + "A node that does not become healthy gets its old settings back, and the step fails.",
     DisplayName = "Apply settings")]
-public sealed class ApplySettings : ClusterActivity, IPreviewed
+public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 {
     private const string TrialsProperty = "Trials";
     private const int WorkersAtOnce = 16;

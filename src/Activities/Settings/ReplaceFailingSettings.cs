@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Lifecycle.Settings;
     "Lets a component that keeps crashing with its own settings have those of the spec at once, without a trial. "
     + "The next configuration of its node writes them.",
     DisplayName = "Replace failing settings")]
-public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned
+public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

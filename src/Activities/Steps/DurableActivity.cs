@@ -6,6 +6,7 @@ namespace Masterplan.Activities.Steps;
 // Repeats an attempt after a transient fault or a wait. Waits are bookmarks, so they survive restarts. Other faults become incidents.
 public abstract partial class DurableActivity : Activity
 {
+    internal const string SkippedKey = "Skipped";
     private const string StateProperty = "Attempts";
     private const string AdvancedProperty = "Advanced";
     private static readonly TimeSpan DiagnosisPeriod = TimeSpan.FromMinutes(1);
@@ -82,6 +83,9 @@ public abstract partial class DurableActivity : Activity
         ServiceGap.StopHoldingIfOverdue(context);
         if (progress?.IsDone != true)
             return;
+        // After a wait or a failure, an earlier attempt may have done the work.
+        if (progress.IsSkipped && Read(context) is null)
+            context.JournalData[SkippedKey] = true;
         ServiceGap.Close(context);
         await context.CompleteActivityWithOutcomesAsync("Done");
     }
@@ -217,6 +221,11 @@ public static class RetryDelay
 public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay = null)
 {
     public static Progress Done { get; } = new(IsDone: true);
+
+    /// <summary>Done, because there was nothing to do.</summary>
+    public static Progress Skipped { get; } = new(IsDone: true) { IsSkipped = true };
+
+    internal bool IsSkipped { get; private init; }
 
     public static Progress NotYet(string waiting, TimeSpan? delay = null) => new(IsDone: false, waiting, delay);
 }

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Gives programs of the control plane the version of the current soak or rollback, one master at a "
     + "time. Nothing is drained, and kubelets, kube-proxy and etcd stay.", DisplayName = "Change control plane")]
-public sealed class ChangeControlPlane : ClusterActivity, IPreviewed
+public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChanges
 {
     [Required]
     [Input(DisplayName = "Programs", Description = "kube-apiserver, kube-controller-manager or kube-scheduler. "

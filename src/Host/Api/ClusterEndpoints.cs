@@ -31,6 +31,7 @@ internal static class ClusterEndpoints
         api.MapPost("/clusters/{name}/backups/fetch", FetchAsync).Audited("Fetch a backup")
             .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster with it if it is unknown here.", 400);
         api.MapDryRun();
+        api.MapOwnRuns();
         api.MapApplyPlan();
         api.MapDoctor();
         api.MapSecrets();

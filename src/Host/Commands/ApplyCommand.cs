@@ -13,7 +13,7 @@ internal static class ApplyCommand
 
     public static Command Create() =>
         CommonOptions.Create("apply", "Make a cluster equal to a spec: build, change, shrink and upgrade it.",
-                CommonOptions.Cluster, File, CommonOptions.Yes, DryRun.Option)
+                CommonOptions.Cluster, File, CommonOptions.Yes, DryRun.Option, CommonOptions.Verbose)
             .WithRehearsal().Running(RunAsync);
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
@@ -31,7 +31,7 @@ internal static class ApplyCommand
             return stopped;
 
         var plan = await host.PostAsync<ApplyPlan>(parsed.ClusterPath("/apply-plan"), new PlanRequest(spec), cancellationToken);
-        parsed.Print([plan], () => Write(plan));
+        parsed.Print([plan], () => Write(parsed, plan));
         if (isDry)
             return plan.Plan.Obstacles.Count > 0 ? ExitCodes.Incomplete : ExitCodes.Success;
         if (plan.Plan.Obstacles is [var obstacle, ..])
@@ -58,9 +58,9 @@ internal static class ApplyCommand
         return code;
     }
 
-    private static void Write(ApplyPlan plan)
+    private static void Write(ParseResult parsed, ApplyPlan plan)
     {
-        PlanCommand.Write(plan.Plan);
+        PlanCommand.Write(parsed, plan.Plan);
         if (plan.Runs.Count == 1)
             return;
 

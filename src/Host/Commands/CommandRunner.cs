@@ -1,3 +1,5 @@
+using Masterplan.Host.Commands.Help;
+
 namespace Masterplan.Host.Commands;
 
 internal static class CommandRunner
@@ -7,11 +9,11 @@ internal static class CommandRunner
         var parsed = root.Parse(args);
         if (parsed.Errors.Count > 0)
         {
-            foreach (var error in parsed.Errors)
-                await Console.Error.WriteLineAsync($"masterplan: {error.Message}");
-            foreach (var suggestion in Suggestions.For(parsed))
-                await Console.Error.WriteLineAsync(suggestion);
-            await Console.Error.WriteLineAsync("`masterplan --help` lists the commands, `masterplan COMMAND --help` a command's options.");
+            if (args.Length == 0)
+                await Console.Error.WriteAsync($"{CommandOverview.Text(root, $"{CalledName.Current}")}\n");
+            else
+                foreach (var line in Suggestions.Refusal(parsed))
+                    await Console.Error.WriteLineAsync(line);
             return ExitCodes.BadInput;
         }
 
@@ -81,6 +83,7 @@ internal static class RootCommandFactory
             OperationCommand.All(UpgradeCheckCommand.Use(), UnlockCommand.Use(), CertificatesCommand.Use(), BackupCommand.Use());
         foreach (var command in operations.Concat(Others()))
             root.Subcommands.Add(command);
+        HelpPages.AddTo(root);
         return root;
     }
 
@@ -96,6 +99,7 @@ internal static class RootCommandFactory
         SpecCommand.Create(),
         KubeconfigCommand.Create(),
         KubeconfigCommand.SshKey(),
+        RunCommand.Create(),
         RunsCommand.Create(),
         SchedulesCommand.Create(),
         ApprovalsCommand.Create(),

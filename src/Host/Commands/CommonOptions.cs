@@ -25,8 +25,9 @@ internal static class CommonOptions
     public static Option<string?> Account { get; } = Of<string?>("--account", "NAME",
         "Work on Exoscale with this account of the exo command line (exoscale.toml).", isRecursive: true);
 
-    public static Option<bool> Yes { get; } =
-        Of<bool>("--yes", null, "Do not ask before something is destroyed, or ordered on Exoscale.");
+    public static Option<bool> Yes { get; } = Of<bool>("--yes", null, "Start without asking.");
+
+    public static Option<bool> Verbose { get; } = Of<bool>("--verbose", null, "Show every line of the plan.");
 
     public static Option<string?> Webhook { get; } =
         Of<string?>("--webhook", "URL", "Notify this http or https address when the run ends or needs attention.");

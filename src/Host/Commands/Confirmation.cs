@@ -1,6 +1,6 @@
 namespace Masterplan.Host.Commands;
 
-/// <summary>Asks in a terminal before a run destroys something or costs money.</summary>
+/// <summary>Asks in a terminal before a run destroys something, costs money or changes the version.</summary>
 internal sealed class Confirmation(HostClient host, ParseResult parsed, Operation operation, RunInput input)
 {
     private string Cluster => input.Cluster;
@@ -15,7 +15,25 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
             return await AcceptsLossesAsync(cancellationToken);
         if (operation.StartNotice(input) is { } notice)
             await Console.Error.WriteLineAsync(notice);
+        if (operation.AsksWithPlan && MayAsk && !IsUnderWay(await FindClusterAsync(cancellationToken)))
+            return await new Question(await PlanAsync(cancellationToken)).AskAsync(cancellationToken);
         return true;
+    }
+
+    private async Task<IReadOnlyList<string>> PlanAsync(CancellationToken cancellationToken)
+    {
+        host.Patience += RunPreviews.Patience;
+        try
+        {
+            var path = parsed.ClusterPath($"/dry-run/{operation.Id}");
+            var plan = await host.PostAsync<RunPreview>(path, input.ToRequest(), cancellationToken);
+            var title = $"Plan of the {operation.Command} of cluster '{Cluster}'{CloudName.Suffix(plan.Cloud)}.";
+            return [title, .. PlanText.Lines(plan, parsed.GetValue(CommonOptions.Verbose))];
+        }
+        catch (CommandException exception) when (exception.IsUnknownRoute)
+        {
+            return ["The server is too old to show the plan."];
+        }
     }
 
     /// <summary>Null if there is nothing to ask. The warnings about a changed spec are printed in any case.</summary>

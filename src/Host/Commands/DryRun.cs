@@ -14,7 +14,7 @@ internal static class DryRun
         if (operation is BootstrapOperation)
         {
             var bootstrap = await host.PostAsync<BootstrapPreview>(path, input.ToRequest(), cancellationToken);
-            parsed.Print([bootstrap], () => PlanCommand.Write(bootstrap));
+            parsed.Print([bootstrap], () => PlanCommand.Write(parsed, bootstrap));
             return ExitCodeOf(bootstrap);
         }
 
@@ -22,22 +22,15 @@ internal static class DryRun
         parsed.Print([preview], () =>
         {
             Console.WriteLine($"Dry run of '{operation.Id}' for cluster '{preview.Cluster}'{CloudName.Suffix(preview.Cloud)}.");
-            WriteSections(preview);
+            WriteSections(parsed, preview);
         });
         return ExitCodeOf(preview);
     }
 
-    public static void WriteSections(RunPreview preview)
+    public static void WriteSections(ParseResult parsed, RunPreview preview)
     {
-        foreach (var section in PlanText.Sections(preview))
-        {
-            Console.WriteLine(Printable.Line(section.Title));
-            foreach (var line in section.Lines)
-                Console.WriteLine($"  {Printable.Line(line)}");
-        }
-
-        foreach (var warning in preview.Warnings)
-            Console.WriteLine($"Warning: {Printable.Line(warning)}");
+        foreach (var line in PlanText.Lines(preview, parsed.GetValue(CommonOptions.Verbose)))
+            Console.WriteLine(Printable.Line(line));
     }
 
     private static int ExitCodeOf(RunPreview preview) => preview.Obstacles.Count > 0 ? ExitCodes.Incomplete : ExitCodes.Success;

@@ -1,4 +1,5 @@
-using System.CommandLine.Help;
+using Masterplan.Host.Commands.Help;
+
 
 namespace Masterplan.Host.Commands;
 
@@ -7,7 +8,7 @@ namespace Masterplan.Host.Commands;
 internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : TextWriter
 {
     /// <summary>The output of these commands is a file's content.</summary>
-    private static readonly string[] PrintingFiles = ["kubeconfig", "ssh-key", "spec", "completion", "logs"];
+    private static readonly string[] PrintingFiles = ["kubeconfig", "ssh-key", "spec", "completion", "logs", "help"];
 
     public override Encoding Encoding => console.Encoding;
 
@@ -39,7 +40,7 @@ internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : Te
     public override void Flush() => console.Flush();
 
     /// <summary>The help has the right name already, and loading the pattern would make it a twentieth slower.</summary>
-    private static bool IsVerbatim(ParseResult call) => call.Action is HelpAction
+    private static bool IsVerbatim(ParseResult call) => call.Action is HelpPages
         || call.GetResult(CommonOptions.Json) is { Implicit: false }
         || PrintingFiles.Contains(call.CommandResult.Command.Name);
 }

@@ -98,9 +98,12 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     private static string Mark(IReadOnlyList<StepState> steps) =>
         steps.Any(step => step.Status == "failed") ? "✗" : steps.All(step => step.Status == "done") ? "✓" : "–";
 
-    private string Words(IReadOnlyList<StepState> its) =>
-        $"{its.Count} step{(its.Count == 1 ? ""
-            : "s")}, {(its.Max(step => step.EndedAt ?? steps.Now) - its.Min(step => step.StartedAt)).TotalSeconds:0.0} s";
+    private string Words(IReadOnlyList<StepState> its)
+    {
+        var skipped = its.Count(step => step.IsSkipped);
+        var took = its.Max(step => step.EndedAt ?? steps.Now) - its.Min(step => step.StartedAt);
+        return $"{Plural.Of(its.Count - skipped, "step")}{(skipped > 0 ? $", {skipped} skipped" : "")}, {took.TotalSeconds:0.0} s";
+    }
 
     private static Text Line(string text, Color colour) => new(Printable.Line(text), colour);
 }

@@ -80,6 +80,9 @@ internal sealed class PlainView(StepTracker steps) : ProgressView
 
     private string Line(StepState step)
     {
+        if (step.IsSkipped)
+            return $"{step.Node}  {step.Step}  skipped";
+
         var attempts = step.IsError && step.Attempts > 1 ? $", attempt {step.Attempts}" : "";
         var next = step.NextIn.Length > 0 ? $", next in {step.NextIn}" : "";
         var message = step.Message.Length > 0 ? $": {step.Message}" : "";

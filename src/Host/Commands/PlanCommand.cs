@@ -12,7 +12,7 @@ internal static class PlanCommand
 
     public static Command Create() =>
         CommonOptions.Create("plan", "Show what a bootstrap would create, change, restart, revert and delete. Changes nothing.",
-                CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, SpecCommand.StartEmpty, ExitCode)
+                CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, SpecCommand.StartEmpty, ExitCode, CommonOptions.Verbose)
             .WithRehearsal().Running(RunAsync);
 
     public static Command Artifacts() => new("artifacts", "Show what to copy to a mirror.")
@@ -36,7 +36,7 @@ internal static class PlanCommand
         var request = new PlanRequest(spec, parsed.GetValue(SpecCommand.AdoptDefaults), parsed.GetValue(SpecCommand.StartEmpty));
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
         var preview = await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, cancellationToken);
-        parsed.Print([preview], () => Write(preview));
+        parsed.Print([preview], () => Write(parsed, preview));
         return parsed.GetValue(ExitCode) ? ExitCodeOf(preview) : ExitCodes.Success;
     }
 
@@ -47,19 +47,21 @@ internal static class PlanCommand
         return PlanText.Differs(preview) ? ExitCodes.Differs : ExitCodes.Success;
     }
 
-    public static void Write(BootstrapPreview preview)
+    public static void Write(ParseResult parsed, BootstrapPreview preview)
     {
         Console.WriteLine($"Cluster '{preview.Cluster}' in {preview.Zone}{CloudName.Suffix(preview.Cloud)}: "
             + $"{Plural.Of(preview.Masters, "master")}, {Plural.Of(preview.Workers, "worker")}, Kubernetes {preview.Version}");
         if (preview.CostPerMonth is { } cost)
             Console.WriteLine($"On Exoscale it costs about "
                 + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic).");
-        DryRun.WriteSections(preview);
+        if (preview.Chain.Count > 0)
+            Console.WriteLine($"The new machines take about {Math.Ceiling(preview.WaitChainSeconds / 60)} min.");
+        DryRun.WriteSections(parsed, preview);
         foreach (var line in NewerDefaultsText.Lines(preview.Cluster, preview.NewerDefaults))
             Console.WriteLine(line);
-        if (preview.Chain.Count == 0)
+        if (preview.Chain.Count == 0 || !parsed.GetValue(CommonOptions.Verbose))
             return;
-        Console.WriteLine($"Longest chain of waits, about {TimeSpan.FromSeconds(preview.WaitChainSeconds):m\\:ss} min:");
+        Console.WriteLine("Longest chain of waits:");
         foreach (var link in preview.Chain)
             Console.WriteLine($"  {link.Seconds,4:0} s  {link.What}");
     }

@@ -46,6 +46,7 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
                 execution = happened.ActivityInstanceId,
                 step = happened.DisplayName,
                 status = step?.Status,
+                skipped = step?.IsSkipped,
                 attempts = step?.Attempts,
                 message = step?.Message is { Length: > 0 } message ? message : happened.Message,
             });

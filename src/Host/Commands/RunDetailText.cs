@@ -47,10 +47,19 @@ internal static partial class RunDetailText
         }
     }
 
+    public static string StateOf(RunStep step) => step switch
+    {
+        { IsSkipped: true } => "skipped",
+        { IsUnderWay: true } => "under way",
+        { Status: "faulted" } => "failed",
+        { Status: "canceled" } => "cancelled",
+        { Status: "completed", CompletedAt: { } end } => $"done  {(end - step.StartedAt).TotalSeconds:0.0} s",
+        _ => step.Status,
+    };
+
     private static void Write(RunStep step)
     {
-        var took = step.CompletedAt is { } completed ? $"{(completed - step.StartedAt).TotalSeconds:0.0} s" : "under way";
-        Console.WriteLine(Printable.Line($"{step.StartedAt:HH:mm:ss.f}  {step.Node}  {step.Name}  {step.Status}  {took}"));
+        Console.WriteLine(Printable.Line($"{step.StartedAt:HH:mm:ss.f}  {step.Node}  {step.Name}  {StateOf(step)}"));
         if (step.Output is { } output)
             Console.WriteLine(Indent + output);
         foreach (var attempt in Condense(step.Attempts))

@@ -73,6 +73,7 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
         {
             case "Completed":
                 (step.Status, step.Message, step.EndedAt) = ("done", "", happened.Timestamp);
+                step.IsSkipped = Read(happened, DurableActivity.SkippedKey) is not null;
                 break;
             case "Faulted":
                 (step.Status, step.Message, step.IsError, step.EndedAt) = ("failed", happened.Message ?? step.Message, true,
@@ -117,6 +118,8 @@ internal sealed class StepState
     public string Message { get; set; } = "";
 
     public bool IsError { get; set; }
+
+    public bool IsSkipped { get; set; }
 
     public string NextIn { get; set; } = "";
 

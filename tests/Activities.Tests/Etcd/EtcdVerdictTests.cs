@@ -47,9 +47,9 @@ public sealed class EtcdVerdictTests
     [Fact]
     public void An_alarm_ends_the_quorum_and_is_told()
     {
-        var health = EtcdVerdict.Judge(Observe("one two three") with { Alarms = ["memberID:1 alarm:NOSPACE"] }, 3);
+        var health = EtcdVerdict.Judge(Observe("one two three") with { Alarms = ["memberID:1 alarm:NOSPACE ", "memberID:2 alarm:NOSPACE "] }, 3);
         (health.HasQuorum, health.AllHealthy).ShouldBe((false, false));
-        health.Summary.ShouldBe("3 of 3 members are healthy; alarm memberID:1 alarm:NOSPACE; it is full, and refuses changes until you run `masterplan compact NAME`");
+        health.Summary.ShouldBe("3 of 3 members are healthy; it is full (NOSPACE), and refuses changes until you run `masterplan compact NAME`");
     }
 
     [Fact]

@@ -12,9 +12,12 @@ public sealed class SuggestionsTests
     [InlineData("plan -spec a.yaml demo", "--spec")]
     [InlineData("status demo --jsn", "--json")]
     public void The_nearest_name_is_suggested(string line, string name) =>
-        Suggestions.For(RootCommandFactory.Create().Parse(line)).ShouldHaveSingleItem().ShouldStartWith($"Did you mean '{name}'");
+        Suggestions.Refusal(RootCommandFactory.Create().Parse(line))
+            .Where(text => text.Contains("Did you mean")).ShouldHaveSingleItem().ShouldContain($"Did you mean '{name}'");
 
-    [Fact]
-    public void A_word_that_is_near_nothing_gets_no_suggestion() =>
-        Suggestions.For(RootCommandFactory.Create().Parse("xyz")).ShouldBeEmpty();
+    [Theory]
+    [InlineData("xyz", "'xyz' is not a command.")]
+    [InlineData("upgarde demo --to v1.37.1", "'upgarde' is not a command. Did you mean 'upgrade'?")]
+    public void An_unknown_command_gets_one_error(string line, string error) =>
+        Suggestions.Refusal(RootCommandFactory.Create().Parse(line)).ShouldBe([$"masterplan: {error}", "`masterplan help` lists the commands."]);
 }

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Kubernetes.Admission;
 
 [Activity("Masterplan", "Kubernetes", "Lets the webhooks that a restore relaxed fail closed again, once their backend is ready.",
     DisplayName = "Enforce webhooks")]
-public sealed class EnforceWebhooks : ClusterActivity, IPreviewed
+public sealed class EnforceWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
 {
     [Input(DisplayName = "Wait", Description = "Waits for backends that are not ready. Otherwise, their webhooks stay relaxed.",
         DefaultValue = false)]

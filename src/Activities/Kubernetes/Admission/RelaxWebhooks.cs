@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Kubernetes.Admission;
 // requests until then.
 [Activity("Masterplan", "Kubernetes", "After a restore, lets admission webhooks fail open that could keep the control plane or their own "
     + "pods from starting. 'Enforce webhooks' undoes it.", DisplayName = "Relax webhooks")]
-public sealed class RelaxWebhooks : ClusterActivity, IUnplanned
+public sealed class RelaxWebhooks : ClusterActivity, IUnplanned, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

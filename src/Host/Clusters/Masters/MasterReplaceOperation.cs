@@ -52,7 +52,8 @@ internal sealed class MasterReplaceOperation : Operation
 
         if (masters.Count == 1)
         {
-            var problem = $"'{node}' is the only master: etcd's data would go with it, and no other member has it.";
+            var problem = $"'{node}' is the only master: etcd's data would go with it, and no other member has it. "
+                + $"Raise masters.count to 3 first. If it is lost, run `masterplan recover {scope.Cluster}`.";
             throw new ConfigurationException(subject, Node.Path, problem);
         }
     }

@@ -56,6 +56,9 @@ internal abstract class Operation
 
     public virtual Consent Consent => Consent.None;
 
+    /// <summary>In a terminal, the command shows the whole plan and asks, even if nothing is lost.</summary>
+    public virtual bool AsksWithPlan => false;
+
     /// <summary>The browser shows these sentences before the start.</summary>
     public virtual IReadOnlyList<string> Effects => [];
 

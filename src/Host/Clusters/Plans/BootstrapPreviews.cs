@@ -42,7 +42,7 @@ internal sealed class BootstrapPreviews(
         var policies = await NewPoliciesAsync(current, plan, cancellationToken);
 
         var version = known?.Version ?? plan.Spec.Kubernetes.Version;
-        var chain = Chain(plan, found);
+        var chain = PlanDuration.Of(plan, found);
         var request = new BootstrapPreview(cluster, plan.Spec.Zone, version, plan.Masters.Count, plan.Workers.Count, chain)
         {
             Workflow = Bootstrap.Id,
@@ -132,30 +132,6 @@ internal sealed class BootstrapPreviews(
             yield return "access.apiCidrs: On Exoscale a port behind a managed elastic IP must be open to all. "
                 + "With this list, the API server may not answer at the elastic IP.";
         }
-    }
-
-    /// <summary>Estimates from the rehearsal's waits. Masterplan has not measured them on Exoscale.</summary>
-    private static IReadOnlyList<BootstrapPreview.Link> Chain(ClusterPlan plan, BootstrapPlan found)
-    {
-        var launches = found.Created.Any(
-            resource => resource.StartsWith($"{ResourceKinds.Instance} ", StringComparison.Ordinal));
-        if (!launches)
-            return [];
-
-        var isNewImage = plan.AllNodes.Count() > 1 && found.Created.Contains($"{ResourceKinds.Template} {plan.TemplateName}");
-        IReadOnlyList<BootstrapPreview.Link> ofMasters =
-        [
-            new("cloud resources side by side, the OS template longest", 90),
-            .. isNewImage ? [new("one master alone, until it answers", 70)] : Array.Empty<BootstrapPreview.Link>(),
-            new("all instances at once", 30),
-            new("boot until SSH answers", 40),
-            new("masters together: images, etcd, election", 17),
-            new("API servers", 8),
-        ];
-        if (plan.Workers.Count == 0)
-            return ofMasters;
-
-        return [.. ofMasters, new("workers together: images, Ready", 20), new("add-ons", 17)];
     }
 
     private async Task<IReadOnlyList<string>> NewPoliciesAsync(

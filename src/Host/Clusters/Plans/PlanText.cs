@@ -3,14 +3,28 @@ using Masterplan.Activities.Lifecycle.Planning;
 
 namespace Masterplan.Host.Clusters.Plans;
 
-/// <summary>A plan in words, for the terminal and the browser: losses first, then the changes by node.</summary>
+/// <summary>A plan in words, for the terminal and the browser: a summary, the losses, then the changes by node.</summary>
 internal static partial class PlanText
 {
     public static bool Differs(RunPreview preview) =>
         preview.Changes.Count + preview.Create.Count + preview.Steps.Count + preview.Drift.Count > 0;
 
-    public static IEnumerable<PlanSection> Sections(RunPreview preview)
+    public static IEnumerable<string> Lines(RunPreview preview, bool isVerbose)
     {
+        var sections = Sections(preview, isVerbose).ToList();
+        yield return Headline(preview);
+        foreach (var line in sections.SelectMany(section => section.Lines.Select(line => $"  {line}").Prepend(section.Title)))
+            yield return line;
+        foreach (var warning in preview.Warnings)
+            yield return $"Warning: {warning}";
+        if (sections.Sum(section => section.Lines.Count + 1) < Sections(preview, isVerbose: true).Sum(section => section.Lines.Count + 1))
+            yield return "Repeated lines are folded; --verbose shows all.";
+    }
+
+    private static IEnumerable<PlanSection> Sections(RunPreview preview, bool isVerbose)
+    {
+        var created = isVerbose ? preview.Create : PlanFolding.Resources(preview.Create);
+        var changes = isVerbose ? preview.Changes : PlanFolding.Changes(preview.Changes);
         var run = preview is BootstrapPreview ? "bootstrap" : "run";
         PlanSection[] before =
         [
@@ -22,8 +36,8 @@ internal static partial class PlanText
         ];
         PlanSection[] after =
         [
-            new($"To create ({preview.Create.Count}):", [.. preview.Create.Select(resource => $"+ {resource}")]),
-            .. Steps(preview),
+            new($"To create ({preview.Create.Count}):", [.. created.Select(resource => $"+ {resource}")]),
+            .. Steps(preview, isVerbose),
             new("Other work:", preview.Effects),
             new("Differs from the spec, and stays:", preview.Drift),
         ];
@@ -31,9 +45,8 @@ internal static partial class PlanText
         return
         [
             .. before.Where(section => section.Lines.Count > 0),
-            .. preview.Changes.Select(change => new PlanSection($"Change: {change}", [])),
+            .. changes.Select(change => new PlanSection($"Change: {change}", [])),
             .. after.Where(section => section.Lines.Count > 0),
-            new(Summary(preview), []),
         ];
     }
 
@@ -64,15 +77,18 @@ internal static partial class PlanText
         && preview.Steps.All(step => step.Action == PlannedStep.Create)
         && preview.Create.Count > masters + workers;
 
-    private static IEnumerable<PlanSection> Steps(RunPreview preview)
+    private static IEnumerable<PlanSection> Steps(RunPreview preview, bool isVerbose)
     {
-        if (ListsOnlyResources(preview))
-            return [];
+        var subjects = Shown(preview).GroupBy(step => step.Node ?? "The cluster");
+        if (isVerbose)
+        {
+            return from steps in subjects
+                   let lines = steps.Select(step => new PlanRow(step.Action, steps.Key, Describe(step)).Line)
+                   select new PlanSection($"{steps.Key}:", [.. lines]);
+        }
 
-        return from step in Shown(preview)
-               group step by step.Node ?? "The cluster" into steps
-               let lines = RowsOf(steps.Key, [.. steps]).Select(row => $"{row.Action,-7}  {row.What}")
-               select new PlanSection($"{steps.Key}:", [.. lines]);
+        var rows = subjects.SelectMany(steps => RowsOf(steps.Key, [.. steps]));
+        return ListsOnlyResources(preview) ? [] : PlanFolding.Nodes(rows.GroupBy(row => row.Subject));
     }
 
     /// <summary>A static pod's manifest is removed for its restart, which has a step of its own.</summary>
@@ -98,6 +114,8 @@ internal static partial class PlanText
             what = what[(step.Node!.Length + 2)..];
 
         what = ObjectPath().Replace(what, "${kind} ${space}${name}");
+        if (step.Action is PlannedStep.Create or PlannedStep.Delete)
+            what = RepeatedVerb().Replace(what, "");
         if (step.Fields.Count == 0)
             return what;
 
@@ -116,14 +134,21 @@ internal static partial class PlanText
             .CountBy(step => step.Action)
             .OrderBy(count => count.Key, StringComparer.Ordinal)
             .Select(count => $"{count.Value} to {count.Key}");
-        return $"In all: {string.Join(", ", counts)}.";
+        var nodes = preview.Steps.Select(step => step.Node).OfType<string>().Distinct().Count();
+        return $"In all: {string.Join(", ", counts)}{(nodes > 0 ? $", on {Plural.Of(nodes, "node")}" : "")}.";
     }
 
     [GeneratedRegex(@"\A(Applying|Deleting) /apis?/(?:[^/]+/)?v[^/]+/(?:namespaces/(?<space>[^/]+/))?(?<kind>[^/]+)/(?<name>[^/]+)\z")]
     private static partial Regex ObjectPath();
+
+    [GeneratedRegex(@"\A(Creating|Deleting) ")]
+    private static partial Regex RepeatedVerb();
 }
 
 internal sealed record PlanSection(string Title, IReadOnlyList<string> Lines);
 
 /// <summary>The subject is a node, the cluster, or a kind of resource.</summary>
-internal sealed record PlanRow(string Action, string Subject, string What);
+internal sealed record PlanRow(string Action, string Subject, string What)
+{
+    public string Line => $"{Action,-7}  {What}";
+}

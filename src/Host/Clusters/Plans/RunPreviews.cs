@@ -10,7 +10,7 @@ internal sealed class RunPreviews(
     TimeProvider clock)
 {
     private const string Rest = "The rest of the run";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     /// <summary>The input has passed the checks of a start.</summary>
     public async Task<RunPreview> ReadAsync(Operation operation, RunInput input, CancellationToken cancellationToken)

@@ -89,6 +89,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             StartedAt = execution.StartedAt,
             CompletedAt = execution.CompletedAt,
             Attempts = attempts,
+            IsSkipped = journal?[DurableActivity.SkippedKey] is not null,
             Tries = journal?["Attempt"] is JsonValue tries && tries.GetValueKind() == JsonValueKind.Number ? tries.GetValue<int>() : 1,
             Error = execution.Status is ActivityStatus.Running or ActivityStatus.Faulted ? Text(journal, "Error") : null,
             Waiting = isUnderWay && journal?["Error"] is null ? Text(journal, Waiting) : null,
@@ -128,6 +129,9 @@ internal sealed record RunStep
     public required DateTimeOffset StartedAt { get; init; }
 
     public DateTimeOffset? CompletedAt { get; init; }
+
+    /// <summary>The step has completed, and had nothing to do.</summary>
+    public bool IsSkipped { get; init; }
 
     /// <summary>Failed attempts and waits, in order.</summary>
     public required IReadOnlyList<string> Attempts { get; init; }

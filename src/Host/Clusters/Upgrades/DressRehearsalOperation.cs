@@ -15,7 +15,7 @@ internal sealed class DressRehearsalOperation : ReportingOperation
     public override string Summary =>
         "Only try the new version on a throw-away copy of the cluster's data, and show the differences.";
 
-    public override string Label => "Rehearse an upgrade";
+    public override string Label => "Try an upgrade";
 
     public override string Page => "dress-rehearsal";
 
@@ -35,7 +35,7 @@ internal sealed class DressRehearsalOperation : ReportingOperation
     {
         var known = await scope.KnownAsync();
         var version = scope.Input.Text(UpgradeOperation.Version);
-        var subject = $"The dress rehearsal of cluster '{scope.Cluster}' with {version}";
+        var subject = $"The upgrade trial of cluster '{scope.Cluster}' with {version}";
 
         var current = KubernetesVersion.Parse(known.Version);
         var faults = UpgradeRules.Check(current, version, new Dictionary<string, KubernetesVersion>()).ToList();
@@ -51,12 +51,12 @@ internal sealed class DressRehearsalOperation : ReportingOperation
     protected override string Heading(DrillReport report)
     {
         if (report.Error is not null || report.Versions is not [var current, var next])
-            return "The dress rehearsal did not get to its end:";
+            return "The upgrade trial did not get to its end:";
 
         var found = report.HasPassed ? "no difference" : Plural.Of(report.Findings.Count, "difference");
         var objects = Plural.Of(report.Objects, "object");
         var time = $"{report.Seconds:0.0} s";
         var end = report.HasPassed ? '.' : ':';
-        return $"The dress rehearsal found {found} between {current} and {next} in {objects}, in {time}{end}";
+        return $"The upgrade trial found {found} between {current} and {next} in {objects}, in {time}{end}";
     }
 }

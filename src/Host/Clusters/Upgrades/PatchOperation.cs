@@ -40,7 +40,7 @@ internal sealed class PatchOperation : Operation
 
     public override IReadOnlyList<string> Effects =>
     [
-        "The upgrade is rehearsed on a copy of the data, and a backup is taken.",
+        "The upgrade is tried on a copy of the data, and a backup is taken.",
         "Masters and workers are drained and upgraded now, whatever the maintenance windows say.",
         "If the upgrade gets stuck, or health gets worse afterwards, it is rolled back.",
     ];

@@ -33,6 +33,8 @@ internal sealed class RollbackOperation : Operation
     public override string CancelNotice =>
         "The cluster may stay between two versions, until a rollback or an upgrade succeeds.";
 
+    public override bool AsksWithPlan => true;
+
     public override Footprint Footprint => Footprint.Routine with
     {
         Priority = Priority.Recovery,

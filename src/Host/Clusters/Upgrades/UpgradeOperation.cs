@@ -49,6 +49,8 @@ internal sealed class UpgradeOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Version, Soak, Approval];
 
+    public override bool AsksWithPlan => true;
+
     public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.WorkerList | Parts.Drains };
 
     public override string BackupReason => "before an upgrade";

@@ -1,0 +1,72 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Elsa.Runs;
+
+namespace Masterplan.Host.Api;
+
+/// <summary>Starts a user's own workflow for a cluster.</summary>
+internal static class OwnRunEndpoint
+{
+    public static void MapOwnRuns(this IEndpointRouteBuilder api) =>
+        api.MapPost("/clusters/{name}/runs", StartAsync).Audited("Start a workflow", AccessRole.Operator)
+            .Answers<OwnRun>("Starts a published workflow of your own, or names its active run with the same inputs.", 400);
+
+    public static async Task<OwnRun> StartAsync(string name, OwnRunRequest request, HttpContext context)
+    {
+        context.Concerns(name);
+        var (services, token) = (context.RequestServices, context.RequestAborted);
+        var workflow = await FindAsync(services, request.Workflow ?? "", token);
+        var inputs = OwnInputs.Read(workflow, name, request.Inputs ?? []);
+        await new OperationScope(services, RunInput.Of(name), token).KnownAsync();
+        var checks = new ClusterChecks(services, RunInput.Of(name), token);
+        await checks.SameCloudAsync();
+        await checks.SecretsAsync();
+
+        var start = await services.GetRequiredService<Starter>()
+            .PrepareAsync(workflow.DefinitionId, new(CorrelationId: name, null, null, null, inputs, null), context)
+            ?? throw new ConfigurationException($"The workflow '{request.Workflow}'", "", "It was just retracted.");
+        var same = await FindSameAsync(services.GetRequiredService<IWorkflowInstances>(), start, token);
+        var id = same ?? await services.GetRequiredService<IWorkflowRuntime>().StartAsync(start, token);
+        context.Concerns(name, id);
+        return new(id, Rejoined: same is not null);
+    }
+
+    private static async Task<string?> FindSameAsync(IWorkflowInstances instances, StartRequest start, CancellationToken token)
+    {
+        var filter = new InstanceFilter { DefinitionId = start.DefinitionId, Status = WorkflowStatus.Running, RootsOnly = true };
+        foreach (var run in (await instances.ListAsync(filter, token)).Items)
+        {
+            if (JsonNode.DeepEquals(JsonOf((await instances.GetAsync(run.Id, token)).Input), JsonOf(start.Input)))
+                return run.Id;
+        }
+
+        return null;
+    }
+
+    private static JsonNode? JsonOf(object input) => JsonNode.Parse(RuntimeJson.Serialize(input));
+
+    private static async Task<WorkflowDefinition> FindAsync(IServiceProvider services, string name, CancellationToken token)
+    {
+        if (Operation.Find(name) is { } operation)
+            throw Refusal($"It has a command of its own. See `masterplan help {operation.Command}`.");
+
+        var shipped = services.GetRequiredService<ShippedWorkflows>();
+        var published = await services.GetRequiredService<IWorkflowDefinitions>().ListAsync(VersionOptions.Published, token);
+        var own = published.Where(workflow => !shipped.Has(workflow.DefinitionId) && !workflow.IsInternal).ToList();
+        var named = own.FindAll(workflow => string.Equals(workflow.Name, name, StringComparison.OrdinalIgnoreCase));
+        var known = string.Join(", ", own.Select(workflow => $"'{workflow.Name ?? workflow.DefinitionId}'"));
+        return own.Find(workflow => workflow.DefinitionId == name) ?? named switch
+        {
+            [var only] => only,
+            [] when own.Count == 0 => throw Refusal("You have published no workflow of your own. Create one in Studio."),
+            [] => throw Refusal($"It is none of your published workflows: {known}."),
+            _ => throw Refusal($"Several have this name. Use an id: {string.Join(", ", named.Select(workflow => workflow.DefinitionId))}."),
+        };
+
+        ConfigurationException Refusal(string why) => new($"The workflow '{name}'", "", why);
+    }
+}
+
+/// <summary>The workflow is a name or an id. Inputs that are no text are written as JSON.</summary>
+internal sealed record OwnRunRequest(string? Workflow, Dictionary<string, string>? Inputs = null);
+
+internal sealed record OwnRun(string Run, bool Rejoined);

@@ -1,0 +1,54 @@
+namespace Masterplan.Host.Clusters.Operations;
+
+/// <summary>Turns texts into the inputs that a user's own workflow declares.</summary>
+internal static class OwnInputs
+{
+    public static JsonObject Read(WorkflowDefinition workflow, string cluster, IReadOnlyDictionary<string, string> texts)
+    {
+        var declared = RunInputReader.Offered(workflow.Document["inputs"] as JsonArray).ToList();
+        var faults = new List<ConfigurationFault>();
+        if (declared.RemoveAll(input => $"{input["name"]}" == RunInput.ClusterName) == 0)
+            faults.Add(new("", "It has no input 'Cluster', so it cannot be started for a cluster. Add that input in Studio."));
+
+        var values = new JsonObject { [RunInput.ClusterName] = cluster };
+        var names = declared.Count == 0 ? "none" : string.Join(", ", declared.Select(input => input["name"]));
+        foreach (var (name, text) in texts)
+        {
+            if (declared.Find(input => name.Equals($"{input["name"]}", StringComparison.OrdinalIgnoreCase)) is not { } input)
+                faults.Add(new(name, $"There is no such input. Besides the cluster, it takes {names}."));
+            else if (Convert(input, text ?? "") is var (value, expected) && value is null)
+                faults.Add(new(name, $"'{text}' is not {expected}."));
+            else
+                values[$"{input["name"]}"] = value;
+        }
+
+        var subject = $"The workflow '{workflow.Name ?? workflow.DefinitionId}'";
+        return faults.Count == 0 ? values : throw new ConfigurationException(subject, faults);
+    }
+
+    private static (JsonNode? Value, string Expected) Convert(JsonObject input, string text) => $"{input["type"]}" switch
+    {
+        var type when References.IsTrue(input["isArray"]) || type.EndsWith(']') || type.EndsWith('>') =>
+            (Parse(text) as JsonArray, "a JSON list"),
+        "Boolean" => (bool.TryParse(text, out var flag) ? flag : null, "true or false"),
+        "Int32" => (int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null, "a whole number"),
+        "Int64" => (long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null, "a whole number"),
+        "Double" or "Single" or "Decimal" =>
+            (Parse(text) is { } json && json.GetValueKind() == JsonValueKind.Number ? json : null, "a number"),
+        "ObjectDictionary" or "JsonObject" => (Parse(text) as JsonObject, "a JSON object"),
+        "Object" => (Parse(text) ?? text, "text"),
+        _ => (text, "text"),
+    };
+
+    private static JsonNode? Parse(string text)
+    {
+        try
+        {
+            return JsonNode.Parse(text, documentOptions: new() { AllowDuplicateProperties = false });
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}

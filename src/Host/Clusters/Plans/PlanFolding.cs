@@ -1,0 +1,60 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Lifecycle.Planning;
+
+namespace Masterplan.Host.Clusters.Plans;
+
+/// <summary>Says once what a plan repeats. Deletions and reverts keep a line each, except for evictions.</summary>
+internal static partial class PlanFolding
+{
+    private const int MostNames = 5;
+    private const int MostFiles = 2;
+
+    /// <summary>The fields of a pool or chart that comes or goes share one line, without the empty ones.</summary>
+    public static IEnumerable<string> Changes(IEnumerable<string> changes) =>
+        from change in changes
+        let match = FieldOfItem().Match(change)
+        let verb = match.Groups["added"].Success ? "added" : "removed"
+        group (change, Field: match.Groups["field"].Value, match.Groups[verb].Value)
+            by match.Success ? $"{match.Groups["item"]}: {verb}" : change into fields
+        let set = fields.Where(one => one.Field != "name" && one.Value is not ("[]" or "{}" or "\"\"" or "null"))
+        select fields.Count() == 1
+            ? fields.First().change
+            : $"{fields.Key} ({string.Join(", ", set.Select(one => $"{one.Field}: {one.Value}"))})";
+
+    public static IEnumerable<string> Resources(IEnumerable<string> resources) =>
+        from resource in resources
+        let parts = resource.Split(' ', 2)
+        group parts[^1] by parts[0] into names
+        select $"{names.Key} {Names([.. names])}";
+
+    /// <summary>Nodes with the same steps share a section.</summary>
+    public static IEnumerable<PlanSection> Nodes(IEnumerable<IGrouping<string, PlanRow>> subjects) =>
+        from rows in subjects
+        let lines = Fold(rows).Select(row => row.Line).ToList()
+        let general = lines.ConvertAll(line => Regex.Replace(line, $@" '?{Regex.Escape(rows.Key)}(?![\w-])'?", " NODE"))
+        group (rows.Key, lines, general) by string.Join('\n', general) into alike
+        let first = alike.First()
+        select new PlanSection($"{Names([.. alike.Select(node => node.Key)])}:", alike.Count() == 1 ? first.lines : first.general);
+
+    private static IEnumerable<PlanRow> Fold(IEnumerable<PlanRow> rows) =>
+        rows.GroupBy(row => row switch
+        {
+            { Action: PlannedStep.Change, What: ['/', ..] } => "files",
+            { Action: PlannedStep.Restart } => "restarts",
+            _ when row.What.StartsWith("Evicting pod ", StringComparison.Ordinal) => "evictions",
+            _ => row.Line,
+        }).SelectMany(IEnumerable<PlanRow> (alike) => alike.Key switch
+        {
+            "files" when alike.Count() > MostFiles => [alike.First() with { What = $"{alike.Count()} files" }],
+            "restarts" => [alike.First() with { What = string.Join(", ", alike.Select(row => row.What.Replace("static pod ", ""))) }],
+            "evictions" => [alike.First() with { What = "Evicting its pods" }],
+            _ => alike,
+        });
+
+    private static string Names(IReadOnlyList<string> names) => names.Count <= MostNames + 1
+        ? string.Join(", ", names)
+        : $"{string.Join(", ", names.Take(MostNames))} and {names.Count - MostNames} more";
+
+    [GeneratedRegex(@"\A(?<item>[\w.]+\[[^\]]+\])\.(?<field>[\w.]+): (?:\(none\) -> (?<added>.*)|(?<removed>.*) -> \(none\))\z")]
+    private static partial Regex FieldOfItem();
+}

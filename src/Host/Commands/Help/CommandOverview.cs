@@ -1,0 +1,39 @@
+namespace Masterplan.Host.Commands.Help;
+
+/// <summary>All commands on one screen of 80 columns and 24 lines.</summary>
+internal static class CommandOverview
+{
+    private const string Groups = """
+          init        Write the spec of a new cluster
+          plan        Show what a spec would change
+          apply       Make a cluster equal to its spec
+          status      Show health, nodes and runs
+          kubeconfig  Get access for kubectl
+          upgrade     Move to another Kubernetes version
+          runs        List, show, retry or cancel runs
+          serve       Run the web console and the schedules
+
+        Change:    bootstrap, worker-add, worker-remove, master-remove, teardown
+        Maintain:  backup, patch, maintenance, certificates, rotate, compact, unprotect
+        Repair:    rollback, recover, restore, undelete, master-replace, drain-cleanup
+        Inspect:   doctor, health, spec, logs, ssh, audit, support-bundle, artifacts
+        Automate:  run, workflows, schedules, approvals, notifications
+        Access:    users, keys, secrets, ssh-key, registry-login, registry-logout
+        Other:     rehearsal, simulate, export, import, migrate, completion, version
+        """;
+
+    /// <summary>A new operation is listed even before it has a group.</summary>
+    public static string Text(Command root, string program)
+    {
+        var grouped = Groups.Split(' ', ',', '\n').Append("help");
+        var others = string.Join(", ", root.Subcommands.Where(command => !command.Hidden).Select(command => command.Name).Except(grouped));
+        return $"""
+            Masterplan builds and looks after Kubernetes clusters on Exoscale.
+            Usage: {program} COMMAND [CLUSTER] [--json] [--data DIR] [options]
+
+            {Groups}{(others.Length == 0 ? "" : $"\nMore:      {others}")}
+
+            Options and examples: {program} help COMMAND
+            """;
+    }
+}

@@ -1,0 +1,37 @@
+namespace Masterplan.Host.Commands;
+
+/// <summary>Starts one of the user's own workflows, and follows its run.</summary>
+internal static class RunCommand
+{
+    private static readonly Argument<string> Workflow = new("workflow") { Description = "The name or id of a published workflow." };
+
+    private static readonly Option<string[]> Input =
+        CommonOptions.Of<string[]>("--input", "NAME=VALUE", "An input of the workflow. May be repeated.");
+
+    public static Command Create() =>
+        CommonOptions.Create("run", "Start a workflow of your own for a cluster.", Workflow, CommonOptions.Cluster, Input)
+            .WithRehearsal().Running(RunAsync);
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var request = new OwnRunRequest(parsed.GetValue(Workflow)!, ReadInputs(parsed.GetValue(Input) ?? []));
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
+        var started = await host.PostAsync<OwnRun>(parsed.ClusterPath("/runs"), request, cancellationToken);
+        return await new RunSession(host, parsed).FollowAsync(started.Run, started.Rejoined, cancellationToken);
+    }
+
+    private static Dictionary<string, string> ReadInputs(string[] pairs)
+    {
+        var inputs = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        var faults = new List<ConfigurationFault>();
+        foreach (var pair in pairs)
+        {
+            if (pair.Split('=', 2) is not [{ Length: > 0 } name, var value])
+                faults.Add(new(pair, "Write it as NAME=VALUE."));
+            else if (!inputs.TryAdd(name, value))
+                faults.Add(new(name, "It is given twice."));
+        }
+
+        return faults.Count == 0 ? inputs : throw new ConfigurationException("The option --input", faults);
+    }
+}

@@ -1,0 +1,55 @@
+using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Host.Clusters.Plans;
+
+namespace Masterplan.Host.Tests.Commands;
+
+public sealed class PlanTextTests
+{
+    private static readonly RunPreview Plan = new("demo")
+    {
+        Losses = ["Pod 'a' is lost.", "Pod 'b' is lost."],
+        Changes =
+        [
+            "workerPools[web].taints: (none) -> []", "workerPools[web].count: (none) -> 2", "workerPools[web].publicAddress: (none) -> false",
+            "workerPools[db].labels[empty]: (none) -> \"\"",
+        ],
+        Steps = [.. Enumerable.Range(1, 12).SelectMany(number => StepsOf($"w-{number}")), new("w-12", "revert", "file", "w-12: /etc/hosts")],
+    };
+
+    [Fact]
+    public void A_plan_opens_with_its_summary_and_says_repeated_lines_once() =>
+        string.Join('\n', PlanText.Lines(Plan, isVerbose: false)).ShouldBe("""
+            In all: 48 to change, 12 to delete, 1 to revert, on 12 nodes.
+            Lost for good:
+              Pod 'a' is lost.
+              Pod 'b' is lost.
+            Change: workerPools[web]: added (count: 2, publicAddress: false)
+            Change: workerPools[db].labels[empty]: (none) -> ""
+            w-1, w-2, w-3, w-4, w-5 and 6 more:
+              change   Cordoning node NODE
+              delete   Evicting its pods
+              change   3 files
+            w-12:
+              change   Cordoning node 'w-12'
+              delete   Evicting its pods
+              change   3 files
+              revert   /etc/hosts
+            Repeated lines are folded; --verbose shows all.
+            """);
+
+    [Fact]
+    public void A_verbose_plan_has_every_step_and_change()
+    {
+        var lines = PlanText.Lines(Plan, isVerbose: true).ToList();
+
+        lines.Count(line => line[0] == ' ').ShouldBe(Plan.Steps.Count + Plan.Losses.Count);
+        lines.Count(line => line.StartsWith("Change: ", StringComparison.Ordinal)).ShouldBe(Plan.Changes.Count);
+    }
+
+    private static PlannedStep[] StepsOf(string node) =>
+    [
+        new(node, "change", "api", $"Cordoning node '{node}'"),
+        new(node, "delete", "api", $"Evicting pod 'default/of{node}' from '{node}'"),
+        .. "abc".Select(file => new PlannedStep(node, "change", "file", $"{node}: /etc/{file}")),
+    ];
+}
