@@ -5,7 +5,7 @@ namespace Masterplan.Host.Commands;
 
 /// <summary>Rewrites the hints and escapes the control characters in each line that is written with <c>WriteLine</c>. Text that is written
 /// with <c>Write</c> passes unchanged: tables, the log, and the pieces of coloured lines. Those use <see cref="Printable"/>.</summary>
-internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : TextWriter
+internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite, bool isTerminal = false) : TextWriter
 {
     /// <summary>The output of these commands is a file's content.</summary>
     private static readonly string[] PrintingFiles = ["kubeconfig", "ssh-key", "spec", "completion", "logs", "help"];
@@ -17,8 +17,8 @@ internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : Te
         var call = new Lazy<ParseResult>(() => root.Parse(args));
         root.HelpName = CalledName.Current.ToString();
         Hints.Current = new(CalledName.Current, call);
-        Console.SetOut(new HintWriter(Console.Out, () => !IsVerbatim(call.Value)));
-        Console.SetError(new HintWriter(Console.Error, () => true));
+        Console.SetOut(new HintWriter(Console.Out, () => !IsVerbatim(call.Value), !Console.IsOutputRedirected));
+        Console.SetError(new HintWriter(Console.Error, () => true, !Console.IsErrorRedirected));
     }
 
     public override void WriteLine(string? value)
@@ -28,7 +28,7 @@ internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite) : Te
             text = Hints.Apply(text);
         if (!Printable.IsPlain(text))
             text = mayRewrite() ? Printable.Message(text) : Printable.File(text);
-        console.WriteLine(text);
+        console.WriteLine(isTerminal && mayRewrite() ? WordWrap.Apply(text, Console.WindowWidth) : text);
     }
 
     public override void Write(char value) => console.Write(value);

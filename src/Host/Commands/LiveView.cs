@@ -46,7 +46,7 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     {
         var values = label.GetArguments().Select(object? (value) => Printable.Line($"{value}"));
         AnsiConsole.MarkupInterpolated(FormattableStringFactory.Create(label.Format, [.. values]));
-        Console.WriteLine($": {message}");
+        Console.WriteLine(Console.IsOutputRedirected ? $": {message}" : $":\n{message}");
     }
 
     /// <summary>As many nodes as the terminal has room for.</summary>
