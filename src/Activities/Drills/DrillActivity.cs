@@ -50,6 +50,7 @@ public abstract class DrillActivity : ClusterActivity
             context.AddExecutionLogEntry("Warning", $"Not checked: {line}");
         var problems = string.Join('\n', report.Problems());
         context.JournalData["Problems"] = problems;
+        context.JournalData["Report"] = JsonSerializer.Serialize(report);
         context.Set(Problems, problems);
         return Progress.Done;
     }
