@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Playwright;
 
@@ -16,10 +17,14 @@ public sealed class DefinitionsTests(Chromium chromium) : BrowserTests
         var list = new StudioList(window);
         await list.OpenAsync(Address);
         var all = (await Definitions.ListAsync(VersionOptions.Latest, Token)).Count;
-        await list.PlaceIsAsync($"1-10 of {all}");
+        // The staged upgrade is no operation, but people start it.
+        var operations = Operation.All.Count + 1;
+        await list.PlaceIsAsync($"1-10 of {operations}");
         await list.NextAsync();
-        await list.PlaceIsAsync($"11-20 of {all}");
+        await list.PlaceIsAsync($"11-20 of {operations}");
         await list.RowsAreAsync(10);
+        await window.Page.ClickAsync(".kinds [value=phases]");
+        await list.PlaceIsAsync($"1-10 of {all - operations}");
         await list.SearchAsync("cluster-teardown");
         await list.PlaceIsAsync("1-1 of 1");
         await list.Row("cluster-teardown").ClickAsync();
@@ -27,7 +32,7 @@ public sealed class DefinitionsTests(Chromium chromium) : BrowserTests
         await new Designer(window).ShouldShowAsync((await Definitions.FindAsync("cluster-teardown", VersionOptions.Published, Token))!);
         (await window.Page.TitleAsync()).ShouldBe("cluster-teardown – Masterplan");
         await window.Page.GoBackAsync();
-        await list.Row("cluster-bootstrap").WaitForAsync();
+        await list.Row("bootstrap-control-plane").WaitForAsync();
         (await window.Page.TitleAsync()).ShouldBe("Workflows – Masterplan");
         (await window.Page.EvaluateAsync<bool>("window.sameDocument")).ShouldBeTrue();
         await window.ShootAsync("definitions");

@@ -112,6 +112,18 @@ internal sealed class Designer(Window window)
         return (await NodesAsync()).Except(before).Single();
     }
 
+    /// <summary>Moves a step a little, and waits until Studio has sent the drawing.</summary>
+    public Task NudgeAsync(string id) => Page.RunAndWaitForResponseAsync(
+        async () =>
+        {
+            var box = (await Node(id).Locator(".activity-label").BoundingBoxAsync())!;
+            await Page.Mouse.MoveAsync(box.X + 5, box.Y + 5);
+            await Page.Mouse.DownAsync();
+            await Page.Mouse.MoveAsync(box.X + 25, box.Y + 20, new() { Steps = 3 });
+            await Page.Mouse.UpAsync();
+        },
+        response => response.Request.Method == "POST" && response.Url.EndsWith("/workflow-definitions", StringComparison.Ordinal));
+
     /// <summary>Draws a line from an outcome to an activity.</summary>
     public async Task ConnectAsync(string from, string outcome, string to)
     {

@@ -23,15 +23,20 @@ public sealed class DesignerTests(Chromium chromium) : BrowserTests
         await Assertions.Expect(designer.Node("ControlPlane")).ToHaveCSSAsync("transition-property", "none");
 
         await designer.Node("ControlPlane").Locator(".activity-label").ClickAsync();
+        var link = (await window.Page.Locator(".child-link").BoundingBoxAsync())!;
+        (link.Y + link.Height).ShouldBeLessThanOrEqualTo((await window.Page.Locator(".graph-container").BoundingBoxAsync())!.Y);
         await window.Page.ClickAsync(".child-link");
         await window.Page.WaitForSelectorAsync("main[data-placed] .x6-node[data-cell-id='InfraQuorum']");
         await designer.ShouldBeWholeAndLegibleAsync("bootstrap-control-plane");
+
+        await designer.NudgeAsync("InfraQuorum");
+        (await Definitions.VersionsAsync("bootstrap-control-plane", Token)).ShouldHaveSingleItem();
         window.Errors.ShouldBeEmpty();
     }
 
     [Fact]
     [Trait("Length", "long")]
-    public async Task Every_shipped_workflow_is_drawn_whole_and_as_its_definition_says()
+    public async Task Every_shipped_workflow_is_drawn_whole_as_its_definition_says_and_a_nudge_saves_no_draft()
     {
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1440, 900);
         var designer = new Designer(window);
@@ -43,8 +48,10 @@ public sealed class DesignerTests(Chromium chromium) : BrowserTests
             await designer.TurnToAsync(workflow.DefinitionId);
             await designer.ShouldShowAsync(workflow);
             await designer.ShouldBeWholeAndLegibleAsync(workflow.DefinitionId);
+            await designer.NudgeAsync((await designer.NodesAsync())[1]);
         }
 
+        (await Definitions.ListAsync(VersionOptions.Latest, Token)).Where(one => !one.IsPublished).Select(one => one.Name).ShouldBeEmpty();
         (await window.Page.EvaluateAsync<bool>("window.sameDocument")).ShouldBeTrue();
         window.Errors.ShouldBeEmpty();
     }

@@ -44,6 +44,8 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         await viewer.Page.WaitForSelectorAsync(".x6-node[data-cell-id='End'] .mud-badge", new() { State = WaitForSelectorState.Attached });
         (await viewer.Page.EvaluateAsync<bool>("window.sameDocument")).ShouldBeTrue();
         await viewer.ShootAsync("viewer-succeeded");
+        await viewer.Page.ClickAsync("text=Open filtered logs");
+        await viewer.Page.WaitForSelectorAsync("#timeline .lane");
         viewer.Errors.Concat(page.Errors).ShouldBeEmpty();
     }
 

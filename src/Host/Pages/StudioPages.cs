@@ -27,6 +27,10 @@ internal static class StudioPages
         // The viewer's link to its definition leaves out the base.
         open.MapGet("/workflows/definitions/{id}/edit", (string id) => Results.Redirect(Editor(id)));
         open.MapGet("/workflows/instances/{id}/view", (string id) => Results.Redirect(Viewer(id)));
+
+        // Studio links to its modules for logs and alterations, which are not embedded. A run's page has its steps and its buttons.
+        pages.MapGet("/diagnostics/structured-logs", (string? workflowInstanceId) => ToRun(workflowInstanceId, "?timeline=all#timeline"));
+        pages.MapGet(Base + "/alterations/instances/{id}", (string id) => ToRun(id, "#actions"));
     }
 
     /// <summary>Studio's viewer opens on the activity, if one is named.</summary>
@@ -37,6 +41,8 @@ internal static class StudioPages
     }
 
     public static string Editor(string workflow) => $"{Definitions}/{Uri.EscapeDataString(workflow)}/edit";
+
+    private static IResult ToRun(string? run, string part) => Results.Redirect($"/runs/{Uri.EscapeDataString(run ?? "")}{part}");
 
     private static IResult Page(HttpContext context, StudioView view)
     {

@@ -27,6 +27,21 @@ public sealed class ShippedWorkflowsTests(SharedServer shared) : IClassFixture<S
     }
 
     [Theory]
+    [InlineData("""{"designer":{"position":{"x":1,"y":2}}}""", false)]
+    [InlineData("""{"description":"A note"}""", true)]
+    public async Task A_draft_that_only_moves_a_step_is_no_edit(string metadata, bool isEdit)
+    {
+        await StartAsync("1.0", "first");
+        var draft = Document("first");
+        draft["root"]!["metadata"] = JsonNode.Parse(metadata);
+        await Definitions.SaveAsync(draft, Token);
+
+        await StartAsync("2.0", "second");
+
+        (await HistoryAsync())[^1].ShouldBe(isEdit ? "second" : "second (published) (latest)");
+    }
+
+    [Theory]
     [InlineData("published", "first", "mine (published) (latest)", "second")]
     [InlineData("draft", "first (published)", "mine (latest)", "second")]
     [InlineData("retracted", "first (latest)", "second")]

@@ -25,6 +25,9 @@ internal static class DefinitionChangeEndpoints
 
     private static async Task<IResult> SaveAsync(HttpRequest request, DefinitionModel models, ClaimsPrincipal user)
     {
+        if (DraftSaves.RearrangedBy(request.HttpContext) is { } unchanged)
+            return Saved(unchanged, alreadyPublished: true, models, user);
+
         var body = await Body.ReadObjectAsync(request);
         var model = body["model"] as JsonObject ?? throw new RequestRefusedException("model", "The definition is missing.");
         var publishes = References.IsTrue(body["publish"]);

@@ -24,11 +24,11 @@ internal static class DefinitionListEndpoints
     }
 
     private static async Task<IResult> ListAsync(HttpRequest request, ClaimsPrincipal user, IDefinitionCatalog catalog,
-        CancellationToken cancellationToken)
+        Shipped.Release release, CancellationToken cancellationToken)
     {
         var (skip, take) = request.Page();
         var ids = request.Texts("ids");
-        var definitions = await catalog.ListAsync(new DefinitionFilter
+        var filter = new DefinitionFilter
         {
             Version = Versions.Of(request,
                 ids.Count > 0 || request.Query.ContainsKey(Versions.Member) ? VersionOptions.All : VersionOptions.Latest),
@@ -39,7 +39,10 @@ internal static class DefinitionListEndpoints
             Descending = request.Choice<OrderDirection>("orderDirection") == OrderDirection.Descending,
             Skip = skip,
             Take = take,
-        }, cancellationToken);
+        };
+        var definitions = request.Choice<DefinitionKind>("kind") is { } kind
+            ? await catalog.ListAsync(filter, kind, release, cancellationToken)
+            : await catalog.ListAsync(filter, cancellationToken);
         return ElsaJson.Json(new
         {
             Items = definitions.Items.Select(definition => Summary(definition, DefinitionLinks.One(user, definition.DefinitionId))),

@@ -27,10 +27,32 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
 
     public JsonObject Of(WorkflowDefinition definition)
     {
-        var model = (JsonObject)definition.Document.DeepClone();
+        var model = Completed(definition.Document);
+        model["createdAt"] = JsonSerializer.SerializeToNode(definition.CreatedAt, ElsaJson.Options);
+        return model;
+    }
+
+    public bool DifferOnlyInLayout(JsonObject one, JsonObject other) =>
+        JsonNode.DeepEquals(DefinitionLayout.RemoveFrom(Completed(one)), DefinitionLayout.RemoveFrom(Completed(other)));
+
+    /// <summary>The published version with the layout that was sent. Null if more has changed, or if a draft exists.</summary>
+    public async Task<WorkflowDefinition?> FindRearrangedAsync(string definitionId, JsonObject sent)
+    {
+        if (await definitions.FindAsync(definitionId) is not { IsPublished: true } published)
+            return null;
+        var moved = DefinitionInput.Document(sent, "model.", registry, IdentityGenerator.GenerateId);
+        if (!DifferOnlyInLayout(published.Document, moved))
+            return null;
+        var document = (JsonObject)published.Document.DeepClone();
+        document["root"] = moved["root"]!.DeepClone();
+        return published with { Document = document };
+    }
+
+    private JsonObject Completed(JsonObject document)
+    {
+        var model = (JsonObject)document.DeepClone();
         model.Remove("$schema");
         model.Remove("links");
-        model["createdAt"] = JsonSerializer.SerializeToNode(definition.CreatedAt, ElsaJson.Options);
         foreach (var list in Lists.Where(list => model[list] is not JsonArray))
             model[list] = new JsonArray();
         foreach (var map in Maps.Where(map => model[map] is not JsonObject))

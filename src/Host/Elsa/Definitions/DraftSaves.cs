@@ -1,3 +1,5 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
+
 namespace Masterplan.Host.Elsa.Definitions;
 
 /// <summary>Studio saves a draft after every edit. The audit log gets one entry an hour while the same person works on it.</summary>
@@ -11,6 +13,9 @@ internal sealed class DraftSaves : IAuditRepeats, IEndpointFilter
     /// <summary>The workflow that the request saves. Null for another request, or a new workflow.</summary>
     public static string? DefinitionOf(HttpContext context) => context.Features.Get<Save>()?.DefinitionId;
 
+    /// <summary>Set if the request only moves steps of a shipped workflow. A draft would keep releases from updating it.</summary>
+    public static WorkflowDefinition? RearrangedBy(HttpContext context) => context.Features.Get<Save>()?.Rearranged;
+
     public async Task<bool> IsRepeatAsync(HttpContext context)
     {
         if (!context.User.IsAtLeast(AccessRole.Admin) || await ReadAsync(context.Request) is not { } save)
@@ -21,6 +26,7 @@ internal sealed class DraftSaves : IAuditRepeats, IEndpointFilter
             && last.Who == context.User.Identity!.Name
             && NowOf(context) - last.At < Sitting
             && (await DraftAsync(context, save))?.Id == last.VersionId;
+        isRepeat |= save.Rearranged is not null;
         context.Features.Set(save with { IsRepeat = isRepeat });
         return isRepeat;
     }
@@ -59,7 +65,14 @@ internal sealed class DraftSaves : IAuditRepeats, IEndpointFilter
         {
             var body = await Body.ReadObjectAsync(request);
             var id = References.Text((body["model"] as JsonObject)?["definitionId"]);
-            return string.IsNullOrEmpty(id) ? null : new(id, References.IsTrue(body["publish"]));
+            if (string.IsNullOrEmpty(id))
+                return null;
+
+            var (save, services) = (new Save(id, References.IsTrue(body["publish"])), request.HttpContext.RequestServices);
+            if (save.Publishes || services.GetRequiredService<Release>().Find(id) is null)
+                return save;
+            var models = services.GetRequiredService<DefinitionModel>();
+            return save with { Rearranged = await models.FindRearrangedAsync(id, body["model"]!.AsObject()) };
         }
         catch (Exception exception) when (exception is RequestRefusedException or BadHttpRequestException or IOException)
         {
@@ -77,5 +90,7 @@ internal sealed class DraftSaves : IAuditRepeats, IEndpointFilter
     private sealed record Save(string DefinitionId, bool Publishes)
     {
         public bool IsRepeat { get; init; }
+
+        public WorkflowDefinition? Rearranged { get; init; }
     }
 }

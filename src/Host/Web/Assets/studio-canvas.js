@@ -117,8 +117,7 @@ const offerChild = graph => {
     return;
   const href = `workflows/definitions/${encodeURIComponent(child)}/edit`;
   const link = Object.assign(document.createElement('a'), { className: 'child-link', href, textContent: `Open ${child}` });
-  graph.container.parentElement.style.position = 'relative';
-  graph.container.after(link);
+  graph.container.closest('.rz-splitter-pane').querySelector('.mud-toolbar > .flex-grow-1')?.append(link);
 };
 
 const place = async graph => {

@@ -95,13 +95,48 @@
     return errors ? Object.values(errors).flat() : [detail ?? `The server answered with status ${response.status}.`];
   };
 
+  const tabs = [...document.querySelectorAll('.kinds button')];
+  for (const tab of tabs) {
+    tab.onclick = () => {
+      for (const other of tabs)
+        other.ariaPressed = other === tab;
+      shown = null;
+      go('workflows/definitions');
+    };
+  }
+
+  // A page of the list has the workflows of the chosen tab. A search finds those of both.
+  const ofChosenKind = request => {
+    const url = new URL(request, base);
+    if (url.searchParams.has('PageSize') && !url.searchParams.get('SearchTerm') && document.querySelector(pages[0].element))
+      url.searchParams.set('kind', tabs.find(tab => tab.ariaPressed === 'true').value);
+    return url.href;
+  };
+
+  const bodyOf = options => JSON.parse(typeof options.body === 'string' ? options.body : new TextDecoder().decode(options.body));
+
+  // A new workflow begins as the shipped ones are: its steps take their cluster from an input, and a failed step suspends the run.
+  const withDefaults = options => {
+    const body = bodyOf(options);
+    if (body.model.definitionId || body.model.inputs || body.model.root?.activities?.length)
+      return options;
+    const cluster = { name: 'Cluster', type: 'String', description: "The cluster's name." };
+    body.model.inputs = [{ ...cluster, storageDriverType: 'WorkflowInstanceStorageDriver' }];
+    body.model.options ??= { incidentStrategyType: 'ContinueWithIncidentsStrategy' };
+    return { ...options, body: JSON.stringify(body) };
+  };
+
   // Studio's requests pass here, so that people see what its elements do not show: why a run was refused, and which steps of a published workflow no run can reach.
   const send = window.fetch.bind(window);
   window.fetch = async (request, options = {}) => {
     const { pathname } = new URL(request.url ?? request, base);
+    if (pathname === '/elsa/api/workflow-definitions' && options.method === 'POST')
+      options = withDefaults(options);
+    else if (pathname === '/elsa/api/workflow-definitions')
+      request = ofChosenKind(request);
     const run = options.method === 'POST' && /^\/elsa\/api\/workflow-definitions\/([^/]+)\/execute$/.exec(pathname);
     if (run) {
-      const body = JSON.parse(typeof options.body === 'string' ? options.body : new TextDecoder().decode(options.body));
+      const body = bodyOf(options);
       const definition = await send(`/elsa/api/workflow-definitions/by-definition-id/${run[1]}`).then(answer => answer.ok ? answer.json() : {});
       const input = definition.inputs?.length && !Object.keys(body.input ?? {}).length ? await askInputs(definition) : {};
       if (!input)
@@ -112,8 +147,8 @@
     if (run && !response.ok)
       tell('The run was not started', await faults(response));
     if (options.method === 'POST' && pathname === '/elsa/api/workflow-definitions' && response.ok) {
-      const { workflowDefinition, warnings } = await response.clone().json();
-      if (warnings.length)
+      const { workflowDefinition, warnings, alreadyPublished } = await response.clone().json();
+      if (warnings.length && !alreadyPublished)
         tell('The workflow is published, but', warnings);
       if (workflowDefinition.isPublished)
         offerShipped();

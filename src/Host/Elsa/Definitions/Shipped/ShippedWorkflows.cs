@@ -75,7 +75,7 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
     /// <summary>The user's version is the latest one. The basis is null if it was deleted.</summary>
     public async Task<ShippedComparison> CompareAsync(string id)
     {
-        var (shipped, versions) = (release.Find(id)!, await _states.VersionsAsync(id));
+        var (shipped, versions) = (release.Find(id)!, await VersionsAsync(id));
         var known = (await _states.ReadAsync()).States.GetValueOrDefault(id);
         var (action, state) = ShippedDecision.Of(release.Version, shipped, known, versions);
         var published = versions.FirstOrDefault(version => version.IsPublished);
@@ -159,11 +159,23 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
             if (isStored && (isSettled || known?.Supersedes(release.Version, workflow.Source) == true))
                 continue;
             var (action, state) = ShippedDecision.Of(
-                release.Version, workflow, known, isStored ? await _states.VersionsAsync(workflow.Id) : []);
+                release.Version, workflow, known, isStored ? await VersionsAsync(workflow.Id) : []);
             decisions.Add(new(workflow, action, state));
         }
 
         return decisions;
+    }
+
+    /// <summary>Leaves out a draft that only moves steps. Earlier releases saved those, and an edit that is undone leaves one.</summary>
+    private async Task<List<StoredVersion>> VersionsAsync(string id)
+    {
+        var versions = await _states.VersionsAsync(id);
+        if (versions.Find(version => version is { IsLatest: true, IsPublished: false }) is { } draft
+            && versions.Find(version => version.IsPublished) is { } published
+            && (References.Parse(draft.Json), References.Parse(published.Json)) is ({ } edited, { } original)
+            && ActivatorUtilities.CreateInstance<DefinitionModel>(services).DifferOnlyInLayout(edited, original))
+            versions.Remove(draft);
+        return versions;
     }
 
     private sealed record FirstWorkflow(string Id, TaskCompletionSource Published);
