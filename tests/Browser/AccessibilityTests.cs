@@ -18,7 +18,7 @@ public sealed class AccessibilityTests(Chromium chromium) : BrowserTests
 
     /// <summary>What breaks a rule, one line each. What Studio's elements draw is not ours.</summary>
     private const string Broken = """
-        async () => (await axe.run({ exclude: [['.studio > :not(h1)']] }, { resultTypes: ['violations'] })).violations
+        async () => (await axe.run({ exclude: [['.studio > :not(h1, .kinds)']] }, { resultTypes: ['violations'] })).violations
           .flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html.slice(0, 160)} ${node.failureSummary.replaceAll('\n', ' ')}`))
         """;
 
@@ -29,10 +29,13 @@ public sealed class AccessibilityTests(Chromium chromium) : BrowserTests
         await CheckAsync(window, "/", "first");
         var run = await window.Page.EvaluateAsync<string>($"async () => (await (await fetch('/workflows/cluster-bootstrap', {{ method: 'POST', headers: {{ 'content-type': 'application/json' }}, body: '{Request}' }})).json()).run");
         await window.Page.WaitForSelectorAsync("#cluster-demo");
-        await CheckAsync(window, "/clusters/demo", "building", "#history td");
+        await CheckAsync(window, "/clusters/demo", "building", "#history li");
         await CheckAsync(window, $"/runs/{run}", "run", "#head .state:has-text('succeeded')");
         await CheckAsync(window, "/", "built", "#cluster-demo .state:has-text('Healthy')");
         await CheckAsync(window, "/clusters/demo", "cluster", ".etcd:has-text('leader')");
+        await CheckAsync(window, "/clusters/demo/nodes/demo-worker-1", "node", "[aria-label=Pods]");
+        await CheckAsync(window, "/clusters/demo/nodes/demo-worker-1/logs?unit=kubelet", "logs", "samp");
+        await CheckAsync(window, "/clusters/demo/undelete", "undelete");
         await CheckAsync(window, "/clusters/demo/upgrade", "upgrade", "select");
         await CheckAsync(window, "/clusters/demo/teardown", "teardown");
         await window.Page.FillAsync("[name=value]", "demo");

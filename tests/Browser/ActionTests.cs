@@ -103,7 +103,7 @@ public sealed class ActionTests(Chromium chromium) : BrowserTests
         await window.Page.GotoAsync("/");
         await window.Page.ClickAsync("#cluster-web a:text-is('web')");
         await window.Page.WaitForURLAsync("**/clusters/web");
-        await window.Page.ClickAsync("summary:text-is('Actions')");
+        await window.Page.ClickAsync($".menu:has(a:text-is('{label}')) > summary");
         await window.Page.ClickAsync($"[aria-label='Actions for web'] a:text-is('{label}')");
         await window.Page.WaitForSelectorAsync("form.action");
     }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Masterplan.Host.Access;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
@@ -14,7 +13,7 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
     private IWorkflowRuntime Runtime => Server.Services.GetRequiredService<IWorkflowRuntime>();
 
     [Fact]
-    public async Task A_workflow_is_drawn_refused_without_a_cluster_published_and_run()
+    public async Task A_workflow_is_drawn_published_and_run_from_Studio_and_from_the_page_of_a_cluster()
     {
         var input = new Dictionary<string, object?> { ["Cluster"] = "demo", ["Spec"] = "masters: {count: 1}\nworkers: {count: 1}" };
         var bootstrap = await Runtime.StartAsync(new("cluster-bootstrap") { Input = input, CorrelationId = "demo" }, Token);
@@ -28,13 +27,6 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         await designer.WriteAsync(check, "Deadline", "00:02:00");
         await TakeAsync(page, "steps");
 
-        await page.Locator(".mud-toolbar button.mud-primary-text").First.ClickAsync();
-        await page.GetByText("The step 'BackupEtcd1' can never get a cluster").First.WaitForAsync();
-        await page.Mouse.MoveAsync(600, 550);
-        await TakeAsync(page, "refused");
-        await page.Locator(".mud-snackbar").First.WaitForAsync(new() { State = WaitForSelectorState.Detached });
-
-        await AddInputAsync(page, "Cluster");
         await designer.PublishAsync();
         (await Runtime.WaitAsync(bootstrap, Token)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
         var run = await RunAsync(page, "demo");
@@ -42,6 +34,7 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
 
         await page.GotoAsync($"/studio/workflows/instances/{run}/view");
         await page.WaitForSelectorAsync($"main[data-placed] .x6-node[data-cell-id='{backup}'] .mud-badge");
+        await RunAsActionAsync(page, "Safe backup");
         await TakeAsync(page, "run");
         window.Errors.ShouldBeEmpty();
     }
@@ -59,30 +52,15 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
             await page.ClickAsync(".mud-dialog-actions button:has-text('OK')", new() { Timeout = Window.Soon });
         });
         await page.WaitForSelectorAsync(".x6-graph");
-        var strategy = page.Locator(".mud-input-control", new() { Has = page.Locator("label:text-is('Incident handling strategy')") });
-        var option = page.Locator(".mud-popover-open .mud-list-item", new() { HasText = "Continue with incidents" });
-        await Window.RepeatAsync(async () =>
-        {
-            if (!await option.IsVisibleAsync())
-                await strategy.ClickAsync(new() { Timeout = Window.Soon });
-            await option.ClickAsync(new() { Timeout = Window.Soon });
-        });
     }
 
-    private static async Task AddInputAsync(IPage page, string name)
+    private static async Task RunAsActionAsync(IPage page, string workflow)
     {
-        await page.Locator(".mud-tab", new() { HasText = "Input/Output" }).DispatchEventAsync("click");
-        await page.ClickAsync("button:has-text('Add input')");
-        // The dialog is shown before its types have loaded, and then proposes a name in place of the typed one.
-        await Assertions.Expect(Field(page, "Name").Locator("input")).Not.ToBeEmptyAsync(new() { Timeout = Window.Patience });
-        await FillAsync(page, "Name", name);
-        await FillAsync(page, "Display name", name);
-        await Field(page, "Type").ClickAsync();
-        await page.Locator(".mud-popover-open [role=option]", new() { HasTextRegex = new Regex(@"^\s*String\s*$") }).ClickAsync();
-        await page.Locator(".mud-popover-open").WaitForAsync(new() { State = WaitForSelectorState.Detached });
-        await TakeAsync(page, "input");
-        await page.ClickAsync(".mud-dialog-actions button:has-text('OK')");
-        await page.Locator(".mud-dialog").WaitForAsync(new() { State = WaitForSelectorState.Detached });
+        await page.GotoAsync("/clusters/demo");
+        await page.ClickAsync("summary:has-text('Workflows')");
+        await page.ClickAsync($".menu a:text-is('{workflow}')");
+        await page.ClickAsync("button:text-is('Start')");
+        await page.WaitForSelectorAsync("#head .state:has-text('succeeded')");
     }
 
     private static async Task<string> RunAsync(IPage page, string cluster)

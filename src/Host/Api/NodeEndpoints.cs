@@ -71,7 +71,7 @@ internal static class NodeEndpoints
     }
 
     /// <summary>The node's name may lack the cluster's.</summary>
-    private static async Task<(ClusterScope, PlannedNode)> FindAsync(string cluster, string node, HttpContext context)
+    public static async Task<(ClusterScope, PlannedNode)> FindAsync(string cluster, string node, HttpContext context)
     {
         var (services, input, token) = (context.RequestServices, RunInput.Of(cluster), context.RequestAborted);
         var guards = new ClusterChecks(services, input, token);

@@ -1,6 +1,7 @@
 using Masterplan.Host.Pages.Approvals;
 using Masterplan.Host.Pages.Clusters;
 using Masterplan.Host.Pages.Forms;
+using Masterplan.Host.Pages.Nodes;
 using Masterplan.Host.Pages.Runs;
 using Masterplan.Host.Pages.Schedules;
 
@@ -17,6 +18,9 @@ internal static class PageEndpoints
         LivePage.Map(app, "/runs/{id}", context =>
             context.Service<RunReader>().FindAsync(context.Route("id"), context.RequestAborted));
         app.MapOperations();
+        app.MapOwnWorkflows();
+        app.MapUnlock();
+        app.MapNodePages();
         app.MapSchedulePages();
         app.MapApprovalPages();
         app.MapShippedWorkflowPage();
@@ -32,7 +36,7 @@ internal static class PageEndpoints
     public static T Service<T>(this HttpContext context)
         where T : notnull => context.RequestServices.GetRequiredService<T>();
 
-    private static string Route(this HttpContext context, string name) => (string)context.Request.RouteValues[name]!;
+    public static string Route(this HttpContext context, string name) => (string)context.Request.RouteValues[name]!;
 
     private static async Task<IResult> ActAsync(RunAction action, string id, HttpContext context)
     {

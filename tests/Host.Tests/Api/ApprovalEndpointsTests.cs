@@ -44,11 +44,13 @@ public sealed class ApprovalEndpointsTests
         var page = await server.PageAsync("/approvals");
         page.Text().ShouldContain("<b>Drain</b> all nodes.");
         page.ShouldNotContain($"{id}/reject");
+        (await server.PageAsync($"/runs/{run}", AccessRole.Operator)).Text().ShouldMatch("waits for approval .* Approve Reject Workflow");
 
         (await server.SubmitAsync($"/approvals/{id}/reject", AccessRole.Operator, ("reason", "Not today."))).Location.ShouldBe($"/runs/{run}");
 
         (await EndAsync(server, run, id)).Status.ShouldBe("rejected");
         (await server.PageAsync("/approvals")).Text().ShouldContain("rejected by Operator Not today.");
+        (await server.PageAsync("/clusters/demo")).Text().ShouldContain("Upgrade demo: rejected by Operator Not today.");
     }
 
     [Theory]

@@ -68,6 +68,31 @@ public sealed class ClusterPageTests(SharedServer shared) : IClassFixture<Shared
         answer.StatusCode.ShouldBe(HttpStatusCode.NotFound);
     }
 
+    [Fact]
+    public async Task Actions_are_grouped_and_the_dangerous_ones_come_last()
+    {
+        await StoreAsync("menus", WithPool);
+
+        var text = (await Server.PageAsync("/clusters/menus", AccessRole.Operator)).Text();
+
+        text.ShouldMatch("Backups Back up Verify a backup Undelete Maintenance .* Danger zone Remove worker .* Restore Tear down");
+    }
+
+    [Fact]
+    public async Task A_form_releases_the_lock_of_a_run_that_has_ended()
+    {
+        const string Form = "/clusters/locked/unlock";
+        await StoreAsync("locked", WithPool);
+        var locks = Server.Services.GetRequiredService<DisruptionLock>();
+        await locks.TakeAsync("locked", "5f1c", "a test", TestContext.Current.CancellationToken);
+        (await Server.PageAsync("/clusters/locked", AccessRole.Operator)).ShouldContain($"{Form}?holder=5f1c");
+
+        (await Server.SubmitAsync(Form, AccessRole.Operator)).Status.ShouldBe(HttpStatusCode.BadRequest);
+        await Server.SubmitAsync(Form, AccessRole.Operator, ("holder", "5f1c"));
+
+        (await locks.FindAsync("locked", TestContext.Current.CancellationToken)).ShouldBeNull();
+    }
+
     private Task StoreAsync(string name, string yaml) =>
         Server.Services.GetRequiredService<ClusterRegistry>().AcceptAsync(name, yaml, TestContext.Current.CancellationToken);
 }

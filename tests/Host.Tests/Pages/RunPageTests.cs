@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Elsa.Runs;
+using Masterplan.Host.Pages.Runs;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
@@ -43,6 +46,19 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
            "items":{"typeName":"Object","expression":{"type":"JavaScript","value":"[]"}},
            "body":{"id":"One","type":"Elsa.WriteLine","version":1,"text":{"typeName":"String","expression":{"type":"Literal","value":"x"}}}},
           {"id":"Greet","type":"Greeting","version":1,"workflowDefinitionId":"greeting"}]}}
+        """;
+
+    private const string Branching = """
+        {"definitionId":"branching","root":{"id":"flow","type":"Elsa.Flowchart","version":1,"activities":[
+          {"id":"Ask","type":"Elsa.FlowDecision","version":1,
+           "condition":{"typeName":"Boolean","expression":{"type":"Literal","value":true}}},
+          {"id":"Wait","type":"Elsa.Event","version":1,"eventName":{"typeName":"String","expression":{"type":"Literal","value":"Go"}}},
+          {"id":"Other","type":"Elsa.WriteLine","version":1,"metadata":{"displayText":"Other way"}},
+          {"id":"Last","type":"Elsa.WriteLine","version":1,"metadata":{"displayText":"Last step"}}],"connections":[
+          {"source":{"activity":"Ask","port":"True"},"target":{"activity":"Wait"}},
+          {"source":{"activity":"Ask","port":"False"},"target":{"activity":"Other"}},
+          {"source":{"activity":"Wait","port":"Done"},"target":{"activity":"Last"}},
+          {"source":{"activity":"Other","port":"Done"},"target":{"activity":"Last"}}]}}
         """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -118,6 +134,48 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
         first.ShouldContain("Nightly check is suspended at 'Read the disk'");
         first.ShouldMatch("Recent runs .* Nightly check fifth");
         first.ShouldNotContain("0bc11d45ce51969d");
+    }
+
+    [Fact]
+    public async Task A_run_says_what_it_waits_for_and_has_skipped_the_other_branch_before_it_ends()
+    {
+        var run = await BranchAsync();
+
+        var text = (await Server.PageAsync($"/runs/{run}")).Text();
+
+        text.ShouldMatch("Waits for the event 'Go'. Workflow .* Other way skipped Last step pending");
+    }
+
+    [Fact]
+    public async Task A_step_is_running_before_its_first_attempt_is_stored()
+    {
+        var tree = await RunDetail.ReadTreeAsync(Server.Services.GetRequiredService<IRunHistory>(), await BranchAsync(), Token);
+        var earlier = tree with { Executions = [.. tree.Executions.Where(execution => execution.ActivityId != "Wait")] };
+
+        var picture = ActivatorUtilities.CreateInstance<RunPicture>(Server.Services, earlier, DateTimeOffset.UnixEpoch, Token);
+
+        (await picture.DrawAsync()).Select(step => step.Status.Text).ShouldBe(["done", "running", "skipped", "pending"]);
+    }
+
+    [Fact]
+    public async Task A_loop_is_running_while_its_step_is()
+    {
+        const string Loop = """
+            {"definitionId":"waiting-loop","root":{"id":"Each","type":"Elsa.ForEach","version":1,"metadata":{"displayText":"Each node"},
+             "items":{"typeName":"Object","expression":{"type":"JavaScript","value":"[1, 2]"}},"body":{"id":"Wait","type":"Elsa.Delay",
+              "version":1,"timeSpan":{"typeName":"TimeSpan","expression":{"type":"Literal","value":"1.00:00:00"}}}}}
+            """;
+        await Server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Loop, Token);
+
+        var run = await Server.Services.GetRequiredService<FirstExecution>().StartAsync(new("waiting-loop"), Token, TestServer.Guard);
+
+        (await Server.PageAsync($"/runs/{run}")).Text().ShouldMatch(@"Waits until \d{4}-.* Each node running");
+    }
+
+    private async Task<string> BranchAsync()
+    {
+        await Server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Branching, Token);
+        return await Server.Services.GetRequiredService<FirstExecution>().StartAsync(new("branching"), Token, TestServer.Guard);
     }
 
     private async Task<string> SuspendAsync(string cluster)

@@ -1,6 +1,6 @@
 using System.Net;
 using Masterplan.Host.Access;
-using Masterplan.Host.Pages.Schedules;
+using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
@@ -46,7 +46,15 @@ public sealed class SchedulePagesTests
     [InlineData("5 * * * * UTC", "Every hour")]
     [InlineData("0 5 4 * * * Europe/Zurich", "Daily at 04:05 Europe/Zurich")]
     [InlineData("0 */7 * * * * UTC", null)]
-    [InlineData("0 0 4 * * MON UTC", null)]
-    [InlineData("every 00:10:00", null)]
-    public void Usual_rules_are_put_into_words(string rule, string? words) => SchedulePages.InWords(rule).ShouldBe(words);
+    [InlineData("0 0 4 * * MON UTC", "Every Monday at 04:00 UTC")]
+    [InlineData("every 00:10:00", "Every 10 minutes")]
+    [InlineData("every 1.12:00:00", "Every 36 hours")]
+    [InlineData("15 * * * * * UTC", "Every minute")]
+    [InlineData("*/10 * * * * * UTC", "Every 10 seconds")]
+    [InlineData("0 0 */6 * * ? UTC", "Every 6 hours")]
+    [InlineData("30 6,18 * * 1-5 UTC", "Every Monday to Friday at 06:30, 18:30 UTC")]
+    [InlineData("0 0 3 1 * * UTC", "On day 1 of each month at 03:00 UTC")]
+    [InlineData("0 20-59/15 * * * * UTC", null)]
+    [InlineData("0 0 3 * * MON#2 UTC", null)]
+    public void Usual_rules_are_put_into_words(string rule, string? words) => ScheduleWords.Of(rule).ShouldBe(words);
 }

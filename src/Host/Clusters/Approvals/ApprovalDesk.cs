@@ -19,6 +19,18 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         return isOpenOnly ? lines.FindAll(line => line.IsOpen) : lines;
     }
 
+    public async Task<IReadOnlyList<ApprovalLine>> OfRunAsync(RunTree run, CancellationToken cancellationToken)
+    {
+        var lines = new List<ApprovalLine>();
+        foreach (var approval in await book.ListAsync(null, cancellationToken))
+        {
+            if (run.Instances.Any(instance => instance.Id == approval.Instance))
+                lines.Add(await DescribeAsync(approval, cancellationToken));
+        }
+
+        return lines;
+    }
+
     public async Task<ApprovalLine> ReadAsync(string id, CancellationToken cancellationToken)
     {
         var approval = await FindAsync(id, cancellationToken);

@@ -100,6 +100,8 @@ internal abstract class ReportingOperation : Operation
         return string.Join('\n', problems.Prepend(Heading(report)));
     }
 
+    public string Verdict(DrillReport report) => Heading(report);
+
     protected abstract string Heading(DrillReport report);
 
     private static string Sentence(string problem) => $"{problem.TrimEnd('.')}.";

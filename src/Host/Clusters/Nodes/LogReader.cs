@@ -20,7 +20,7 @@ internal sealed partial class LogReader(ClusterScope scope, PlannedNode planned)
         ? [StaticPods.Etcd, StaticPods.ApiServer, StaticPods.ControllerManager, StaticPods.Scheduler, StaticPods.KubeProxy]
         : [StaticPods.Haproxy, StaticPods.KubeProxy];
 
-    private IEnumerable<string> Choices =>
+    public IEnumerable<string> Choices =>
         NodeLogs.Units(scope.Plan, planned.Role).Select(unit => unit.Replace(".service", "", StringComparison.Ordinal)).Concat(Pods);
 
     /// <summary>Without a unit, it reads the whole journal.</summary>

@@ -66,6 +66,8 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     /// <summary>The error of the step's last attempt.</summary>
     public static string? ErrorOf(ActivityExecutionRecord execution) => Text(JournalOf(execution), "Error");
 
+    public static bool IsSkipped(ActivityExecutionRecord execution) => JournalOf(execution)?[DurableActivity.SkippedKey] is not null;
+
     private static JsonObject? JournalOf(ActivityExecutionRecord execution) =>
         execution.Payload is null ? null : JsonNode.Parse(execution.Payload) as JsonObject;
 

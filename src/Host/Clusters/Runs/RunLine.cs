@@ -51,6 +51,9 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     /// <summary>The run that stands for a cluster where only one is named.</summary>
     public static RunLine? Primary(IEnumerable<RunLine> runs) => runs.FirstOrDefault(run => run.Definition != WorkflowIds.ScheduledBackup);
 
+    /// <summary>Whether a run of this workflow without a cluster works on all of them.</summary>
+    public static bool ServesAll(string workflow) => Operation.Find(workflow)?.ServesAll ?? MayIdle.Contains(workflow);
+
     /// <summary>Whether the run is idle if it has dispatched no other run.</summary>
     public static bool MayBeIdle(WorkflowInstance run) =>
         run is { CorrelationId: null, SubStatus: WorkflowSubStatus.Finished } && MayIdle.Contains(run.DefinitionId);

@@ -52,7 +52,7 @@ internal sealed record RunSummary(
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Of the cluster's last drill or dress rehearsal; null for other runs.</summary>
+    /// <summary>Of the cluster's last drill or upgrade trial; null for other runs.</summary>
     public DrillReport? Report { get; init; }
 
     /// <summary>Null for the data folder's host.</summary>

@@ -44,6 +44,9 @@ internal sealed class ScheduleBoard(IScheduleControl control, IWorkflowInstances
 
     private static string FullId(WorkflowSchedule schedule) => $"{schedule.DefinitionId}:{schedule.ActivityId}";
 
+    private static string?[] NamesOf(WorkflowSchedule schedule) =>
+        [schedule.WorkflowName, $"{schedule.WorkflowName}: {schedule.ActivityId}"];
+
     private static string Title(string id, WorkflowSchedule schedule) =>
         string.IsNullOrEmpty(schedule.WorkflowName) ? $"'{id}'" : $"'{schedule.WorkflowName}' ({id})";
 
@@ -53,20 +56,20 @@ internal sealed class ScheduleBoard(IScheduleControl control, IWorkflowInstances
         Definition = schedule.DefinitionId,
         Name = string.IsNullOrEmpty(schedule.WorkflowName) ? schedule.DefinitionId : schedule.WorkflowName,
         Rule = schedule.Rule,
-        ServesAll = Operation.Find(schedule.DefinitionId)?.ServesAll == true,
+        ServesAll = RunLine.ServesAll(schedule.DefinitionId),
         Last = schedule.LastRun is null ? null : runs.GetValueOrDefault(schedule.LastRun),
         NextAt = schedule.PausedAt is null ? schedule.DueAt : null,
         PausedAt = schedule.PausedAt,
         IsServed = host.FiresSchedules,
     };
 
-    /// <summary>Takes an id, or the name of a workflow that has one schedule.</summary>
+    /// <summary>Takes an id, a title, or the name of a workflow that has one schedule.</summary>
     private async Task<(string Id, WorkflowSchedule Schedule)> FindAsync(string name, CancellationToken cancellationToken)
     {
         var all = Named(await control.ListAsync(cancellationToken)).ToList();
         var found = all.FindAll(one => name == one.Schedule.DefinitionId || name == FullId(one.Schedule));
         if (found.Count == 0)
-            found = all.FindAll(one => string.Equals(name, one.Schedule.WorkflowName, StringComparison.OrdinalIgnoreCase));
+            found = all.FindAll(one => NamesOf(one.Schedule).Contains(name, StringComparer.OrdinalIgnoreCase));
         if (found.Count == 0)
             throw new ScheduleNotFoundException(name);
         if (found.Count == 1)
@@ -89,6 +92,14 @@ internal sealed record ScheduleLine
 
     /// <summary>A cron expression with its time zone, an interval or a time.</summary>
     public required string Rule { get; init; }
+
+    /// <summary>The workflow's name, and the trigger's id if the workflow has several schedules.</summary>
+    [JsonIgnore]
+    public string Title => Id == Definition ? Name : $"{Name}: {Id[(Definition.Length + 1)..]}";
+
+    /// <summary>The rule in words.</summary>
+    [JsonIgnore]
+    public string When => ScheduleWords.Of(Rule) ?? Rule;
 
     /// <summary>Whether its runs work on every cluster that is due.</summary>
     public bool ServesAll { get; init; }

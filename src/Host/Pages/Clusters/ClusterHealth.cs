@@ -7,6 +7,19 @@ public sealed record Finding(Status Title, string? Cluster, string Detail)
 {
     /// <summary>The page on which to act, if that is not the cluster's.</summary>
     public (string Label, string Path)? Link { get; init; }
+
+    internal IReadOnlyList<string> Commands { get; init; } = [];
+
+    /// <summary>The remedies that the detail does not show as buttons already.</summary>
+    internal IEnumerable<CommandButton> Buttons
+    {
+        get
+        {
+            var shown = ProsePiece.Split(Detail).Where(piece => piece.IsCode).Select(piece => CommandButton.Of(piece.Text)?.Label);
+            var buttons = Commands.Select(command => CommandButton.Of(command.Split(' '))).OfType<CommandButton>();
+            return buttons.ExceptBy(shown, button => button.Label);
+        }
+    }
 }
 
 internal static class ClusterHealth
@@ -38,71 +51,80 @@ internal static class ClusterHealth
     {
         var found = Care(cluster);
         if (cluster.Problem is not null)
-            found = found.Prepend((Status.Bad("The cluster's records cannot be read"), cluster.Problem));
+            found = found.Prepend(Found(Status.Bad("The cluster's records cannot be read"), cluster.Problem));
         else if (!IsExplainedByARun(cluster))
             found = Outages(cluster).Concat(found);
         var questions = cluster.Approvals.Select(approval => new Finding(Status.Warn("Approval needed"), cluster.Cluster, approval.Subject)
         {
             Link = ("Review", $"/approvals#approval-{approval.Id}"),
         });
-        return found.Select(finding => new Finding(finding.Title, cluster.Cluster, Hints.Apply(finding.Detail))).Concat(questions);
+        return found.Select(finding => finding with { Cluster = cluster.Cluster }).Concat(questions);
     }
 
     /// <summary>A run takes nodes and etcd members away on purpose. A halted bootstrap may not have started an API server yet.</summary>
     private static bool IsExplainedByARun(ClusterStatus cluster) =>
         cluster is { Health: HealthVerdict.Changing } or { Health: HealthVerdict.Incomplete, ApiServer: null };
 
+    private static Finding Found(Status title, string detail, params IEnumerable<string> commands) =>
+        new(title, null, detail) { Commands = [.. commands] };
+
     private static string Expiry(int days) =>
         days < 0 ? $"The first certificate expired {Plural.Of(-days, "day")} ago." : $"The first expires in {Plural.Of(days, "day")}.";
 
-    private static IEnumerable<(Status Title, string Detail)> Outages(ClusterStatus cluster)
+    private static IEnumerable<Finding> Outages(ClusterStatus cluster)
     {
         var away = cluster.Nodes.Where(node => !node.IsReady).Select(node => $"{node.Name} ({node.State})").ToList();
         if (cluster.ApiServer is null && cluster.Nodes.Any(node => node.Address is not null))
-            yield return (Status.Bad("No API server answers"), "Check that the masters are running, and that this host can reach them.");
+            yield return Found(Status.Bad("No API server answers"), "Check that the masters are running, and that this host reaches them.");
         else if (away.Count > 0)
-            yield return (Status.Warn("Nodes are not ready"), Words.Some(away));
+            yield return Found(Status.Warn("Nodes are not ready"), Words.Some(away));
 
         foreach (var finding in cluster.Findings)
-            yield return (Status.Warn(finding.Title), finding.Text);
+        {
+            var commands = finding.Remedies.SelectMany(remedy => remedy.Commands).Select(words => string.Join(' ', words));
+            yield return Found(Status.Warn(finding.Title), finding.Text, commands);
+        }
         foreach (var etcd in cluster.Etcd)
         {
             var summary = $"{etcd.Id}-etcd: {etcd.Summary}";
             if (!etcd.HasQuorum)
-                yield return (Status.Bad("etcd does not accept changes"), summary);
+                yield return Found(Status.Bad("etcd does not accept changes"), summary);
             else if (etcd.IsNearlyFull)
-                yield return (Status.Warn("etcd is nearly full"), summary);
+                yield return Found(Status.Warn("etcd is nearly full"), summary, $"compact {cluster.Cluster}");
             else if (!etcd.AllHealthy)
-                yield return (Status.Warn("etcd members are unhealthy"), summary);
+                yield return Found(Status.Warn("etcd members are unhealthy"), summary);
         }
     }
 
-    private static IEnumerable<(Status Title, string Detail)> Care(ClusterStatus cluster)
+    private static IEnumerable<Finding> Care(ClusterStatus cluster)
     {
         if (cluster.CertificateDays is { } days && CertificateLife.IsShort(days))
-            yield return (days < 0 ? Status.Bad("Certificates have expired") : Status.Warn("Certificates expire soon"), Expiry(days));
+        {
+            var title = days < 0 ? Status.Bad("Certificates have expired") : Status.Warn("Certificates expire soon");
+            yield return Found(title, Expiry(days), $"certificates {cluster.Cluster} --renew");
+        }
         var overdue = Plural.Of((int)cluster.Backup.OverdueHours, "hour");
         if (cluster.Backup.IsLate)
-            yield return (Status.Warn("Backups are overdue"), $"The next was due {overdue} ago.");
+            yield return Found(Status.Warn("Backups are overdue"), $"The next was due {overdue} ago.", $"backup {cluster.Cluster}");
         if (cluster.Backup.DescribeCopyFailure() is { } failure)
-            yield return (Status.Bad("Backups are not copied to the bucket"), failure);
+            yield return Found(Status.Bad("Backups are not copied to the bucket"), failure, $"backup {cluster.Cluster}");
         if (cluster.Backup.Drills.DescribeFailure() is { } drill)
-            yield return (Status.Bad("A backup failed its drill"), drill);
+            yield return Found(Status.Bad("A backup failed its drill"), drill, $"backup {cluster.Cluster} --verify");
         if (cluster.Patches?.Problem is { } patch)
-            yield return (Status.Warn("A patch is not installed"), patch);
+            yield return Found(Status.Warn("A patch is not installed"), patch);
         foreach (var machine in cluster.UnknownMachines)
-            yield return (Status.Warn("An unknown instance has the cluster's label"), machine);
+            yield return Found(Status.Warn("An unknown instance has the cluster's label"), machine);
         foreach (var leftover in cluster.Leftovers)
-            yield return (Status.Warn("A drain was not cleaned up"), leftover);
+            yield return Found(Status.Warn("A drain was not cleaned up"), leftover, $"drain-cleanup {cluster.Cluster}");
         if (cluster.UnappliedSettings is { } unapplied)
-            yield return (Status.Warn("Settings are not applied"), unapplied);
+            yield return Found(Status.Warn("Settings are not applied"), unapplied, $"bootstrap {cluster.Cluster}");
         if (cluster.Rotation is { } rotation)
-            yield return (Status.Warn("A rotation of the keys is open"), rotation.Text);
+            yield return Found(Status.Warn("A rotation of the keys is open"), rotation.Text);
         foreach (var client in cluster.Rotation?.OldCredentials ?? [])
-            yield return (Status.Warn("Old credentials are in use"), client);
+            yield return Found(Status.Warn("Old credentials are in use"), client);
         foreach (var volume in cluster.KeptVolumes)
-            yield return (Status.Warn("A volume has no claim"), $"{volume}");
+            yield return Found(Status.Warn("A volume has no claim"), $"{volume}");
         foreach (var warning in cluster.Warnings)
-            yield return (Status.Warn("The spec has a warning"), warning);
+            yield return Found(Status.Warn("The spec has a warning"), warning);
     }
 }

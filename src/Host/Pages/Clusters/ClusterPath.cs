@@ -9,4 +9,8 @@ internal static class ClusterPath
 
     public static string Of(string cluster) =>
         cluster == New ? $"/clusters/{New}?{Existing}" : $"/clusters/{Uri.EscapeDataString(cluster)}";
+
+    public static string Below(string cluster, string page) => $"/clusters/{Uri.EscapeDataString(cluster)}/{page}";
+
+    public static string OfNode(string cluster, string node) => Below(cluster, $"nodes/{Uri.EscapeDataString(node)}");
 }

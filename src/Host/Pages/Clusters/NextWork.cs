@@ -18,7 +18,7 @@ internal sealed record NextWork(string Name, DateTimeOffset? At, string? Remark 
         if (cluster.CertificateDays is { } days && cluster.Maintenance is [var masters, ..])
             work.Add(Due<RenewalOperation>("Certificate renewal", RenewalAt(days, masters, now), schedules));
         var own = schedules.Where(row => row.Cluster == cluster.Cluster && !row.Line.ServesAll).Select(row => row.Line);
-        work.AddRange(own.Select(line => new NextWork(line.Name, line.NextAt, line.IsPaused ? "paused" : "not due again")));
+        work.AddRange(own.Select(line => new NextWork(line.Title, line.NextAt, line.IsPaused ? "paused" : "not due again")));
         return [.. work.OrderBy(one => one.At ?? DateTimeOffset.MaxValue)];
     }
 

@@ -13,7 +13,7 @@ internal sealed record OverviewView(IReadOnlyList<OverviewRow> Clusters, IReadOn
 internal sealed record OverviewRow(ClusterStatus Cluster, NamedRun? Run);
 
 internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances instances, ShippedWorkflows shipped, NamedRuns names,
-    ScheduleBoard schedules, TimeProvider clock)
+    ScheduleBoard schedules, RunsWithWork work, TimeProvider clock)
 {
     private const int RecentRuns = 6;
 
@@ -35,9 +35,18 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
 
     private async Task<IReadOnlyList<NamedRun>> RecentAsync(CancellationToken cancellationToken)
     {
-        var filter = new InstanceFilter { Idle = new(IsIdle: false, Operation.Ids), Take = RecentRuns };
-        var runs = await RunLine.ListAsync(instances, filter, cancellationToken);
-        return await names.NameAsync(runs.Items, cancellationToken);
+        var filter = new InstanceFilter
+        {
+            RootsOnly = true, Idle = new(IsIdle: false, RunLine.MayIdle), ExceptDefinitionId = RunWebhooks.DefinitionId,
+        };
+        var recent = new List<NamedRun>();
+        foreach (var run in (await instances.ListAsync(filter, cancellationToken)).Items)
+        {
+            if (recent.Count < RecentRuns && await work.IncludesAsync(run, cancellationToken))
+                recent.Add(await names.NameAsync(run, cancellationToken));
+        }
+
+        return recent;
     }
 
     private async Task<NamedRun?> RunOfAsync(ClusterStatus cluster, CancellationToken cancellationToken)
@@ -56,7 +65,7 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
     };
 
     private static Finding Paused(ScheduleLine schedule) =>
-        new(Status.Warn($"The schedule '{schedule.Name}' is paused"), null, "It does not run for any cluster until it is resumed.")
+        new(Status.Warn($"The schedule '{schedule.Title}' is paused"), null, "It does not run for any cluster until it is resumed.")
         {
             Link = ("Open schedules", SchedulePages.Path),
         };

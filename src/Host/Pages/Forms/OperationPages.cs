@@ -1,4 +1,5 @@
 using Masterplan.Host.Pages.Clusters;
+using Masterplan.Host.Pages.Runs;
 
 namespace Masterplan.Host.Pages.Forms;
 
@@ -12,6 +13,9 @@ internal static class OperationPages
     public const string Confirmed = "start";
 
     public const string Back = "back";
+
+    /// <summary>The plan's field for the person's reason.</summary>
+    public const string Reason = "reason";
 
     public static void MapOperations(this IEndpointRouteBuilder app)
     {
@@ -73,6 +77,8 @@ internal static class OperationPages
         try
         {
             var fields = await operation.FieldsAsync(new(context.RequestServices, RunInput.Of(name), context.RequestAborted));
+            if (operation.Consent != Consent.LossesByName)
+                fields = [.. fields.Select(field => Proposed(field, context.Request))];
             var view = new FormView(new(name, operation.Label), [.. fields.Select(field => Filled(field, posted))], faults)
             {
                 About = operation.Summary,
@@ -108,6 +114,7 @@ internal static class OperationPages
             }
 
             var run = await runs.StartAsync(new StartRequest(plan.Operation.Id) { Input = plan.Input.Values }, context.RequestAborted);
+            RunOrigin.Explain(form[Reason]);
             context.Concerns(subject.Cluster, run);
             return SeeOther.To($"/runs/{run}", context);
         }
@@ -117,19 +124,28 @@ internal static class OperationPages
         }
     }
 
-    private static async Task<FormValues> ReadAsync(HttpContext context)
+    public static async Task<FormValues> ReadAsync(HttpContext context)
     {
-        var posted = await context.Request.ReadFormAsync(context.RequestAborted);
+        var request = context.Request;
+        var posted = request.HasFormContentType ? await request.ReadFormAsync(context.RequestAborted) : FormCollection.Empty;
         return new(posted, isConfirmed: posted[Confirmed] == "yes");
     }
 
-    private static FormField Filled(FormField field, FormValues? posted) =>
+    /// <summary>A link may fill a field, but no spec. A value that is no choice becomes one, so that no other node is selected.</summary>
+    public static FormField Proposed(FormField field, HttpRequest request)
+    {
+        if (field.Kind == FieldKind.Spec || request.Query[field.Name] is not [{ Length: > 0 } value])
+            return field;
+        return field with { Value = value, Options = [.. field.Options.Union([value])] };
+    }
+
+    public static FormField Filled(FormField field, FormValues? posted) =>
         posted is null ? field : field with { Value = posted[field.Name] };
 
-    private static IResult Show(FormView view) =>
+    public static IResult Show(FormView view) =>
         View.Of<FormPage>(view).Answer(view.Faults.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest);
 
-    private static IReadOnlyList<string> Faults(Exception exception) =>
+    public static IReadOnlyList<string> Faults(Exception exception) =>
         exception is ConfigurationException { Faults: var faults } ? [.. faults.Select(fault => fault.ToString())] : [exception.Message];
 }
 
@@ -144,6 +160,8 @@ public sealed record FormSubject(string Cluster, string Label, bool IsNew = fals
 internal sealed record FormView(FormSubject Subject, IReadOnlyList<FormField> Fields, IReadOnlyList<string> Faults)
 {
     public string? About { get; init; }
+
+    public string Button { get; init; } = "Show what will happen";
 
     /// <summary>Set if one of the fields is a spec.</summary>
     public SpecForm? Spec { get; init; }

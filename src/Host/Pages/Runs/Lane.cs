@@ -27,6 +27,7 @@ internal sealed record Lane(string Name, IReadOnlyList<RunStep> Steps, Status St
 
     public static Status StatusOf(RunStep step, DateTimeOffset now) => step switch
     {
+        { IsSkipped: true } => Status.Idle("skipped"),
         { Status: "completed" } => Status.Good(Words.Took((step.CompletedAt ?? now) - step.StartedAt)),
         { Status: "faulted" } => Status.Bad("failed"),
         { IsUnderWay: true, Error: not null } => Status.Warn($"retrying for {Words.Took(now - step.StartedAt)}"),

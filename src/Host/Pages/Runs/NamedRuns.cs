@@ -18,17 +18,17 @@ public sealed record NamedRun(string Id, string Workflow, string? Cluster, Statu
     public string Took(DateTimeOffset now) => Words.Took((FinishedAt ?? now) - StartedAt);
 }
 
-internal sealed class NamedRuns(WorkflowNames workflows, IWorkflowInstances instances, ShippedWorkflows shipped)
+internal sealed class NamedRuns(WorkflowNames workflows, IWorkflowInstances instances, ShippedWorkflows shipped, ApprovalDesk approvals)
 {
     public async Task<NamedRun> NameAsync(RunLine run, CancellationToken cancellationToken)
     {
         var workflow = (await workflows.AllAsync(cancellationToken)).GetValueOrDefault(run.Definition);
         var cluster = (await workflows.CompleteAsync(run, cancellationToken)).Cluster;
-        return new(run.Id, workflow?.Name ?? run.Definition, cluster, Status.Of(run), run.StartedAt)
+        return new(run.Id, workflow?.Name ?? run.Definition, cluster, await StatusAsync(run, cancellationToken), run.StartedAt)
         {
             FinishedAt = run.FinishedAt,
             Cloud = run.Cloud,
-            ServesAll = cluster is null && Operation.Find(run.Definition) is { ServesAll: true },
+            ServesAll = cluster is null && RunLine.ServesAll(run.Definition),
         };
     }
 
@@ -54,4 +54,11 @@ internal sealed class NamedRuns(WorkflowNames workflows, IWorkflowInstances inst
     /// <summary>The definition ids of the workflows that users have created.</summary>
     public async Task<IReadOnlyList<string>> OwnWorkflowsAsync(CancellationToken cancellationToken) =>
         [.. (await workflows.AllAsync(cancellationToken)).Keys.Where(id => !shipped.Has(id))];
+
+    private async Task<Status> StatusAsync(RunLine run, CancellationToken cancellationToken)
+    {
+        var status = Status.Of(run);
+        var open = status.Tone == Tone.Busy ? await approvals.ListAsync(null, isOpenOnly: true, cancellationToken) : [];
+        return open.Any(approval => approval.Run == run.Id) ? Status.Warn("waits for approval") : status;
+    }
 }

@@ -17,7 +17,7 @@ public sealed record PictureStep(string Key, string Name, Status Status)
     /// <summary>Fewer branches are easier to read as lines.</summary>
     private const int FewestParallel = 3;
 
-    /// <summary>For the steps of a branch that the run has not taken.</summary>
+    /// <summary>For the steps before which a run failed or was cancelled.</summary>
     public static Status NotRun { get; } = Status.Idle("not run");
 
     public StepKind Kind { get; init; }
@@ -32,10 +32,12 @@ public sealed record PictureStep(string Key, string Name, Status Status)
     /// <summary>The steps of its body, or of the workflow that it starts.</summary>
     public IReadOnlyList<PictureStep> Inner { get; init; } = [];
 
+    public bool IsLeftOut => Status.Tone == Tone.Idle && Took is null;
+
     /// <summary>The inner steps that are shown while this one is closed.</summary>
     public IEnumerable<PictureStep> Outline => Inner
         .SelectMany(step => step.Kind == StepKind.Parallel ? step.Inner : [step])
-        .Where(step => step.Status != NotRun)
+        .Where(step => !step.IsLeftOut)
         .Where(step => step.Kind != StepKind.Decision || step.Status.Tone == Tone.Bad);
 
     /// <summary>Puts the branches of a wide fork into one row, and lays the rails. <c>next</c> has each step's successors.</summary>
@@ -64,8 +66,8 @@ public sealed record PictureStep(string Key, string Name, Status Status)
             return only;
         var tones = steps.Select(step => step.Status.Tone).ToList();
         var isBegun = tones.Contains(Tone.Good) && tones.Contains(Tone.Pending) && tones.Min() == Tone.Good;
-        var deciding = isBegun ? steps.First(step => step.Status.Tone == Tone.Pending) : steps.MinBy(step => step.Status.Tone)!;
-        return new($"{steps[0].Key}-parallel", $"{steps.Count} steps in parallel", deciding.Status)
+        var status = isBegun ? Status.Busy("running") : steps.MinBy(step => step.Status.Tone)!.Status;
+        return new($"{steps[0].Key}-parallel", $"{steps.Count} steps in parallel", status)
         {
             Kind = StepKind.Parallel,
             Took = steps.Max(step => step.Took),

@@ -19,6 +19,7 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     private static readonly Status Skipped = Status.Idle("skipped");
     private static readonly Status Cancelled = Status.Idle("cancelled");
     private static readonly Status NothingToDo = Status.Idle("nothing to do");
+    private static readonly Status PartlyDone = Status.Pending("partly done");
     private static readonly Status Pending = Status.Pending("pending");
 
     /// <summary>Of several executions, the one that comes first here decides the state of the step.</summary>
@@ -47,22 +48,37 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     private async Task<IReadOnlyList<PictureStep>> ContainerAsync(JsonObject container, Place place)
     {
         var graph = StepGraph.Of(container, (activity, isFirst) => IsRouting(activity, isFirst) && !HasFailed(activity, place));
+        place = place with { Outlooks = OutlooksOf(container, place) };
         var steps = new List<PictureStep>();
         foreach (var activity in graph.Steps)
             steps.Add(await StepAsync(activity, place));
         return PictureStep.Arrange(steps, graph.Next);
     }
 
+    private List<StepOutlook> OutlooksOf(JsonObject container, Place place)
+    {
+        var executions = StepGraph.Nested(container).SelectMany(step => ExecutionsOf(step, place)).ToLookup(one => one.InstanceId);
+        return
+        [
+            .. from run in tree.Instances
+               where place.Instances.Contains(run.Id) && run.SubStatus != WorkflowSubStatus.Finished
+               let isRunning = (place.IsBegun || executions.Contains(run.Id)) && !run.IsPaused && !tree.Instances[0].IsPaused
+               select StepOutlook.Of(run.Id, container, executions[run.Id], isRunning),
+        ];
+    }
+
     private async Task<PictureStep> StepAsync(JsonObject activity, Place outer)
     {
         var executions = ExecutionsOf(activity, outer);
-        var status = StatusOf(executions, outer);
+        var coming = outer.Coming(activity).Except(executions.Select(execution => execution.InstanceId)).Count();
+        var status = executions.Count == 0 ? StatusWithoutExecution(activity, outer) : StatusOf(executions, coming);
         var children = ChildrenOf(activity, executions, outer);
-        var place = outer.Inside(activity) with { IsOver = status.Tone is Tone.Good or Tone.Idle || outer.IsOver };
+        var isOver = status.Tone is Tone.Good or Tone.Idle || outer.IsOver;
+        var place = outer.Inside(activity) with { IsOver = isOver, IsBegun = status == Running };
         var step = new PictureStep(place.Key, NameOf(activity), status)
         {
             Kind = StepGraph.TypeOf(activity) is "Elsa.FlowDecision" or "Elsa.FlowSwitch" ? StepKind.Decision : StepKind.Work,
-            Count = children.Count > 0 ? CountOf(children) : CountOf(executions, outer),
+            Count = children.Count > 0 ? CountOf(children) : CountOf(executions, coming),
             Took = executions.Count == 0 ? null : executions.Max(one => one.CompletedAt ?? now) - executions.Min(one => one.StartedAt),
             Inner = await InnerAsync(activity, children, place),
         };
@@ -72,9 +88,19 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
 
     private static PictureStep WithInner(PictureStep step, JsonObject activity, bool hasChildren)
     {
+        // The store has a loop or another container only once it has ended.
+        if (step.Took is null && step.Inner.Max(inner => inner.Took) is { } took)
+        {
+            var status = step.IsLeftOut ? step.Inner.MinBy(inner => inner.Status.Tone)!.Status : Running;
+            step = step with { Status = status, Took = took };
+        }
+
+        if (step.IsLeftOut)
+            return step with { Inner = [] };
+
         var isLoop = activity.ContainsKey("body");
         var isDispatch = !isLoop && activity.ContainsKey("items");
-        var hadNoItems = isLoop && step.Inner.All(inner => inner.Status == PictureStep.NotRun) || isDispatch && !hasChildren;
+        var hadNoItems = isLoop && step.Inner.All(inner => inner.IsLeftOut) || isDispatch && !hasChildren;
         if (step.Status == Done && hadNoItems)
             return step with { Status = NothingToDo, Inner = [] };
         if (step.Status == Running && step.Inner.Any(inner => inner.Status == Failed))
@@ -117,20 +143,30 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
         return [.. children.Where(child => child.ParentActivityInstanceId is { } id ? ids.Contains(id) : child.DefinitionId == workflow)];
     }
 
-    private Status StatusOf(List<ActivityExecutionRecord> executions, Place place)
+    private static Status StatusWithoutExecution(JsonObject activity, Place place)
     {
-        if (executions.Count == 0)
-            return place.IsOver ? PictureStep.NotRun : Pending;
+        var id = StepGraph.IdOf(activity);
+        if (place is { Instances.Count: > 0, Outlooks: { } outlooks } && !outlooks.Exists(outlook => outlook.Ahead.Contains(id)))
+            return Skipped;
+        if (place.IsOver)
+            return PictureStep.NotRun;
+        return place.Outlooks?.Exists(outlook => outlook.Due.Contains(id)) == true ? Running : Pending;
+    }
+
+    /// <summary>A step that some child runs have passed is running until the others have.</summary>
+    private Status StatusOf(List<ActivityExecutionRecord> executions, int coming)
+    {
         var status = executions.Select(StatusOf).MinBy(one => Array.IndexOf(Urgency, one))!;
-        var waitsForOthers = !place.IsOver && executions.Count < place.Instances.Count;
-        return status == Done && waitsForOthers ? Pending : status;
+        if (status != Done && status != Skipped || coming == 0)
+            return status;
+        return tree.Incidents.Any(incident => incident.ResolvedAt is null) ? PartlyDone : Running;
     }
 
     private Status StatusOf(ActivityExecutionRecord execution) => (execution.Status, _incidents[execution.Id].LastOrDefault()) switch
     {
         (_, { Resolution: "Skipped" }) => Skipped,
         (_, { ResolvedAt: null }) => Failed,
-        (ActivityStatus.Completed, _) => Done,
+        (ActivityStatus.Completed, _) => RunDetail.IsSkipped(execution) ? Skipped : Done,
         (ActivityStatus.Canceled, _) => Cancelled,
         (ActivityStatus.Faulted, { Resolution: "Retried" }) => Running,
         (ActivityStatus.Faulted, _) => Failed,
@@ -158,9 +194,9 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     private static string? CountOf(List<WorkflowInstance> children) =>
         CountOf(children.Count(child => child.SubStatus == WorkflowSubStatus.Finished), children.Count);
 
-    private static string? CountOf(List<ActivityExecutionRecord> executions, Place place)
+    private static string? CountOf(List<ActivityExecutionRecord> executions, int coming)
     {
-        var expected = place.IsOver || executions.Count == 0 ? executions.Count : Math.Max(executions.Count, place.Instances.Count);
+        var expected = executions.Count == 0 ? 0 : executions.Count + coming;
         return CountOf(executions.Count(execution => execution.Status == ActivityStatus.Completed), expected);
     }
 
@@ -174,10 +210,21 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     /// <summary>A container as the instances execute it. Once it is over, steps without an execution will get none.</summary>
     private sealed record Place(string Key, string Node, HashSet<string> Instances, bool IsOver, IReadOnlyList<string> Workflows)
     {
+        public bool IsBegun { get; init; } = true;
+
+        /// <summary>Of the instances that have not succeeded. Null outside of a container.</summary>
+        public List<StepOutlook>? Outlooks { get; init; }
+
+        /// <summary>The instances that can still reach the step.</summary>
+        public IEnumerable<string> Coming(JsonObject activity) =>
+            from outlook in Outlooks ?? []
+            where !IsOver && outlook.Ahead.Contains(StepGraph.IdOf(activity))
+            select outlook.Instance;
+
         public Place Inside(JsonObject activity)
         {
             var id = StepGraph.IdOf(activity);
-            return this with { Key = $"{Key}-{Uri.EscapeDataString(id)}", Node = $"{Node}:{id}" };
+            return this with { Key = $"{Key}-{Uri.EscapeDataString(id)}", Node = $"{Node}:{id}", Outlooks = null };
         }
     }
 }

@@ -8,7 +8,12 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
     /// <summary>The host adds these to a run's inputs. A request's headers may also contain secrets.</summary>
     private static readonly string[] NotGiven = [HttpRequestData.InputKey, ScheduleFiring.InputKey, "Run"];
 
-    public required string? Starter { get; init; }
+    public required RunOrigin Origin { get; init; }
+
+    public required IReadOnlyList<RunVerdict> Verdicts { get; init; }
+
+    /// <summary>Those of the run and its child runs, open or not.</summary>
+    public required IReadOnlyList<ApprovalLine> Approvals { get; init; }
 
     /// <summary>False if the cluster has been torn down, or is not stored yet.</summary>
     public required bool HasCluster { get; init; }
@@ -44,8 +49,10 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
         Failures is [var first, ..] ? StudioPages.Viewer(first.InstanceId, first.ActivityId) : StudioPages.Viewer(Run.Id);
 
     /// <summary>Null for a step that concerns no single node.</summary>
-    public string? NodeOf(Incident incident) =>
-        RunDetail.Input(Tree.Instances.First(instance => instance.Id == incident.InstanceId), "Node");
+    public string? NodeOf(Incident incident) => InputOf(incident, "Node");
+
+    public string? InputOf(Incident incident, string name) =>
+        RunDetail.Input(Tree.Instances.First(instance => instance.Id == incident.InstanceId), name);
 
     private static string Text(object? value) => value switch
     {
@@ -57,21 +64,20 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
 
 internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitions definitions, IActivityRegistry activities,
     IRunHistory history, ChangeLog changes, ClusterRegistry registry, RunClouds clouds, NamedRuns names, RunStarters starters,
-    TimeProvider clock)
+    RunVerdicts verdicts, ApprovalDesk approvals, TimeProvider clock)
 {
     public async Task<LivePage?> FindAsync(string id, CancellationToken cancellationToken)
     {
         if (await instances.FindAsync(id, cancellationToken) is not { } run)
             return null;
-        var starter = await starters.FindAsync(run, cancellationToken);
-        return new(token => ReadAsync(id, starter, token), happened => Concerns(run, happened));
+        return new(token => ReadAsync(id, token), happened => Concerns(run, happened));
     }
 
     private static bool Concerns(WorkflowInstance run, RunEvent happened) =>
         happened.RootInstanceId == run.RootInstanceId
             || happened.DefinitionId == RunWebhooks.DefinitionId && happened.CorrelationId == run.Id;
 
-    private async Task<View?> ReadAsync(string id, string? starter, CancellationToken cancellationToken)
+    private async Task<View?> ReadAsync(string id, CancellationToken cancellationToken)
     {
         if (await FindTreeAsync(id, cancellationToken) is not { } tree)
             return null;
@@ -83,7 +89,9 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
         var webhooks = new InstanceFilter { DefinitionId = RunWebhooks.DefinitionId, CorrelationId = id, Ascending = true };
         return View.Of<RunPage>(new RunView(run, detail, tree, now)
         {
-            Starter = starter,
+            Origin = await starters.FindAsync(tree.Instances[0], cancellationToken),
+            Verdicts = await verdicts.ListAsync(tree, cancellationToken),
+            Approvals = await approvals.OfRunAsync(tree, cancellationToken),
             HasCluster = run.Cluster is not null && await registry.FindAsync(run.Cluster, cancellationToken) is not null,
             Picture = await new RunPicture(tree, definitions, activities, now, cancellationToken).DrawAsync(),
             Webhooks = (await instances.ListAsync(webhooks, cancellationToken)).Items,

@@ -1,21 +1,64 @@
+using Masterplan.Host.Clusters.LoadBalancers;
 using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Host.Pages.Runs;
 
-/// <summary>Finds out who started a run: a user or key from the audit log, else the run's trigger.</summary>
-internal sealed class RunStarters(IDbContextFactory<ClusterDatabase> databases, IWorkflowInstances instances)
+/// <summary>Finds out who started a run, and why: a user or key from the audit log, else the run's trigger.</summary>
+internal sealed class RunStarters(IDbContextFactory<ClusterDatabase> databases, IWorkflowInstances instances, TimeProvider clock)
 {
-    /// <summary>Null if neither is known.</summary>
-    public async Task<string?> FindAsync(WorkflowInstance run, CancellationToken cancellationToken)
+    private const int MostKept = 2_000;
+
+    /// <summary>The audit log names a run when the request that started it has ended, which a short run may precede.</summary>
+    private static readonly TimeSpan Settled = TimeSpan.FromMinutes(1);
+
+    /// <summary>A search may read the whole audit log, and a timeline asks for many runs every few seconds.</summary>
+    private readonly ConcurrentDictionary<string, RunOrigin> _kept = new(StringComparer.Ordinal);
+
+    public async Task<RunOrigin> FindAsync(WorkflowInstance run, CancellationToken cancellationToken)
+    {
+        if (_kept.TryGetValue(run.Id, out var origin))
+            return origin;
+        origin = await SearchAsync(run, cancellationToken);
+        if (_kept.Count >= MostKept)
+            _kept.Clear();
+        if (clock.GetUtcNow() - run.CreatedAt > Settled)
+            _kept[run.Id] = origin;
+        return origin;
+    }
+
+    private async Task<RunOrigin> SearchAsync(WorkflowInstance run, CancellationToken cancellationToken)
     {
         var root = run.ParentInstanceId is null ? run : await instances.FindAsync(run.RootInstanceId, cancellationToken);
         if (root is null)
-            return null;
-        return await UserAsync(root, cancellationToken) ?? await TriggerAsync(root, cancellationToken);
+            return new(null, null);
+        if (root.DefinitionId == ServiceWatch.DefinitionId)
+            return new("Masterplan", "A Service of type LoadBalancer changed");
+
+        var origin = await UserAsync(root, cancellationToken) ?? new(await TriggerAsync(root, cancellationToken), null);
+        var isScheduled = root.CorrelationId is null && RunLine.MayIdle.Contains(root.DefinitionId) && run.ParentInstanceId == root.Id;
+        return isScheduled ? origin with { Why = await OccasionAsync(run, cancellationToken) } : origin;
+    }
+
+    private async Task<string?> OccasionAsync(WorkflowInstance run, CancellationToken cancellationToken) => run.DefinitionId switch
+    {
+        WorkflowIds.ScheduledBackup => "The backup was due",
+        WorkflowIds.Drill => "The drill was due",
+        WorkflowIds.Renewal => "Certificates were about to expire",
+        WorkflowIds.Maintenance => "An OS update waited for a reboot",
+        WorkflowIds.Patch => "A patch of Kubernetes was due",
+        WorkflowIds.WorkerRepair => $"{await NodeAsync(run, cancellationToken) ?? "A worker"} was not ready",
+        _ => null,
+    };
+
+    private async Task<string?> NodeAsync(WorkflowInstance run, CancellationToken cancellationToken)
+    {
+        var phases = await instances.ListAsync(new() { ParentInstanceId = run.Id, Take = 1 }, cancellationToken);
+        var phase = phases.Items is [var last] ? await instances.FindAsync(last.Id, cancellationToken) : null;
+        return phase is null ? null : RunDetail.Input(phase, "Node");
     }
 
     /// <summary>Requests that steer a run are recorded with its id too, but they begin after its start.</summary>
-    private async Task<string?> UserAsync(WorkflowInstance run, CancellationToken cancellationToken)
+    private async Task<RunOrigin?> UserAsync(WorkflowInstance run, CancellationToken cancellationToken)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var lines = database.Audit.Where(row => row.Json.Contains(run.Id)).OrderByDescending(row => row.Id).Select(row => row.Json);
@@ -23,7 +66,7 @@ internal sealed class RunStarters(IDbContextFactory<ClusterDatabase> databases, 
         {
             var entry = RuntimeJson.Deserialize<AuditEntry>(line)!;
             if (entry.At <= run.CreatedAt && entry.Run?.Contains(run.Id, StringComparison.Ordinal) == true)
-                return entry.Who;
+                return RunOrigin.Of(entry);
         }
 
         return null;

@@ -66,15 +66,18 @@ internal sealed record StepGraph(IReadOnlyList<JsonObject> Steps, IReadOnlyList<
         }
     }
 
-    private static IEnumerable<(string From, string To)> Connections(JsonObject container)
+    public static IEnumerable<StepLink> Connections(JsonObject container)
     {
         if (TypeOf(container) == "Elsa.Sequence")
         {
             var ids = Nested(container).Select(IdOf).ToList();
-            return ids.Zip(ids.Skip(1));
+            return ids.Zip(ids.Skip(1), (from, to) => new StepLink(from, to, null));
         }
 
-        return (container["connections"] as JsonArray ?? []).Select(link => (End(link, "source"), End(link, "target")));
+        return
+            from link in container["connections"] as JsonArray ?? []
+            let outcome = Text(Member(Member(link, "source"), "port")) ?? Text(Member(link, "sourcePort")) ?? StepLink.Done
+            select new StepLink(End(link, "source"), End(link, "target"), outcome);
 
         static string End(JsonNode? link, string end) => Text(Member(Member(link, end), "activity")) ?? Text(Member(link, end)) ?? "";
     }
@@ -91,4 +94,10 @@ internal sealed record StepGraph(IReadOnlyList<JsonObject> Steps, IReadOnlyList<
 
     private static string? Text(JsonNode? node) =>
         node is JsonValue value && value.TryGetValue<string>(out var text) && text.Length > 0 ? text : null;
+}
+
+/// <summary>Without an outcome, the connection is always taken.</summary>
+internal sealed record StepLink(string From, string To, string? Outcome)
+{
+    public const string Done = "Done";
 }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Pages.Runs;
 
@@ -9,7 +8,7 @@ internal sealed record SchedulesView(IReadOnlyList<ScheduleRow> Schedules);
 /// <summary>The cluster is set if the workflow's steps name exactly one.</summary>
 internal sealed record ScheduleRow(ScheduleLine Line, string? Cluster);
 
-internal static partial class SchedulePages
+internal static class SchedulePages
 {
     public const string Path = "/schedules";
 
@@ -31,17 +30,6 @@ internal static partial class SchedulePages
         foreach (var line in await board.ListAsync(cancellationToken))
             rows.Add(new(line, await names.ClusterOfAsync(line.Definition, cancellationToken)));
         return rows;
-    }
-
-    /// <summary>The usual cron expressions in words. Null for the others.</summary>
-    public static string? InWords(string rule)
-    {
-        var cron = Cron().Match(rule).Groups;
-        if (cron["every"].Success)
-            return cron["every"].Value == "1" ? "Every minute" : $"Every {cron["every"].Value} minutes";
-        if (cron["hour"].Success)
-            return $"Daily at {cron["hour"].Value.PadLeft(2, '0')}:{cron["minute"].Value.PadLeft(2, '0')} {cron["zone"].Value}";
-        return cron["minute"].Success ? "Every hour" : null;
     }
 
     private static async Task<View?> ReadAsync(HttpContext context, CancellationToken cancellationToken)
@@ -76,12 +64,4 @@ internal static partial class SchedulePages
             return new Message("Not done", exception.Message) { Link = ("Back to the schedules", Path) }.Answer(status);
         }
     }
-
-    /// <summary>Only steps that divide an hour give equal intervals.</summary>
-    [GeneratedRegex("""
-        ^(\d+\ )?
-        ( (\*|\d-59)/(?<every>[1-6]|10|12|15|20|30)\ \* | (?<minute>\d+)\ (\*|(?<hour>\d+)) )
-        \ \*\ \*\ \*\ (?<zone>[A-Za-z]\S*)$
-        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
-    private static partial Regex Cron();
 }

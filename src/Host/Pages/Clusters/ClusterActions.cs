@@ -1,0 +1,41 @@
+using Masterplan.Host.Pages.Forms;
+
+namespace Masterplan.Host.Pages.Clusters;
+
+/// <summary>The menus of a cluster's page, in their order.</summary>
+internal enum ActionGroup
+{
+    Change,
+    Backups,
+    Maintenance,
+    Workflows,
+    Danger,
+}
+
+/// <summary>An action is not possible while a conflicting run is active.</summary>
+internal sealed record ActionLink(ActionGroup Group, string Label, string Path, bool IsPossible = true, bool NeedsAdmin = false);
+
+internal sealed class ClusterActions(ActiveRuns active, OwnWorkflows own)
+{
+    public async Task<IReadOnlyList<ActionLink>> ListAsync(ClusterStatus cluster, CancellationToken cancellationToken)
+    {
+        var work = cluster.Runs.Count == 0 ? null : await active.ReadAsync(cluster.Cluster, cancellationToken);
+        var operations =
+            from operation in Operation.All
+            let path = ClusterPath.Below(cluster.Cluster, operation.Page)
+            select new ActionLink(GroupOf(operation), operation.Label, path, work?.Obstacle(operation.Id) is null, operation.NeedsAdmin);
+        var workflows =
+            from workflow in await own.ListAsync(cancellationToken)
+            let path = ClusterPath.Below(cluster.Cluster, $"workflows/{Uri.EscapeDataString(workflow.Id)}")
+            select new ActionLink(ActionGroup.Workflows, workflow.Name, path);
+        return [.. operations.Concat(workflows).OrderBy(action => action.Group)];
+    }
+
+    private static ActionGroup GroupOf(Operation operation) => operation switch
+    {
+        BootstrapOperation or WorkerAddOperation or { Command: "upgrade" or "rollback" or "patch" } => ActionGroup.Change,
+        UnprotectOperation or { Consent: Consent.Losses or Consent.LossesByName } => ActionGroup.Danger,
+        { Command: "backup" or "undelete" } => ActionGroup.Backups,
+        _ => ActionGroup.Maintenance,
+    };
+}

@@ -1,0 +1,48 @@
+using Masterplan.Host.Pages.Runs;
+
+namespace Masterplan.Host.Pages.Forms;
+
+/// <summary>The workflows that users have published with an input Cluster. Each is an action of every cluster.</summary>
+internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns names)
+{
+    public async Task<IReadOnlyList<OwnWorkflow>> ListAsync(CancellationToken cancellationToken)
+    {
+        var found = new List<OwnWorkflow>();
+        foreach (var id in await names.OwnWorkflowsAsync(cancellationToken))
+        {
+            if (await definitions.FindAsync(id, VersionOptions.Published, cancellationToken) is not { IsInternal: false } published)
+                continue;
+            var inputs = RunInputReader.Offered(published.Document["inputs"] as JsonArray).ToList();
+            if (inputs.RemoveAll(input => References.Text(input["name"]) == RunInput.ClusterName) > 0)
+                found.Add(new(id, string.IsNullOrWhiteSpace(published.Name) ? id : published.Name, published.Description, inputs));
+        }
+
+        return [.. found.OrderBy(workflow => workflow.Name, StringComparer.OrdinalIgnoreCase)];
+    }
+}
+
+/// <summary>The inputs are those besides the cluster.</summary>
+internal sealed record OwnWorkflow(string Id, string Name, string? Description, IReadOnlyList<JsonObject> Inputs)
+{
+    public IEnumerable<FormField> Fields =>
+        from input in Inputs
+        let name = $"{input["name"]}"
+        let label = References.Text(input["displayName"]) is { Length: > 0 } shown ? shown : name
+        let isFlag = References.Text(input["type"]) == "Boolean" && !References.IsTrue(input["isArray"])
+        select new FormField(name, label, isFlag ? FieldKind.Check : FieldKind.Text);
+
+    /// <summary>An empty field gives no input.</summary>
+    public OwnRunRequest Read(FormValues form)
+    {
+        var values = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var field in Fields)
+        {
+            if (form[field.Name].Length > 0)
+                values[field.Name] = form[field.Name];
+            else if (field.Kind == FieldKind.Check)
+                values[field.Name] = "false";
+        }
+
+        return new(Id, values);
+    }
+}

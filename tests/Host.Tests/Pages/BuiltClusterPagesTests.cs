@@ -1,0 +1,136 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Tests.Api;
+using Masterplan.Host.Tests.Web;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Host.Tests.Pages;
+
+public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassFixture<BuiltCluster>
+{
+    private const string Node = "/clusters/demo/nodes/demo-worker-1";
+
+    private const string Event = """
+        {"apiVersion":"v1","kind":"Event","metadata":{"name":"oom","namespace":"default"},"type":"Warning","reason":"SystemOOM",
+         "message":"The victim is java","involvedObject":{"kind":"Node","name":"demo-worker-1"}}
+        """;
+
+    private const string Own = """
+        {"definitionId":"own","name":"Sweep","inputs":[{"name":"Cluster","type":"String"},{"name":"Depth","type":"Int32"}],
+         "options":{"incidentStrategyType":"ContinueWithIncidentsStrategy"},"root":{"id":"Stop","type":"Elsa.Fault","version":1,
+          "message":{"typeName":"String","expression":{"type":"Literal","value":"Run `masterplan compact demo`."}}}}
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private TestServer Server => built.Server;
+
+    [Fact]
+    public async Task A_node_has_a_page_and_only_operators_get_its_logs_and_actions()
+    {
+        var scope = await new OperationScope(Server.Services, RunInput.Of("demo"), Token).OfClusterAsync();
+        var api = await scope.AnyApiServerAsync();
+        await api.ApplyAsync("/api/v1/namespaces/default/events/oom", JsonNode.Parse(Event)!.AsObject(), Token);
+
+        var text = (await Server.PageAsync(Node)).Text();
+
+        text.ShouldMatch("Conditions .* Ready .* kube-proxy-demo-worker-1 kube-system Running .* The victim is java .* Kubelet v1");
+        text.ShouldNotMatch("Logs|Remove worker");
+        (await Server.PageAsync("/clusters/demo/nodes/demo-master-1")).ShouldNotContain("SystemOOM");
+        (await Server.PageAsync(Node, AccessRole.Operator)).ShouldContain("/clusters/demo/worker?value=demo-worker-1");
+        (await Server.PageAsync($"{Node}/logs?unit=kubelet", AccessRole.Operator)).ShouldContain("<samp>");
+        (await StatusAsync($"{Node}/logs", AccessRole.Viewer)).ShouldBe(HttpStatusCode.Forbidden);
+        (await StatusAsync($"{Node}/logs?unit=none")).ShouldBe(HttpStatusCode.BadRequest);
+        (await StatusAsync($"{Node}0")).ShouldBe(HttpStatusCode.NotFound);
+    }
+
+    /// <summary>The form of an undelete reads a backup on the only master, which a drill needs too.</summary>
+    [Fact(DisableParallelization = true)]
+    public async Task Every_link_of_a_cluster_and_a_node_leads_to_a_page()
+    {
+        var cluster = await Server.PageAsync("/clusters/demo", AccessRole.Operator);
+        var links = Link().Matches(cluster + await Server.PageAsync(Node, AccessRole.Operator));
+
+        foreach (var path in links.Select(link => WebUtility.HtmlDecode(link.Groups[1].Value)).Distinct())
+            (await StatusAsync(path)).ShouldBe(HttpStatusCode.OK, path);
+    }
+
+    [Fact]
+    public async Task A_link_fills_a_field_but_neither_a_spec_nor_a_confirmation()
+    {
+        (await Server.PageAsync("/clusters/demo/worker?value=gone", AccessRole.Operator)).ShouldContain("value=\"gone\" selected");
+        (await Server.PageAsync("/clusters/demo/spec?value=planted", AccessRole.Operator)).ShouldNotContain("planted");
+        (await Server.PageAsync("/clusters/demo/teardown?value=demo", AccessRole.Operator)).ShouldNotContain("value=\"demo\"");
+    }
+
+    [Fact]
+    public async Task The_timeline_says_who_and_why_and_a_drill_keeps_its_report_after_the_next()
+    {
+        var backup = await RunAsync("/clusters/demo/backup", ("reason", "Before the move"));
+        var drill = await RunAsync("/clusters/demo/drill");
+        await RunAsync("/clusters/demo/drill");
+
+        var text = (await Server.PageAsync("/clusters/demo")).Text();
+
+        text.ShouldMatch("succeeded by Operator Before the move .* Bootstrap cluster succeeded by Operator 1 master, 1 worker");
+        (await Server.PageAsync(backup)).Text().ShouldContain("Copy to bucket skipped");
+        (await Server.PageAsync(drill)).Text().ShouldMatch("The drill of demo passed Backup .* is proven.* Workflow version");
+    }
+
+    [Fact]
+    public async Task Schedules_have_names_and_words_and_their_checks_without_work_are_not_recent_runs()
+    {
+        var schedules = await Server.Services.GetRequiredService<ScheduleBoard>().ListAsync(Token);
+        foreach (var check in new[] { "repair-check", "Problem check: Runs", "drift-check", "os-maintenance" })
+            await RunAsync($"/schedules/{Uri.EscapeDataString(check)}/run");
+
+        schedules.Select(line => line.Title).ShouldBeUnique();
+        schedules.ShouldAllBe(line => line.When != line.Rule);
+        (await Server.PageAsync("/")).Text().ShouldNotMatch("(Repair|Problem|Drift) check|OS maintenance");
+        (await Server.PageAsync("/clusters/demo")).Text().ShouldNotMatch("Repair|drift|OS maintenance");
+    }
+
+    [Fact]
+    public async Task A_published_workflow_is_an_action_and_the_remedy_of_its_failure_is_a_button()
+    {
+        const string Path = "/clusters/demo/workflows/own";
+        var definitions = Server.Services.GetRequiredService<IWorkflowDefinitions>();
+        await definitions.SaveAsync(JsonNode.Parse(Own)!.AsObject(), Token);
+        (await StatusAsync(Path)).ShouldBe(HttpStatusCode.NotFound);
+        await definitions.PublishAsync("own", Token);
+        (await Server.PageAsync("/clusters/demo", AccessRole.Operator)).ShouldContain(Path);
+        (await Server.SubmitAsync(Path, AccessRole.Operator, ("Depth", "deep"))).Status.ShouldBe(HttpStatusCode.BadRequest);
+
+        var run = await RunAsync(Path, ("Depth", "3"));
+
+        (await Server.PageAsync(run, AccessRole.Operator)).ShouldContain("href=\"/clusters/demo/compact\"");
+        (await Server.PageAsync(run)).Text().ShouldMatch("masterplan compact demo .* Cluster demo Depth 3");
+        await Server.SubmitAsync($"{run}/cancel", AccessRole.Operator);
+        (await Server.PageAsync("/clusters/demo", AccessRole.Admin)).Text().ShouldContain("Cancel a run by Operator");
+        (await Server.PageAsync("/clusters/demo")).ShouldNotContain("Cancel a run");
+        (await StatusAsync("/clusters/demo/workflows/node-remove")).ShouldBe(HttpStatusCode.NotFound);
+    }
+
+    private async Task<string> RunAsync(string form, params (string, string)[] fields)
+    {
+        var (_, run, page) = await Server.SubmitAsync(form, AccessRole.Operator, [("start", "yes"), .. fields]);
+        await Server.Services.GetRequiredService<IWorkflowRuntime>().WaitAsync(run.ShouldNotBeNull(page.Text()).Split('/')[^1], Token);
+        return run;
+    }
+
+    private async Task<HttpStatusCode> StatusAsync(string path, AccessRole role = AccessRole.Operator)
+    {
+        using var answer = await Server.SendAsync(HttpMethod.Get, path, token: await Server.TokenAsync(role));
+        return answer.StatusCode;
+    }
+
+    [GeneratedRegex("href=\"(/(?:clusters|runs)[^\"]*)")]
+    private static partial Regex Link();
+}
