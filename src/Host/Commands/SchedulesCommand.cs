@@ -26,8 +26,8 @@ internal static class SchedulesCommand
         {
             var schedule = await host.PostAsync<ScheduleLine>(PathOf(parsed, action), new { }, cancellationToken);
             var text = schedule.IsPaused
-                ? $"The schedule '{schedule.Name}' is paused. Resume it with: masterplan schedules resume {schedule.Id}"
-                : $"The schedule '{schedule.Name}' is active. Next run: {Next(schedule)}";
+                ? $"The schedule '{schedule.Title}' is paused. Resume it with: masterplan schedules resume {schedule.Id}"
+                : $"The schedule '{schedule.Title}' is active. Next run: {Next(schedule)}";
             parsed.Print(schedule, Printable.Line(text));
         });
 
@@ -52,8 +52,8 @@ internal static class SchedulesCommand
             return;
         }
 
-        Output.PrintTable(["SCHEDULE", "WORKFLOW", "RULE", "LAST RESULT", "NEXT"],
-            schedules.Select(schedule => new[] { schedule.Id, schedule.Name, schedule.Rule, Last(schedule), Next(schedule) }));
+        Output.PrintTable(["SCHEDULE", "NAME", "WHEN", "LAST RESULT", "NEXT"],
+            schedules.Select(schedule => new[] { schedule.Id, schedule.Title, schedule.When, Last(schedule), Next(schedule) }));
         if (schedules.Any(schedule => !schedule.IsServed))
             Console.WriteLine("Schedules start runs only while `masterplan serve` is running.");
     }
