@@ -51,7 +51,7 @@ internal sealed class WorkflowNames(
         return new(name, clusters is [var only] ? only : null);
     }
 
-    private static IEnumerable<string> ClustersIn(JsonNode? node) => node switch
+    public static IEnumerable<string> ClustersIn(JsonNode? node) => node switch
     {
         JsonObject step when LiteralCluster(step) is { Length: > 0 } cluster => [cluster],
         JsonObject fields => fields.SelectMany(field => ClustersIn(field.Value)),

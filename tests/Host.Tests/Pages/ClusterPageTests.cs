@@ -2,6 +2,7 @@ using System.Net;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Pages;
@@ -91,6 +92,22 @@ public sealed class ClusterPageTests(SharedServer shared) : IClassFixture<Shared
         await Server.SubmitAsync(Form, AccessRole.Operator, ("holder", "5f1c"));
 
         (await locks.FindAsync("locked", TestContext.Current.CancellationToken)).ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_workflow_whose_step_names_a_cluster_is_no_action_of_another()
+    {
+        const string Bound = """
+            {"definitionId":"bound","inputs":[{"name":"Cluster","type":"String"}],"root":{"id":"BackUp","type":"Masterplan.BackupEtcd",
+             "version":1,"cluster":{"typeName":"String","expression":{"type":"Literal","value":"prod"}}}}
+            """;
+        await StoreAsync("prod", WithPool);
+        await StoreAsync("staging", WithPool);
+
+        await Server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Bound, TestContext.Current.CancellationToken);
+
+        (await Server.PageAsync("/clusters/prod", AccessRole.Operator)).ShouldContain("/workflows/bound");
+        (await Server.PageAsync("/clusters/staging", AccessRole.Operator)).ShouldNotContain("/workflows/bound");
     }
 
     private Task StoreAsync(string name, string yaml) =>

@@ -25,7 +25,7 @@ internal sealed class ClusterActions(ActiveRuns active, OwnWorkflows own)
             let path = ClusterPath.Below(cluster.Cluster, operation.Page)
             select new ActionLink(GroupOf(operation), operation.Label, path, work?.Obstacle(operation.Id) is null, operation.NeedsAdmin);
         var workflows =
-            from workflow in await own.ListAsync(cancellationToken)
+            from workflow in await own.ListAsync(cluster.Cluster, cancellationToken)
             let path = ClusterPath.Below(cluster.Cluster, $"workflows/{Uri.EscapeDataString(workflow.Id)}")
             select new ActionLink(ActionGroup.Workflows, workflow.Name, path);
         return [.. operations.Concat(workflows).OrderBy(action => action.Group)];

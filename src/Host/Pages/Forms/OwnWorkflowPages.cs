@@ -14,7 +14,7 @@ internal static class OwnWorkflowPages
     private static async Task<IResult> AnswerAsync(string name, string id, HttpContext context)
     {
         var token = context.RequestAborted;
-        var workflow = (await context.Service<OwnWorkflows>().ListAsync(token)).FirstOrDefault(workflow => workflow.Id == id);
+        var workflow = (await context.Service<OwnWorkflows>().ListAsync(name, token)).FirstOrDefault(workflow => workflow.Id == id);
         if (workflow is null || await context.Service<ClusterRegistry>().FindAsync(name, token) is null)
             return Message.NotFound();
         if (HttpMethods.IsGet(context.Request.Method))

@@ -2,15 +2,18 @@ using Masterplan.Host.Pages.Runs;
 
 namespace Masterplan.Host.Pages.Forms;
 
-/// <summary>The workflows that users have published with an input Cluster. Each is an action of every cluster.</summary>
+/// <summary>The workflows that users have published with an input Cluster.</summary>
 internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns names)
 {
-    public async Task<IReadOnlyList<OwnWorkflow>> ListAsync(CancellationToken cancellationToken)
+    /// <summary>A workflow whose steps name another cluster would change that one, so it is no action of this one.</summary>
+    public async Task<IReadOnlyList<OwnWorkflow>> ListAsync(string cluster, CancellationToken cancellationToken)
     {
         var found = new List<OwnWorkflow>();
         foreach (var id in await names.OwnWorkflowsAsync(cancellationToken))
         {
             if (await definitions.FindAsync(id, VersionOptions.Published, cancellationToken) is not { IsInternal: false } published)
+                continue;
+            if (WorkflowNames.ClustersIn(published.Document["root"]).Any(named => named != cluster))
                 continue;
             var inputs = RunInputReader.Offered(published.Document["inputs"] as JsonArray).ToList();
             if (inputs.RemoveAll(input => References.Text(input["name"]) == RunInput.ClusterName) > 0)
