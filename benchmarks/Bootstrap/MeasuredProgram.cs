@@ -6,7 +6,7 @@ namespace Masterplan.Bench.Bootstrap;
 /// <summary>The real, precompiled program on a data folder of its own, which goes with it.</summary>
 internal sealed class MeasuredProgram : IAsyncDisposable
 {
-    private const string Cluster = "bench";
+    public const string Cluster = "bench";
     private readonly string program;
     private readonly string folder = Directory.CreateTempSubdirectory("masterplan-bench-").FullName;
     private readonly string spec;
@@ -30,6 +30,17 @@ internal sealed class MeasuredProgram : IAsyncDisposable
     {
         var (measured, summary) = await WatchAsync(["simulate", "--seed", $"{seed}", "--json"]);
         return (measured, summary.GetProperty("events").GetInt32());
+    }
+
+    /// <summary>The milliseconds of a command that must succeed.</summary>
+    public async Task<double> TimeAsync(params string[] arguments)
+    {
+        var started = Stopwatch.GetTimestamp();
+        using var process = Start([.. arguments, "--data", Data]);
+        var errors = process.StandardError.ReadToEndAsync();
+        await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        return process.ExitCode == 0 ? Stopwatch.GetElapsedTime(started).TotalMilliseconds : throw new InvalidOperationException(await errors);
     }
 
     public void AddToSpec(IEnumerable<string> lines) => File.AppendAllLines(spec, lines);
