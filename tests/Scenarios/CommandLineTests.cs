@@ -21,8 +21,14 @@ public sealed class CommandLineTests
         await using var stage = new Stage();
         await stage.BootstrapAsync();
         await using (var records = stage.Records)
+        {
+            const string Prod = """ "cluster": {"typeName": "String", "expression": {"type": "Literal", "value": "prod"}},""";
+            var pinned = SafeBackup.Replace("7c1f", "pinned").Replace("Safe backup", "Pinned").Replace("\"Copy\",", $"\"Copy\",{Prod}");
             await records.Definitions.ImportAsync(SafeBackup, TestContext.Current.CancellationToken);
+            await records.Definitions.ImportAsync(pinned, TestContext.Current.CancellationToken);
+        }
 
+        (await stage.RunAsync("run", "pinned", "demo")).ShouldExitWith(2).Errors.ShouldContain("names cluster 'prod'");
         (await stage.RunAsync("run", "Save backup", "demo")).ShouldExitWith(2).Errors.ShouldContain("'Safe backup'");
         (await stage.RunAsync("run", "cluster-teardown", "demo")).ShouldExitWith(2).Errors.ShouldContain("help teardown");
         (await stage.RunAsync("run", "node-remove", "demo")).ShouldExitWith(2);

@@ -27,7 +27,7 @@ internal sealed record PlanView(FormSubject Subject, FormValues Form, OperationP
                 new("Warnings", Tone.Warn, Preview.Warnings),
                 new("Workloads that block a drain", Tone.Bad, Forecasts(WorkloadForecast.Blocks)),
                 new("Workloads that are interrupted", Tone.Warn, Forecasts(WorkloadForecast.Interrupted)),
-                new("Workloads that move without a gap", null, Forecasts(WorkloadForecast.Moves)),
+                new("Workloads that move", null, Forecasts(WorkloadForecast.Moves)),
                 new("Changes of the spec", null, Preview.Changes),
                 new("Changes", null, [.. Plan.Effects, .. Preview.Effects]) { Rows = rows },
                 new("Differs from the spec, and stays", null, Preview.Drift),
