@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Host.Api;
 
 /// <summary>Turns texts into the inputs that a user's own workflow declares.</summary>
 internal static class OwnInputs
