@@ -88,7 +88,9 @@ public sealed partial class DocumentedCommandsTests
 
         var damage = (await stage.BashAsync(Script(withId, "A step retries", "## Repair it"))).ShouldSucceed();
         damage.Output.ShouldContain("NOSPACE");
-        damage.Output.ShouldContain("database space exceeded");
+        damage.Lines.Count(line => line.Text.Contains("etcd is full (database space exceeded)")).ShouldBe(1, damage.Output);
+        damage.Output.ShouldNotContain("memberID");
+        broken.Output.ShouldContain("Return etcd's unused space");
 
         var repaired = (await stage.BashAsync(Script(withId, "## Repair it", "## Simulate a month"))).ShouldSucceed();
         repaired.Output.ShouldContain($"run {id} succeeded");

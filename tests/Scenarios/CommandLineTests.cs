@@ -1,4 +1,5 @@
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Meetings;
 
 namespace Masterplan.Scenarios;
 
@@ -66,6 +67,22 @@ public sealed class CommandLineTests
         (ofNew, await SecondsAsync(stage.Spec(workers: 5)), await SecondsAsync(larger)).ShouldBe(("292", "90", "360"));
 
         async Task<string> SecondsAsync(string spec) => (await stage.RunAsync("plan", "demo", "--spec", spec)).ShouldSucceed().Summary["waitChainSeconds"];
+    }
+
+    [Fact]
+    public async Task A_patch_reports_its_version_and_changes_and_a_plan_names_what_it_cannot_do()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+
+        var patched = (await stage.RunAsync("patch", "demo", "--to", Meeting.Patch)).ShouldSucceed().Summary;
+
+        patched["changes"].ShouldNotBe("0");
+        patched["next"].ShouldContain(Meeting.Patch);
+        (await stage.RunAsync("plan", "demo", "--spec", stage.Spec(workers: 0))).ShouldExitWith(2).Errors.ShouldContain("--dry-run");
+        var service = "{apiVersion: v1, kind: Service, metadata: {name: shell, namespace: default}, spec: {type: LoadBalancer, selector: {a: b}, ports: [{port: 22}]}}";
+        (await stage.KubectlAsync("apply", "-f", stage.Write($"---\n{service}"))).ShouldSucceed();
+        (await stage.RunAsync("plan", "demo")).ShouldSucceed().Texts("warnings").ShouldContain(text => text.Contains("'default/shell' gets no address"));
     }
 
     private static List<string> Skipped(Ended run) =>

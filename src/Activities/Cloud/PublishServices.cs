@@ -29,6 +29,8 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         foreach (var change in ExposedServices.Changes(services, decided, elasticIps, workers, scope.Clock.GetUnshiftedNow()).ToList())
             await scope.ChangeAsync([new(ChangeKind.Api, $"{(change.Content is null ? "Deleting" : "Applying")} {change.Path}")],
                 () => change.ApplyAsync(api, scope.CancellationToken));
+        foreach (var service in decided.Except(published))
+            scope.Warn($"Service '{service.Id}' gets no address: {service.Refusal}");
         return CloudStep.Settled;
     }
 

@@ -9,12 +9,13 @@ public sealed class ForgetSpareWorkers : ClusterActivity, IUnplanned
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var records = scope.Service<DrainRecords>();
-        foreach (var spare in await records.SparesAsync(scope.Cluster, scope.CancellationToken))
+        var spares = await records.SparesAsync(scope.Cluster, scope.CancellationToken);
+        foreach (var spare in spares)
         {
             if (await scope.FindInstanceAsync(spare.Name) is null)
                 records.ForgetSpare(scope.Cluster, spare.Name);
         }
 
-        return Progress.Done;
+        return spares.Count == 0 ? Progress.Skipped : Progress.Done;
     }
 }

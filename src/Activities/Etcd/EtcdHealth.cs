@@ -12,9 +12,12 @@ internal static class EtcdObserver
     }
 
     // `held` is the node that the step has open already: opening it again would wait forever. `except` is a member that is being replaced.
-    public static async Task<EtcdHealth> ObserveAsync(ClusterScope scope, EtcdCluster cluster, INode? held = null, string? except = null) =>
-        await ObserveAsync(cluster, await scope.MasterAddressesAsync(), name => scope.OpenAsync(name), held, except,
-            scope.CancellationToken);
+    public static async Task<EtcdHealth> ObserveAsync(ClusterScope scope, EtcdCluster cluster, INode? held = null, string? except = null)
+    {
+        var masters = await scope.MasterAddressesAsync();
+        var health = await ObserveAsync(cluster, masters, name => scope.OpenAsync(name), held, except, scope.CancellationToken);
+        return health with { Summary = health.Summary.Replace(" NAME`", $" {scope.Cluster}`", StringComparison.Ordinal) };
+    }
 
     public static async Task<EtcdHealth> ObserveAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
         Func<string, Task<INode>> open, INode? held, string? except, CancellationToken cancellationToken)

@@ -241,9 +241,15 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
             };
     }
 
+    /// <summary>The words of etcd for a full database.</summary>
+    internal const string NoSpace = "database space exceeded";
+
     /// <summary>Only the causes name the PodDisruptionBudget that refused an eviction.</summary>
     private static string Message(string body)
     {
+        if (body.Contains(NoSpace, StringComparison.Ordinal))
+            return $"etcd is full ({NoSpace}).";
+
         try
         {
             var status = JsonNode.Parse(body);

@@ -15,7 +15,7 @@ public sealed class LiftProtection : ClusterActivity, IPreviewed
             await scope.AcceptAsync(SpecEditor.WithoutProtection(cluster!.ReadSpec().ToYaml()));
         }
 
-        return Progress.Done;
+        return scope.Plan.Spec.Protected || scope.HasChanged ? Progress.Done : Progress.Skipped;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);

@@ -12,7 +12,7 @@ internal static class BackupCommand
 
     private static readonly Option<string?> Diff = new("--diff")
     {
-        Description = "List what was created, changed and deleted since a backup (default: the newest); take none.",
+        Description = "List what was created, changed and deleted since a backup (default: as for restore); take none.",
         HelpName = "ID",
         Arity = ArgumentArity.ZeroOrOne,
     };

@@ -24,7 +24,7 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     {
         var nodes = steps.ByNode;
         foreach (var (node, its) in nodes.Take(MostNodesAtEnd))
-            AnsiConsole.MarkupLineInterpolated($"{Mark(its)} {Printable.Line(node)}  [grey]{Words(its)}[/]");
+            AnsiConsole.MarkupLineInterpolated($"{Mark(its, summary)} {Printable.Line(node)}  [grey]{Words(its)}[/]");
         if (nodes.Count > MostNodesAtEnd)
             AnsiConsole.MarkupLineInterpolated($"[grey]… and {Plural.Of(nodes.Count - MostNodesAtEnd, "more node")}[/]");
         foreach (var incident in summary.Incidents)
@@ -95,8 +95,13 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
         yield return new string(' ', indent) + line;
     }
 
-    private static string Mark(IReadOnlyList<StepState> steps) =>
-        steps.Any(step => step.Status == "failed") ? "✗" : steps.All(step => step.Status == "done") ? "✓" : "–";
+    /// <summary>A run can fail although all its steps are done.</summary>
+    private static string Mark(IReadOnlyList<StepState> steps, RunSummary summary)
+    {
+        if (steps.Any(step => step.Status == "failed"))
+            return "✗";
+        return summary.Status != "failed" && steps.All(step => step.Status == "done") ? "✓" : "–";
+    }
 
     private string Words(IReadOnlyList<StepState> its)
     {

@@ -10,6 +10,8 @@ internal static class PlanCommand
     private static readonly Option<bool> ExitCode = CommonOptions.Of<bool>("--exit-code", null,
         "Exit with 17 if anything differs from the spec, and with 18 if the plan is incomplete.");
 
+    private static readonly string[] PartsOfApply = ["upgrade", "worker-remove", "master-remove"];
+
     public static Command Create() =>
         CommonOptions.Create("plan", "Show what a bootstrap would create, change, restart, revert and delete. Changes nothing.",
                 CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, SpecCommand.StartEmpty, ExitCode, CommonOptions.Verbose)
@@ -35,9 +37,23 @@ internal static class PlanCommand
         var spec = await SpecCommand.ReadFileAsync(parsed, cancellationToken);
         var request = new PlanRequest(spec, parsed.GetValue(SpecCommand.AdoptDefaults), parsed.GetValue(SpecCommand.StartEmpty));
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
-        var preview = await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, cancellationToken);
+        var preview = await PreviewAsync(host, parsed, request, cancellationToken);
         parsed.Print([preview], () => Write(parsed, preview));
         return parsed.GetValue(ExitCode) ? ExitCodeOf(preview) : ExitCodes.Success;
+    }
+
+    private static async Task<BootstrapPreview> PreviewAsync(
+        HostClient host, ParseResult parsed, PlanRequest request, CancellationToken token)
+    {
+        try
+        {
+            return await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, token);
+        }
+        catch (CommandException refused) when (PartsOfApply.Any(name => refused.Message.Contains($"`masterplan {name} ")))
+        {
+            var apply = $"masterplan apply {parsed.GetValue(CommonOptions.Cluster)} --spec FILE --dry-run";
+            throw new CommandException($"{refused.Message}\n`{apply}` also previews upgrades and removals.", refused.ExitCode);
+        }
     }
 
     private static int ExitCodeOf(BootstrapPreview preview)

@@ -14,7 +14,7 @@ internal static partial class RunDetailText
         var cloud = CloudName.Suffix(run.Cloud);
         Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}{cloud}"));
         foreach (var step in detail.Steps)
-            Write(step);
+            Write(step, [.. detail.Open]);
 
         Console.WriteLine(Plural.Of(detail.Changes.Count, "change"));
         foreach (var warning in detail.Warnings)
@@ -57,12 +57,16 @@ internal static partial class RunDetailText
         _ => step.Status,
     };
 
-    private static void Write(RunStep step)
+    private static void Write(RunStep step, List<Incident> open)
     {
         Console.WriteLine(Printable.Line($"{step.StartedAt:HH:mm:ss.f}  {step.Node}  {step.Name}  {StateOf(step)}"));
         if (step.Output is { } output)
             Console.WriteLine(Indent + output);
-        foreach (var attempt in Condense(step.Attempts))
+
+        // An open incident has its cause at the end.
+        var cause = open.Find(incident => incident.ActivityInstanceId == step.Execution)?.Message ?? "";
+        var others = step.Attempts.Where(attempt => !cause.Contains(Numbering().Replace(attempt, ""), StringComparison.Ordinal));
+        foreach (var attempt in Condense([.. others.Select(text => Numbering().IsMatch(text) ? text : $"Waited: {text}")]))
             Console.WriteLine(Indent + attempt);
     }
 

@@ -10,6 +10,9 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
     /// <summary>The command starts another run if this one succeeds.</summary>
     public bool HasSuccessor { get; init; }
 
+    /// <summary>The run had ended before this command.</summary>
+    public bool WasOver { get; init; }
+
     private bool IsJson => parsed.GetValue(CommonOptions.Json);
 
     public static async Task<int> RunAsync(ParseResult parsed, Operation operation, RunInput input, CancellationToken cancellationToken)
@@ -46,7 +49,8 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         var view = ProgressView.Create(new StepTracker(reader.NodeOf, run, Surroundings.Current.Clock, about.Now), IsJson,
             await ExpectedAsync(run, cancellationToken));
         var cloud = CloudName.Of(about.IsRehearsal);
-        view.Begin(resumed, cloud);
+        if (IsJson || !WasOver)
+            view.Begin(resumed, cloud);
         await view.ShowAsync(events);
         cancellationToken.ThrowIfCancellationRequested();
         var summary = await host.GetAsync<RunSummary>($"api/runs/{run}/summary", cancellationToken);

@@ -51,7 +51,8 @@ internal static class RunsCommand
             var cancelsWork = action.Name == "cancel" && detail.Run is { IsOver: false, Incidents: 0 };
             if (cancelsWork && Operation.Find(detail.Run.Definition)?.CancelNotice is { } notice)
                 await Console.Error.WriteLineAsync($"masterplan: {notice}");
-            var code = await new RunSession(host, parsed).FollowAsync(detail.Root ?? run, resumed: true, cancellationToken);
+            var session = new RunSession(host, parsed) { WasOver = detail is { Root: null, Run.IsOver: true } };
+            var code = await session.FollowAsync(detail.Root ?? run, resumed: true, cancellationToken);
             // A cancelled child suspends its parent.
             var isCancelled = code == ExitCodes.Cancelled || (detail.Root is not null && code == ExitCodes.Suspended);
             return action.Name == "cancel" && isCancelled ? ExitCodes.Success : code;

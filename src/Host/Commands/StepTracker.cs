@@ -36,7 +36,7 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
         get
         {
             lock (_lock)
-                return _steps.Values.Count(step => step.Status == "done");
+                return _steps.Values.Count(step => step is { Status: "done", IsSkipped: false });
         }
     }
 

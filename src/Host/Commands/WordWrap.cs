@@ -6,6 +6,7 @@ namespace Masterplan.Host.Commands;
 internal static partial class WordWrap
 {
     private const int Narrowest = 40;
+    private const int FirstColumn = 10;
 
     public static string Apply(string text, int width) => width < Narrowest || text.Length <= width
         ? text
@@ -15,6 +16,9 @@ internal static partial class WordWrap
     {
         var margin = line.Length - line.TrimStart(' ', '-').Length;
         var indent = line.StartsWith(' ') ? margin + 2 : margin;
+        if (line.IndexOf("  ", margin, StringComparison.Ordinal) is > 0 and < FirstColumn and var gap)
+            indent = line.Length - line[gap..].TrimStart().Length;
+
         var wrapped = new StringBuilder();
         var column = 0;
         foreach (var piece in Pieces().Matches(line).Select(match => match.Value))

@@ -22,8 +22,8 @@ public sealed class FaultPlan
         HashSet<string> next = [.. faults];
         var unknown = next.Except(FaultNames.All).Order().ToList();
         if (unknown.Count > 0)
-            throw new ArgumentException($"No fault is called '{string.Join("', '", unknown)}'. Known: {string.Join(", ", FaultNames.All)}.",
-                nameof(faults));
+            throw new ArgumentException(
+                $"No fault is called '{string.Join("', '", unknown)}'. Known: {string.Join(", ", FaultNames.All)}.");
         lock (_gate)
         {
             _names = next;

@@ -26,7 +26,7 @@ public sealed class PlanTextTests
             Change: workerPools[web]: added (count: 2, publicAddress: false)
             Change: workerPools[db].labels[empty]: (none) -> ""
             w-1, w-2, w-3, w-4, w-5 and 6 more:
-              change   Cordoning node NODE
+              change   Cordoning node (each)
               delete   Evicting its pods
               change   3 files
             w-12:

@@ -15,7 +15,8 @@ internal sealed class RestoreOperation : Operation
     ];
 
     public static OperationInput Backup { get; } =
-        new("Backup", InputKind.Text, "The backup's id, as `backup NAME --list` shows it (default: the newest).")
+        new("Backup", InputKind.Text,
+            "The backup's id, as `backup NAME --list` shows it (default: the newest that no restore took).")
         {
             ValueName = "ID",
             IsRequired = true,

@@ -88,7 +88,7 @@ internal sealed partial class LogReader(ClusterScope scope, PlannedNode planned)
     }
 
     private ConfigurationException Unknown(string unit) =>
-        new($"The logs of node '{planned.Name}'", "unit", $"It has none of '{unit}'. Try one of: {string.Join(", ", Choices)}.");
+        new($"The logs of node '{planned.Name}'", "unit", $"The node has no '{unit}'. Try one of: {string.Join(", ", Choices)}.");
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9@:._-]{0,200}\z")]
     private static partial Regex UnitName();

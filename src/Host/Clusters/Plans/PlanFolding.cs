@@ -31,7 +31,7 @@ internal static partial class PlanFolding
     public static IEnumerable<PlanSection> Nodes(IEnumerable<IGrouping<string, PlanRow>> subjects) =>
         from rows in subjects
         let lines = Fold(rows).Select(row => row.Line).ToList()
-        let general = lines.ConvertAll(line => Regex.Replace(line, $@" '?{Regex.Escape(rows.Key)}(?![\w-])'?", " NODE"))
+        let general = lines.ConvertAll(line => line.Replace($" '{rows.Key}'", " (each)", StringComparison.Ordinal))
         group (rows.Key, lines, general) by string.Join('\n', general) into alike
         let first = alike.First()
         select new PlanSection($"{Names([.. alike.Select(node => node.Key)])}:", alike.Count() == 1 ? first.lines : first.general);
@@ -40,7 +40,7 @@ internal static partial class PlanFolding
         rows.GroupBy(row => row switch
         {
             { Action: PlannedStep.Change, What: ['/', ..] } => "files",
-            { Action: PlannedStep.Restart } => "restarts",
+            { Action: PlannedStep.Restart } when char.IsLower(row.What[0]) => "restarts",
             _ when row.What.StartsWith("Evicting pod ", StringComparison.Ordinal) => "evictions",
             _ => row.Line,
         }).SelectMany(IEnumerable<PlanRow> (alike) => alike.Key switch

@@ -36,7 +36,7 @@ internal static partial class PlanText
         ];
         PlanSection[] after =
         [
-            new($"To create ({preview.Create.Count}):", [.. created.Select(resource => $"+ {resource}")]),
+            new($"New in the cloud ({preview.Create.Count}):", [.. created.Select(resource => $"+ {resource}")]),
             .. Steps(preview, isVerbose),
             new("Other work:", preview.Effects),
             new("Differs from the spec, and stays:", preview.Drift),

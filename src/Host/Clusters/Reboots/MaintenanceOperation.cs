@@ -68,7 +68,7 @@ internal sealed class MaintenanceOperation : Operation
             return null;
 
         var show = $"./masterplan runs show {summary.Run}{summary.There}";
-        return $"No node was rebooted. Either none waits for it, or the rest waits for the next window: `{show}`.";
+        return $"No node was rebooted. A node reboots after an update of its system, in its window or with --now. Details: {show}";
     }
 
     public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits)

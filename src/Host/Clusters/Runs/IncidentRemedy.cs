@@ -220,7 +220,15 @@ internal static class IncidentRemedy
             .Select(remedy => remedy.With(Name, cluster is { Length: > 0 } ? cluster : Name).With(Run, run)),
     ];
 
+    /// <summary>A cause that the message proves needs no list of guesses.</summary>
     private static Advice Find(Incident incident)
+    {
+        var advice = OfKind(incident);
+        var isFull = incident.Message.Contains(Activities.Kubernetes.KubernetesApi.NoSpace, StringComparison.Ordinal);
+        return isFull ? new($"Return etcd's unused space with `masterplan compact {Name}`.", [.. advice.Ways.Union([Compact])]) : advice;
+    }
+
+    private static Advice OfKind(Incident incident)
     {
         if (incident.Message.Contains(Activities.Nodes.ClusterScopeExtensions.NotLaunched, StringComparison.Ordinal))
             return MissingMachine;

@@ -8,11 +8,16 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
     public async Task<RunSummary> ReadAsync(string id, CancellationToken cancellationToken)
     {
         var run = await instances.GetAsync(id, cancellationToken);
-        var detail = await RunDetail.ReadAsync(history, changes, id, cancellationToken);
+        var tree = await RunDetail.ReadTreeAsync(history, id, cancellationToken);
+        var detail = RunDetail.Of(tree, await changes.ListAsync(id, cancellationToken));
+        var count = detail.Changes.Count + await ChangesOfOperationsAsync(tree, cancellationToken);
         return new(id, run.DefinitionId, RunLine.ClusterOf(run) ?? "", run.FinishedAt is null ? RunLine.Suspended : detail.Run.Status,
-            detail.Changes.Count, 0, await ChainAsync(run, cancellationToken), [.. detail.Open])
+            count, 0, await ChainAsync(run, cancellationToken), [.. detail.Open])
         {
             Cloud = (await clouds.CompleteAsync(detail.Run, cancellationToken)).Cloud,
+            Version = run.DefinitionId == WorkflowIds.Patch
+                ? (await services.GetRequiredService<ClusterRegistry>().FindAsync(run.CorrelationId ?? "", cancellationToken))?.Version
+                : null,
             Blocked = detail.Blocked,
             Missed = detail.Missed,
             Warnings = detail.Warnings,
@@ -21,6 +26,20 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
                 : null,
             Webhook = await webhooks.SettleAsync(id, cancellationToken),
         };
+    }
+
+    /// <summary>An operation that a step starts is a run of its own, with that step as its key.</summary>
+    private async Task<int> ChangesOfOperationsAsync(RunTree tree, CancellationToken cancellationToken)
+    {
+        var count = 0;
+        foreach (var step in tree.Executions.Where(execution => execution.ActivityType == "Masterplan.RunOperation"))
+        {
+            var started = await instances.ListAsync(new() { IdempotencyKey = $"{step.InstanceId}/{step.Id}" }, cancellationToken);
+            if (started.Items is [var run])
+                count += await changes.CountAsync(run.Id, cancellationToken);
+        }
+
+        return count;
     }
 
     private async Task<double> ChainAsync(WorkflowInstance run, CancellationToken cancellationToken)
@@ -43,6 +62,9 @@ internal sealed record RunSummary(
 {
     /// <summary><c>rehearsal</c> or <c>exoscale</c>.</summary>
     public string? Cloud { get; init; }
+
+    /// <summary>For a patch: the cluster's Kubernetes version now.</summary>
+    public string? Version { get; init; }
 
     public WebhookState? Webhook { get; init; }
 
@@ -99,13 +121,14 @@ internal sealed record RunSummary(
     public string Next => OfOperation ?? Status switch
     {
         "succeeded" when Definition == RunWebhooks.DefinitionId => "The webhook was notified.",
-        "succeeded" when Cluster.Length == 0 => $"See what it did with: ./masterplan runs show {Run}{There}",
+        "succeeded" when Cluster.Length == 0 || Operation.Find(Definition) is null =>
+            $"See what it did with: ./masterplan runs show {Run}{There}",
         "succeeded" when Changes == 0 => $"Nothing had to change. Next: {Kubectl}",
         "succeeded" => $"Next: {Kubectl}",
         "suspended" when Blocked is not null => $"{RunDetail.CancelAdvice(Run)}{There}",
         "suspended" when Incidents.Count == 0 => $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
-        "suspended" => $"{IncidentRemedy.Of(Incidents, Cluster)} Then: ./masterplan runs "
-            + $"retry {Run}{There}   (or skip, or cancel; details: `./masterplan runs show {Run}{There}`)",
+        "suspended" => $"{IncidentRemedy.Of(Incidents, Cluster)} You can also skip the step or cancel the run; "
+            + $"`./masterplan runs show {Run}{There}` has the details. Once the cause is gone: ./masterplan runs retry {Run}{There}",
         "failed" when Missed is not null =>
             $"{Missed} If it was changed in Studio, open it there, choose \"Back to the shipped version\", and repeat the command.",
         "cancelled" => "The run was cancelled, and its locks were released. The same command starts a new run.",

@@ -93,6 +93,7 @@ internal sealed class PatchOperation : Operation
         return summary switch
         {
             { Missed: not null, Warnings.Count: > 0 } => $"The cluster is not patched. The warnings say why. Next: {status}",
+            { IsSuccess: true, Version: { } version } => $"The cluster runs {version}. See the next patch with: {status}",
             { IsSuccess: true } => $"See the version and the next patch with: {status}",
             _ => null,
         };

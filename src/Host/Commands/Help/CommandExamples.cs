@@ -57,10 +57,10 @@ internal static class CommandExamples
         spec prod --resolved
         logs prod worker-1 kubelet --since 10m
         ssh prod master-1
-        ssh prod worker-1 uptime
+        ssh prod worker-1 systemctl is-active kubelet
         audit --cluster prod
         audit --verify
-        support-bundle prod --output prod.tar.gz
+        support-bundle prod --output prod.zip
         artifacts list prod
         run "Safe backup" prod
         run "Grow for the sale" prod --input Workers=8

@@ -42,6 +42,6 @@ internal sealed record Lane(string Name, IReadOnlyList<RunStep> Steps, Status St
         if (steps.Find(step => step.IsUnderWay) is { } running)
             return running.Error is null ? Status.Busy(running.Name) : Status.Warn(running.Name);
         var isDone = steps.TrueForAll(step => step.Status == "completed");
-        return isDone ? Status.Good(Plural.Of(steps.Count, "step")) : Status.Idle("cancelled");
+        return isDone ? Status.Good(Plural.Of(steps.Count(step => !step.IsSkipped), "step")) : Status.Idle("cancelled");
     }
 }

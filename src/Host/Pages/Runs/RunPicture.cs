@@ -103,6 +103,8 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
         var hadNoItems = isLoop && step.Inner.All(inner => inner.IsLeftOut) || isDispatch && !hasChildren;
         if (step.Status == Done && hadNoItems)
             return step with { Status = NothingToDo, Inner = [] };
+        if (step.Status == Done && step.Inner.Count > 0 && step.Inner.All(inner => inner.Status == Skipped))
+            step = step with { Status = Skipped };
         if (step.Status == Running && step.Inner.Any(inner => inner.Status == Failed))
             step = step with { Status = Failed };
 

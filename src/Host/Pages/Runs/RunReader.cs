@@ -24,7 +24,7 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
 
     public WorkflowInstance Instance => Tree.Instances[0];
 
-    public int StepsDone => Detail.Steps.Count(step => step.Status == "completed");
+    public int StepsDone => Detail.Steps.Count(step => step is { Status: "completed", IsSkipped: false });
 
     public IReadOnlyList<(string Name, string Value)> Inputs =>
     [
