@@ -10,7 +10,7 @@ internal static class PlanCommand
     private static readonly Option<bool> ExitCode = CommonOptions.Of<bool>("--exit-code", null,
         "Exit with 17 if anything differs from the spec, and with 18 if the plan is incomplete.");
 
-    private static readonly string[] PartsOfApply = ["upgrade", "worker-remove", "master-remove"];
+    private static readonly string[] PartsOfApply = ["upgrade", WorkflowIds.WorkerRemove, WorkflowIds.MasterRemove];
 
     public static Command Create() =>
         CommonOptions.Create("plan", "Show what a bootstrap would create, change, restart, revert and delete. Changes nothing.",

@@ -10,7 +10,7 @@ internal static class Suggestions
     public static IReadOnlyList<string> Refusal(ParseResult parsed)
     {
         var path = CommandExamples.PathOf(parsed.CommandResult.Command);
-        var hint = path.Length == 0 ? "`masterplan help` lists the commands." : $"`masterplan help {path}` shows options and examples.";
+        var hint = path.Length == 0 ? "`masterplan --help` lists the commands." : $"`masterplan help {path}` shows options and examples.";
         if (UnknownCommand(parsed) is { } unknown)
             return [$"masterplan: {unknown}", hint];
         return [.. parsed.Errors.Select(error => $"masterplan: {error.Message}"), .. For(parsed), hint];

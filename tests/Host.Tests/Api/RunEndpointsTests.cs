@@ -123,7 +123,7 @@ public sealed class RunEndpointsTests : IAsyncLifetime
              "/api/host", "/api/users", "/api/users/{name}", "/api/users/{name}/password", "/api/keys", "/api/keys/{name}",
              "/api/runs/{id}/pause", "/api/runs/{id}/resume", "/api/runs/{id}/retry", "/api/runs/{id}/retry-alike", "/api/runs/{id}/skip", "/api/runs/{id}/cancel", "/api/workflows/{id}/shipped",
              "/api/workflows", "/api/workflows/updates", "/api/workflows/{id}/difference", "/api/workflows/{id}/keep", "/api/clusters/{name}/reboot-lock/{machine}", "/api/clusters/{name}/spec",
-             "/api/clusters/{name}/upgrade-outlook", .. Operation.Ids.Select(id => $"/workflows/{id}")],
+             "/api/clusters/{name}/upgrade-outlook", "/api/clusters/{name}/runs", .. Operation.Ids.Select(id => $"/workflows/{id}")],
             ignoreOrder: true);
         document["paths"]!["/api/clusters/{name}/kubeconfig"]!["get"]!["description"]!.ToString().ShouldBe("For admins.");
         using var page = await server.SendAsync(HttpMethod.Get, "/api", token: await server.TokenAsync(AccessRole.Viewer));

@@ -19,5 +19,5 @@ public sealed class SuggestionsTests
     [InlineData("xyz", "'xyz' is not a command.")]
     [InlineData("upgarde demo --to v1.37.1", "'upgarde' is not a command. Did you mean 'upgrade'?")]
     public void An_unknown_command_gets_one_error(string line, string error) =>
-        Suggestions.Refusal(RootCommandFactory.Create().Parse(line)).ShouldBe([$"masterplan: {error}", "`masterplan help` lists the commands."]);
+        Suggestions.Refusal(RootCommandFactory.Create().Parse(line)).ShouldBe([$"masterplan: {error}", "`masterplan --help` lists the commands."]);
 }

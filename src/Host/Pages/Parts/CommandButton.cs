@@ -42,7 +42,7 @@ internal sealed record CommandButton(string Label, string Path, AccessRole Role 
         ("bootstrap" or "plan", []) => new("Apply spec", ClusterPath.Below(cluster, "spec")),
         ("bootstrap" or "apply", ["--spec", _]) => new("Change spec", ClusterPath.Below(cluster, "spec")),
         // One form sets the total, whether it is higher or lower.
-        ("worker-remove", [.., "--workers", _]) => OfOperation("worker-add", cluster, rest),
+        (WorkflowIds.WorkerRemove, [.., "--workers", _]) => OfOperation(WorkflowIds.WorkerAdd, cluster, rest),
         _ => OfOperation(verb, cluster, rest),
     };
 
