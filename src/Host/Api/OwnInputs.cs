@@ -10,7 +10,7 @@ internal static class OwnInputs
         if (declared.RemoveAll(input => $"{input["name"]}" == RunInput.ClusterName) == 0)
             faults.Add(new("", "It has no input 'Cluster', so it cannot be started for a cluster. Add that input in Studio."));
         foreach (var other in WorkflowNames.ClustersIn(workflow.Document["root"]).Distinct().Where(named => named != cluster))
-            faults.Add(new("", $"A step names cluster '{other}', and would work there. Empty that step's field 'Cluster' in Studio."));
+            faults.Add(new("", $"A step names cluster '{other}', and would act on it. Clear that step's 'Cluster' field in Studio."));
 
         var values = new JsonObject { [RunInput.ClusterName] = cluster };
         var names = declared.Count == 0 ? "none" : string.Join(", ", declared.Select(input => input["name"]));

@@ -9,11 +9,7 @@ internal static class CommandRunner
         var parsed = root.Parse(args);
         if (parsed.Errors.Count > 0)
         {
-            if (args.Length == 0)
-                await Console.Error.WriteAsync($"{CommandOverview.Text(root, $"{CalledName.Current}")}\n");
-            else
-                foreach (var line in Suggestions.Refusal(parsed))
-                    await Console.Error.WriteLineAsync(line);
+            await RefuseAsync(root, parsed, hasArguments: args.Length > 0);
             return ExitCodes.BadInput;
         }
 
@@ -39,6 +35,19 @@ internal static class CommandRunner
         {
             Console.CancelKeyPress -= interrupt;
         }
+    }
+
+    private static async Task RefuseAsync(RootCommand root, ParseResult parsed, bool hasArguments)
+    {
+        if (!hasArguments)
+        {
+            var overview = CommandOverview.Text(root, CalledName.Current.ToString());
+            await Console.Error.WriteAsync($"{overview}\n");
+            return;
+        }
+
+        foreach (var line in Suggestions.Refusal(parsed))
+            await Console.Error.WriteLineAsync(line);
     }
 
     private static void UseAccount(ParseResult parsed)

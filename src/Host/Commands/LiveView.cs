@@ -107,7 +107,11 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected) : Progress
     {
         var skipped = its.Count(step => step.IsSkipped);
         var took = its.Max(step => step.EndedAt ?? steps.Now) - its.Min(step => step.StartedAt);
-        return $"{Plural.Of(its.Count - skipped, "step")}{(skipped > 0 ? $", {skipped} skipped" : "")}, {took.TotalSeconds:0.0} s";
+        var counts = Plural.Of(its.Count - skipped, "step");
+        if (skipped > 0)
+            counts += $", {skipped} skipped";
+
+        return $"{counts}, {took.TotalSeconds:0.0} s";
     }
 
     private static Text Line(string text, Color colour) => new(Printable.Line(text), colour);

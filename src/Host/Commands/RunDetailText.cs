@@ -47,7 +47,7 @@ internal static partial class RunDetailText
         }
     }
 
-    public static string StateOf(RunStep step) => step switch
+    private static string StateOf(RunStep step) => step switch
     {
         { IsSkipped: true } => "skipped",
         { IsUnderWay: true } => "under way",

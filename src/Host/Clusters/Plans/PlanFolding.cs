@@ -10,16 +10,20 @@ internal static partial class PlanFolding
     private const int MostFiles = 2;
 
     /// <summary>The fields of a pool or chart that comes or goes share one line, without the empty ones.</summary>
-    public static IEnumerable<string> Changes(IEnumerable<string> changes) =>
-        from change in changes
-        let match = FieldOfItem().Match(change)
-        let verb = match.Groups["added"].Success ? "added" : "removed"
-        group (change, Field: match.Groups["field"].Value, match.Groups[verb].Value)
-            by match.Success ? $"{match.Groups["item"]}: {verb}" : change into fields
-        let set = fields.Where(one => one.Field != "name" && one.Value is not ("[]" or "{}" or "\"\"" or "null"))
-        select fields.Count() == 1
-            ? fields.First().change
-            : $"{fields.Key} ({string.Join(", ", set.Select(one => $"{one.Field}: {one.Value}"))})";
+    public static IEnumerable<string> Changes(IEnumerable<string> changes)
+    {
+        foreach (var item in changes.GroupBy(HeadingOf))
+        {
+            if (item.Count() == 1)
+            {
+                yield return item.First();
+                continue;
+            }
+
+            var fields = string.Join(", ", item.Select(FieldOf).OfType<string>());
+            yield return $"{item.Key} ({fields})";
+        }
+    }
 
     public static IEnumerable<string> Resources(IEnumerable<string> resources) =>
         from resource in resources
@@ -35,6 +39,24 @@ internal static partial class PlanFolding
         group (rows.Key, lines, general) by string.Join('\n', general) into alike
         let first = alike.First()
         select new PlanSection($"{Names([.. alike.Select(node => node.Key)])}:", alike.Count() == 1 ? first.lines : first.general);
+
+    private static string HeadingOf(string change)
+    {
+        var match = FieldOfItem().Match(change);
+        return match.Success ? $"{match.Groups["item"]}: {VerbOf(match)}" : change;
+    }
+
+    /// <summary>Null for an empty field, and for the name, which the heading has.</summary>
+    private static string? FieldOf(string change)
+    {
+        var match = FieldOfItem().Match(change);
+        var field = match.Groups["field"].Value;
+        var value = match.Groups[VerbOf(match)].Value;
+        var isEmpty = value is "[]" or "{}" or "\"\"" or "null";
+        return isEmpty || field == "name" ? null : $"{field}: {value}";
+    }
+
+    private static string VerbOf(Match change) => change.Groups["added"].Success ? "added" : "removed";
 
     private static IEnumerable<PlanRow> Fold(IEnumerable<PlanRow> rows) =>
         rows.GroupBy(row => row switch

@@ -11,15 +11,19 @@ internal static partial class PlanText
 
     public static IEnumerable<string> Lines(RunPreview preview, bool isVerbose)
     {
-        var sections = Sections(preview, isVerbose).ToList();
+        var lines = LinesOf(Sections(preview, isVerbose));
         yield return Headline(preview);
-        foreach (var line in sections.SelectMany(section => section.Lines.Select(line => $"  {line}").Prepend(section.Title)))
+        foreach (var line in lines)
             yield return line;
         foreach (var warning in preview.Warnings)
             yield return $"Warning: {warning}";
-        if (sections.Sum(section => section.Lines.Count + 1) < Sections(preview, isVerbose: true).Sum(section => section.Lines.Count + 1))
+
+        if (!isVerbose && lines.Count < LinesOf(Sections(preview, isVerbose: true)).Count)
             yield return "Repeated lines are folded; --verbose shows all.";
     }
+
+    private static List<string> LinesOf(IEnumerable<PlanSection> sections) =>
+        [.. sections.SelectMany(section => section.Lines.Select(line => $"  {line}").Prepend(section.Title))];
 
     private static IEnumerable<PlanSection> Sections(RunPreview preview, bool isVerbose)
     {
@@ -135,7 +139,8 @@ internal static partial class PlanText
             .OrderBy(count => count.Key, StringComparer.Ordinal)
             .Select(count => $"{count.Value} to {count.Key}");
         var nodes = preview.Steps.Select(step => step.Node).OfType<string>().Distinct().Count();
-        return $"In all: {string.Join(", ", counts)}{(nodes > 0 ? $", on {Plural.Of(nodes, "node")}" : "")}.";
+        var where = nodes > 0 ? $", on {Plural.Of(nodes, "node")}" : "";
+        return $"In all: {string.Join(", ", counts)}{where}.";
     }
 
     [GeneratedRegex(@"\A(Applying|Deleting) /apis?/(?:[^/]+/)?v[^/]+/(?:namespaces/(?<space>[^/]+/))?(?<kind>[^/]+)/(?<name>[^/]+)\z")]

@@ -26,12 +26,21 @@ internal static class CommandOverview
     public static string Text(Command root, string program)
     {
         var grouped = Groups.Split(' ', ',', '\n').Append("help");
-        var others = string.Join(", ", root.Subcommands.Where(command => !command.Hidden).Select(command => command.Name).Except(grouped));
+        var others = root.Subcommands
+            .Where(command => !command.Hidden)
+            .Select(command => command.Name)
+            .Except(grouped)
+            .ToList();
+
+        var groups = Groups;
+        if (others.Count > 0)
+            groups += "\nMore:      " + string.Join(", ", others);
+
         return $"""
             Masterplan builds and looks after Kubernetes clusters on Exoscale.
             Usage: {program} COMMAND [CLUSTER] [--json] [--data DIR] [options]
 
-            {Groups}{(others.Length == 0 ? "" : $"\nMore:      {others}")}
+            {groups}
 
             Options and examples: {program} help COMMAND
             """;
