@@ -2,6 +2,7 @@ using System.Globalization;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios;
 
@@ -107,6 +108,23 @@ public sealed class OsMaintenanceTests
         (await stage.RunAsync("runs", "cancel", run)).ShouldSucceed();
         (await SemaphoreAsync(stage)).ShouldBe("""{"semaphore":1,"max":1,"holders":[]}""");
         await stage.ShouldBeAsPlannedAsync();
+    }
+
+    [Fact]
+    public async Task A_reboot_lock_that_an_ended_run_has_left_does_not_stop_the_next_reboot()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var ended = await stage.SucceedAsync("maintenance demo --now");
+        await UpdateAsync(stage);
+        await EtcdctlAsync(stage, "put", RebootSemaphore.Key, """{"semaphore":0,"max":1,"holders":["left"]}""");
+        await using (var records = stage.Records)
+            await records.Clusters.RememberAsync("demo", "demo-worker-1", row => (row.MachineId, row.RebootRun) = ("left", ended.Run), Token);
+
+        await stage.SucceedAsync("maintenance demo --now");
+
+        (await BootsAsync(stage)).Values.ShouldAllBe(node => !node.Waits);
+        (await SemaphoreAsync(stage)).ShouldBe("""{"semaphore":1,"max":1,"holders":[]}""");
     }
 
     /// <summary>The run that has drained a node and holds the disruption lock, if any does. It has not rebooted the node: a step stores its intent first.</summary>

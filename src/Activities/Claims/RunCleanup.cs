@@ -65,7 +65,7 @@ public sealed class RunCleanup(
     public Task EndTurnAsync(string cluster, string run, string node) =>
         disruptionLock.ReleaseAsync(cluster, DisruptionLock.Turn(run, node));
 
-    private async Task ReleaseRebootLockAsync(string cluster, string run, CancellationToken cancellationToken)
+    internal async Task ReleaseRebootLockAsync(string cluster, string run, CancellationToken cancellationToken)
     {
         var nodes = await registry.NodesAsync(cluster, cancellationToken);
         foreach (var node in nodes.Where(node => node.RebootRun == run))

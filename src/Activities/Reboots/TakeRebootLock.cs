@@ -1,3 +1,6 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+
 namespace Masterplan.Activities.Etcd;
 
 [Activity("Masterplan", "etcd",
@@ -12,22 +15,47 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned
         if (memory is { RebootBegan: not null, MachineId: { } replaced } && replaced != machineId)
             await scope.Service<RebootLock>().ReleaseAsync(scope.Cluster, replaced, scope.CancellationToken);
 
-        await scope.Registry.RememberAsync(scope.Cluster, name, row =>
+        if (await TakeAsync(scope, name, machineId) is not { } holders)
+            return Progress.Done;
+
+        await ReleaseUnclaimedAsync(scope, holders);
+        return Progress.NotYet(await RefusalAsync(scope, holders));
+    }
+
+    /// <summary>Null if the machine holds the lock now; otherwise its holders.</summary>
+    private static async Task<IReadOnlyList<string>?> TakeAsync(ClusterScope scope, string name, string machineId)
+    {
+        await ClaimAsync(scope, name, machineId);
+        try
+        {
+            var taking = new Change(ChangeKind.Api, $"infra-etcd: reboot lock taken for '{name}'");
+            return await scope.ChangeAsync(
+                [taking],
+                () => scope.Service<RebootLock>().TakeAsync(scope.Cluster, machineId, scope.CancellationToken),
+                holders => holders is null);
+        }
+        finally
+        {
+            // A cancel may have removed the claim just before etcd granted the lock.
+            await ClaimAsync(scope, name, machineId);
+        }
+    }
+
+    private static Task ClaimAsync(ClusterScope scope, string name, string machineId) =>
+        scope.Registry.RememberAsync(scope.Cluster, name, row =>
         {
             row.MachineId = machineId;
             row.RebootRun = scope.Run;
             row.RebootBegan = scope.Clock.GetUtcNow();
-        }, scope.CancellationToken);
+        }, CancellationToken.None);
 
-        var taking = new Change(ChangeKind.Api, $"infra-etcd: reboot lock taken for '{name}'");
-        var holders = await scope.ChangeAsync(
-            [taking],
-            () => scope.Context.GetRequiredService<RebootLock>().TakeAsync(scope.Cluster, machineId, scope.CancellationToken),
-            holders => holders is null);
-        if (holders is null)
-            return Progress.Done;
-
-        return Progress.NotYet(await RefusalAsync(scope, holders));
+    /// <summary>A run that ended while etcd was away has left its lock.</summary>
+    private static async Task ReleaseUnclaimedAsync(ClusterScope scope, IReadOnlyList<string> holders)
+    {
+        var rows = await scope.NodesAsync();
+        var isOurs = rows.Any(row => row.RebootRun is not null && holders.Contains(row.MachineId));
+        if (isOurs && scope.FindService<IUnclaimedChanges>() is { } unclaimed)
+            await unclaimed.UndoAsync(scope, await scope.AnyApiServerAsync());
     }
 
     /// <summary>Closes the connection again: the lock is taken on a master, which may be this node.</summary>

@@ -20,7 +20,7 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     {
         if (!MayHoldLocks(instance))
         {
-            await UndoDrainOfChildAsync(instance, cancellationToken);
+            await UndoChildAsync(instance, cancellationToken);
             return;
         }
 
@@ -89,17 +89,20 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     }
 
     /// <summary>
-    /// A child is cancelled beside its parent, so its last attempt may add a cordon or a replica after the parent's cleanup.
+    /// A child is cancelled beside its parent, so its last attempt may add a cordon, replica or lock after the parent's cleanup.
     /// </summary>
-    private async Task UndoDrainOfChildAsync(WorkflowInstance child, CancellationToken cancellationToken)
+    private async Task UndoChildAsync(WorkflowInstance child, CancellationToken cancellationToken)
     {
         var input = (await services.GetRequiredService<IWorkflowInstances>().GetAsync(child.Id, cancellationToken)).Input;
         if (!input.TryGetValue("Node", out var node) || !input.TryGetValue(RunInput.ClusterName, out var cluster))
             return;
 
         await Leftovers.UndoDrainAsync($"{cluster}", $"{node}", cancellationToken);
-        if (input.TryGetValue("Run", out var run))
-            await Leftovers.UncordonAsync($"{cluster}", $"{run}", $"{node}", cancellationToken);
+        if (!input.TryGetValue("Run", out var run))
+            return;
+
+        await Leftovers.UncordonAsync($"{cluster}", $"{run}", $"{node}", cancellationToken);
+        await Cleanup.ReleaseRebootLockAsync($"{cluster}", $"{run}", cancellationToken);
     }
 
     private OperationScope ScopeOf(WorkflowInstance instance, CancellationToken cancellationToken)

@@ -85,6 +85,18 @@ public sealed class SeedTests
         return PlayAsync(whole with { Days = 2, Episodes = [episode], Teardown = whole.Teardown with { At = whole.Start.AddDays(2) } });
     }
 
+    [Theory]
+    [InlineData(3025, 157)]
+    public Task Episode_that_once_broke_a_promise_keeps_it(int seed, int day)
+    {
+        var whole = History.Of(seed, 400, null);
+        var episode = whole.Episodes.Last(one => whole.DayOf(one.At) <= day);
+        var start = whole.Start.AddDays(whole.DayOf(episode.At) - 1);
+        var teardown = whole.Teardown with { At = start.AddDays(2), Strikes = [] };
+
+        return PlayAsync(whole with { Start = start, Days = 2, Episodes = [episode], Teardown = teardown });
+    }
+
     internal static async Task PlayAsync(History history)
     {
         var outcome = await Simulating.PlayAsync(history);
