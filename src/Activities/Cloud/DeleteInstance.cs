@@ -1,3 +1,4 @@
+using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.Instances;
@@ -8,6 +9,8 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Delete node's instance")]
 public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
 {
+    private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(1);
+
     [Input(DisplayName = "For teardown", Description = "Whether a protected cluster refuses the deletion.", DefaultValue = false)]
     public Input<bool> ForTeardown { get; set; } = new(false);
 
@@ -18,7 +21,14 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
 
         // The ledger's instance counts under any name.
         if (await CloudResources.InstancesAsync(scope, node.Name) is [var ours, ..])
-            return await WithdrawAsync(scope, ours.Id) is { IsSettled: false } leaving ? leaving : await AdvanceAsync(scope, ours);
+        {
+            if (await WithdrawAsync(scope, ours.Id) is { IsSettled: false } leaving)
+                return leaving;
+            if (ours.State == InstanceState.Running && !scope.Context.Get(ForTeardown))
+                await HandOverAsync(scope, node.Name);
+            return await AdvanceAsync(scope, ours);
+        }
+
         await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         await scope.Registry.ForgetNodeAsync(scope.Plan, node, scope.CancellationToken);
         scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
@@ -31,6 +41,18 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
         if (await scope.FindInstanceAsync(node) is { ResourceId: { } id })
             await WithdrawAsync(scope, scope.IsAssumed(node) ? null : Guid.Parse(id));
         await PreviewAsync(scope, node);
+    }
+
+    private static async Task HandOverAsync(ClusterScope scope, string node)
+    {
+        try
+        {
+            await EtcdLeadership.HandOverFromPeerAsync(scope, node);
+        }
+        catch (MasterplanException exception) when (!exception.IsTransient || Spent(scope.Context) > HandoverPatience)
+        {
+            // etcd elects another leader by itself.
+        }
     }
 
     private async Task<CloudStep> WithdrawAsync(ClusterScope scope, Guid? instance) =>

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Etcd;
+
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>A new process must never find the old one on its port, so a new manifest is written only when the old pod is gone.</summary>
@@ -27,6 +29,8 @@ internal static class StaticPodChange
             return opening;
         foreach (var pod in old)
             await node.PullAsync(pod.Image, scope.CancellationToken);
+        if (old.Exists(pod => pod.Name == StaticPods.Etcd))
+            await EtcdLeadership.HandOverAsync(scope, node, node.Name);
         await ManifestTimer.StartAsync(scope, node, due, old);
         await scope.RemoveAsync(node, [.. old.Select(pod => pod.Manifest.Path)]);
         var obstacles = scope.Preview is null ? await ObstaclesAsync(scope, node, due) : [];

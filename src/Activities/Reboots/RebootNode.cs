@@ -1,3 +1,4 @@
+using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 
@@ -86,6 +87,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed
             if (await LastApiServer.ObstacleAsync(scope, node.Name) is { } needed)
                 return needed;
 
+            await EtcdLeadership.HandOverAsync(scope, node, node.Name);
             await scope.ChangeAsync([Reboot(node.Name)],
                 () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
         }

@@ -79,6 +79,9 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
     private static bool Votes(EtcdMember member) =>
         member.Cluster is { } etcd && etcd.Running.Contains(member) && etcd.Register.Voters.Any(slot => slot.Id == member.Id);
 
+    private static bool LeadsApiStorage(EtcdMember member) =>
+        member.Cluster?.Leader == member && member.DataFolder == Activities.Nodes.Files.EtcdCluster.Kubernetes.DataFolder;
+
     private static ApiServer? ServerOn(SimulatedMachine machine) =>
         Services<ApiServer>(machine).FirstOrDefault(server => server is { IsPrivate: false, Stopping.IsCancellationRequested: false });
 
@@ -109,6 +112,7 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
             Taints = [.. node.Items("spec", "taints").Select(taint => taint.Text("key") ?? "")],
             Kubelet = node.Text("status", "nodeInfo", "kubeletVersion"),
             ApiServer = ServerOn(machine) is { } server ? $"v{server.Version}" : null,
+            LedEtcd = Services<EtcdMember>(machine).FirstOrDefault(LeadsApiStorage)?.Cluster,
             Etcds = [.. Services<EtcdMember>(machine).Where(Votes).Select(member => member.Cluster!)],
         };
     }
@@ -149,6 +153,9 @@ public sealed record NodeState(SimulatedMachine Machine)
 
     /// <summary>The etcd clusters in which it has a running member with a vote.</summary>
     public IReadOnlyList<EtcdCluster> Etcds { get; init; } = [];
+
+    /// <summary>The etcd cluster of the API servers, if this machine leads it.</summary>
+    public EtcdCluster? LedEtcd { get; init; }
 }
 
 /// <summary>The content is all that the cloud stores about it.</summary>

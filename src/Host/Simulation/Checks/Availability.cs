@@ -19,6 +19,7 @@ internal sealed class Availability(Scene scene)
         foreach (var etcd in _withQuorum.Union(nodes.SelectMany(node => node.Etcds)).ToList())
             CheckQuorum(etcd, changes, nodes);
         CheckApiServers(changes, nodes);
+        CheckLeader(changes);
         var taken = nodes.Where(IsTaken).ToLookup(scene.IsMaster);
         CheckCount([.. taken[true]], 1);
         CheckCount([.. taken[false]], scene.Plan.Spec.Maintenance.MaxUnavailable);
@@ -59,6 +60,17 @@ internal sealed class Availability(Scene scene)
             return;
         var cause = gone.Count == 0 ? "A change of the members" : $"The stop of etcd on {Names(gone)}";
         scene.Break(Promise.Quorum, $"{cause} left {running} of {Voters(etcd)} members running.");
+    }
+
+    private void CheckLeader(List<NodeChange> changes)
+    {
+        if (changes.Find(change => change.Before.LedEtcd is not null) is not { Before.LedEtcd: { } etcd } leader)
+            return;
+
+        var members = changes.Select(change => change.Before).Where(node => node.Etcds.Contains(etcd)).ToList();
+        var hadHeir = members.Count >= 3 && !etcd.Space.IsFull;
+        if (hadHeir && leader.LostMemberOf(etcd) && IsOurs(members))
+            scene.Break(Promise.Leader, $"etcd on '{leader.Before.Name}' was stopped while it was the leader.");
     }
 
     private void CheckApiServers(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)

@@ -5,6 +5,8 @@ internal sealed record Promise(string Id, string Text)
 {
     public static Promise Quorum { get; } = new("quorum", "No action of Masterplan costs a quorum.");
 
+    public static Promise Leader { get; } = new("leader", "etcd's leader hands over before Masterplan stops it.");
+
     public static Promise ApiServer { get; } =
         new("api-server", "No action of Masterplan costs the last API server.");
 

@@ -113,6 +113,7 @@ public sealed class EtcdCluster
         }
 
         Changed.Raise();
+        _world.Network.Changed.Raise();
         return true;
     }
 

@@ -1,0 +1,62 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Etcd;
+
+/// <summary>Writes that are on their way to a stopping leader time out, so another member leads first.</summary>
+internal static class EtcdLeadership
+{
+    /// <summary>For a machine that may be lost or stolen. Without an API server, there are no writes to protect.</summary>
+    public static async Task HandOverFromPeerAsync(ClusterScope scope, string stopping)
+    {
+        if (!HasPeers(scope, stopping) || await scope.FindApiServerAsync() is null)
+            return;
+
+        var masters = NodeTarget.MastersOf(scope.Plan, await scope.HeldAsync(), scope.Secrets);
+        var peers = masters.Where(master => master.Name != stopping).ToList();
+        if (peers.Count == 0)
+            return;
+
+        await using var peer = await scope.Service<INodeConnector>().OpenAnyAsync(peers, scope.CancellationToken);
+        await HandOverAsync(scope, peer, stopping);
+    }
+
+    /// <summary>For the etcd of the API servers. A failure only warns, because the stop may be the cure.</summary>
+    public static async Task HandOverAsync(ClusterScope scope, INode node, string stopping)
+    {
+        if (scope.Preview is not null || !HasPeers(scope, stopping))
+            return;
+
+        var held = await scope.HeldAsync();
+        var masters = held.MasterAddresses(scope.Plan);
+        var seen = await new EtcdCtl(node, EtcdCluster.Kubernetes, masters).ObserveAsync(scope.CancellationToken);
+        if (HeirOf(stopping, seen) is not { } heir)
+            return;
+
+        var leader = new EtcdCtl(node, EtcdCluster.Kubernetes, [.. masters.Where(master => master.Key == stopping)]);
+        try
+        {
+            await leader.MoveLeaderAsync(heir.Id, scope.CancellationToken);
+        }
+        catch (EtcdException exception)
+        {
+            scope.Warn($"'{stopping}' stops as the leader of etcd, so writes may time out: {exception.Message}");
+        }
+    }
+
+    private static bool HasPeers(ClusterScope scope, string node) =>
+        scope.Plan.Masters.Count > 1 && scope.Plan.Masters.Any(master => master.Name == node);
+
+    /// <summary>
+    /// Null if the member does not lead, or no other one can. Masters change in order, so the first has had its turn.
+    /// </summary>
+    private static EtcdMember? HeirOf(string stopping, EtcdObservation seen)
+    {
+        var health = EtcdVerdict.Judge(seen, seen.Members.Count);
+        if (health.Leader != stopping)
+            return null;
+
+        return seen.Members
+            .Where(member => member.Name != stopping && health.Healthy.Contains(member.Name))
+            .MinBy(member => member.Name, StringComparer.Ordinal);
+    }
+}
