@@ -1,5 +1,6 @@
 using Masterplan.Exoscale;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios;
 
@@ -15,6 +16,8 @@ public sealed class LoadBalancerTests
         await using var stage = new Stage();
         await stage.BootstrapAsync();
         (await stage.KubectlAsync("apply", "-f", stage.Write($"{Service("first")}---\n"))).ShouldSucceed();
+        var plan = await stage.SucceedAsync("plan demo");
+        plan.Steps("create").ShouldNotContain(step => step.EndsWith("/services/first"));
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
         using var cloud = stage.Cloud();

@@ -15,7 +15,7 @@ public sealed class MasterReplaceTests
         await using var stage = new Stage();
         await stage.BootstrapAsync(masters: 3, workers: 1);
         (await stage.KubectlAsync("apply", "-f", stage.Write(ConfigMap))).ShouldSucceed();
-        (await stage.RunAsync("master-replace", "demo", "demo-worker-1")).ShouldExitWith(2).Errors.ShouldContain("'demo-worker-1' is no master of it; they are demo-master-1, demo-master-2, demo-master-3.");
+        (await stage.RunAsync("master-replace", "demo", "worker-1")).ShouldExitWith(2).Errors.ShouldContain("'demo-worker-1' is no master of it; they are demo-master-1, demo-master-2, demo-master-3.");
         var before = await InstanceAsync(stage, "demo-master-1");
         var interruptions = new Interruptions(stage);
         var ended = (await interruptions.AtEachCheckpointAsync("master-replace", "demo", "demo-master-1")).ShouldSucceed();

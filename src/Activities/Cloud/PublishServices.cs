@@ -27,8 +27,12 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         var workers = ExposedServices.WorkerAddresses(await scope.HeldAsync(), scope.Plan);
         var elasticIps = (await ElasticIpsAsync(scope)).ToDictionary(ip => ServiceOf(scope, ip), ip => ip.Ip!, StringComparer.Ordinal);
         foreach (var change in ExposedServices.Changes(services, decided, elasticIps, workers, scope.Clock.GetUnshiftedNow()).ToList())
-            await scope.ChangeAsync([new(ChangeKind.Api, $"{(change.Content is null ? "Deleting" : "Applying")} {change.Path}")],
-                () => change.ApplyAsync(api, scope.CancellationToken));
+        {
+            var verb = change.Content is null ? "Deleting" : "Applying";
+            var listed = new Change(ChangeKind.Api, $"{verb} {change.Path}") { Fields = change.Fields };
+            await scope.ChangeAsync([listed], () => change.ApplyAsync(api, scope.CancellationToken));
+        }
+
         foreach (var service in decided.Except(published))
             scope.Warn($"Service '{service.Id}' gets no address: {service.Refusal}");
         return CloudStep.Settled;

@@ -56,7 +56,11 @@ public static class ExposedServices
         {
             var (companion, live) = (Companion(service), service.Companion);
             if (!ObjectDrift.IsAsDesired(companion, live))
-                yield return new(ObjectPath.Of(companion), companion);
+            {
+                var fields = live is null ? null : ObjectDrift.Differences(companion, live).ToList();
+                yield return new(ObjectPath.Of(companion), companion) { Fields = fields };
+            }
+
             if (Status(workers) is var listening && !ObjectDrift.IsAsDesired(listening, live?["status"]))
                 yield return new(ObjectPath.Of(companion), listening, IsStatus: true);
             if (Status([elasticIps[service.Id]]) is var status && !ObjectDrift.IsAsDesired(status, service.Live["status"]))
@@ -226,6 +230,11 @@ public sealed record ExposedService(JsonObject Live, JsonObject? Companion = nul
 
 public sealed record ServiceChange(string Path, JsonObject? Content, bool IsStatus = false)
 {
+    private static readonly string[] StatusOnly = ["status"];
+
+    /// <summary>Null unless the object exists already.</summary>
+    internal IReadOnlyList<string>? Fields { get; init; } = IsStatus ? StatusOnly : null;
+
     public Task ApplyAsync(KubernetesApi api, CancellationToken cancellationToken) =>
         Content is null ? api.DeleteAsync(Path, cancellationToken)
         : IsStatus ? api.PatchAsync($"{Path}/status", new() { ["status"] = Content }, cancellationToken)

@@ -92,6 +92,7 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
         "Creating" or "Registering" or "Reserving" or "Opening" or "Adding" or "Installing" => PlannedStep.Create,
         "Deleting" or "Removing" or "Releasing" or "Evicting" => PlannedStep.Delete,
         "Applying" when change.Fields is null => PlannedStep.Create,
+        "Applying" when change.Fields is ["status"] => PlannedStep.Change,
         "Applying" => OfExisting(),
         "Cordoning" or "Scaling" or "Detaching" => PlannedStep.Change,
         _ when isNew => PlannedStep.Create,

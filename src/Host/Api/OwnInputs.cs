@@ -3,15 +3,23 @@ namespace Masterplan.Host.Api;
 /// <summary>Turns texts into the inputs that a user's own workflow declares.</summary>
 internal static class OwnInputs
 {
+    /// <summary>The inputs besides the cluster.</summary>
+    public static List<JsonObject> Of(WorkflowDefinition workflow) =>
+        [.. Declared(workflow).Where(input => !IsCluster(input))];
+
+    /// <summary>Why the workflow cannot be started for this cluster.</summary>
+    public static IEnumerable<ConfigurationFault> Misfits(WorkflowDefinition workflow, string cluster)
+    {
+        if (!Declared(workflow).Any(IsCluster))
+            yield return new("", "It has no input 'Cluster', so it cannot be started for a cluster. Add that input in Studio.");
+        foreach (var other in WorkflowNames.ClustersIn(workflow.Document["root"]).Except([cluster]))
+            yield return new("", $"A step names cluster '{other}', and would act on it. Clear that step's 'Cluster' field in Studio.");
+    }
+
     public static JsonObject Read(WorkflowDefinition workflow, string cluster, IReadOnlyDictionary<string, string> texts)
     {
-        var declared = RunInputReader.Offered(workflow.Document["inputs"] as JsonArray).ToList();
-        var faults = new List<ConfigurationFault>();
-        if (declared.RemoveAll(input => $"{input["name"]}" == RunInput.ClusterName) == 0)
-            faults.Add(new("", "It has no input 'Cluster', so it cannot be started for a cluster. Add that input in Studio."));
-        foreach (var other in WorkflowNames.ClustersIn(workflow.Document["root"]).Distinct().Where(named => named != cluster))
-            faults.Add(new("", $"A step names cluster '{other}', and would act on it. Clear that step's 'Cluster' field in Studio."));
-
+        var declared = Of(workflow);
+        var faults = Misfits(workflow, cluster).ToList();
         var values = new JsonObject { [RunInput.ClusterName] = cluster };
         var names = declared.Count == 0 ? "none" : string.Join(", ", declared.Select(input => input["name"]));
         foreach (var (name, text) in texts)
@@ -27,6 +35,11 @@ internal static class OwnInputs
         var subject = $"The workflow '{workflow.Name ?? workflow.DefinitionId}'";
         return faults.Count == 0 ? values : throw new ConfigurationException(subject, faults);
     }
+
+    private static IEnumerable<JsonObject> Declared(WorkflowDefinition workflow) =>
+        RunInputReader.Offered(workflow.Document["inputs"] as JsonArray);
+
+    private static bool IsCluster(JsonObject input) => References.Text(input["name"]) == RunInput.ClusterName;
 
     private static (JsonNode? Value, string Expected) Convert(JsonObject input, string text) => $"{input["type"]}" switch
     {

@@ -15,13 +15,11 @@ internal static class AccessCommands
     public static Command Users() => new Command("users", "Who may log in: list, add, password, remove.")
     {
         new Command("add", "Add a user; the password is read from standard input.") { Name, CommonOptions.Server, Role }
-            .Asking((host, parsed, token) =>
-            host.PostAsync(Path("users", parsed), new UserRequest(parsed.GetValue(Role), Password()), token)),
+            .Asking(AddUserAsync),
         new Command("password", "Set a user's password, read from standard input. Their sessions end.") { Name, CommonOptions.Server }
-            .Asking(
-            (host, parsed, token) => host.PostAsync($"{Path("users", parsed)}/password", new PasswordRequest(Password()), token)),
-        new Command("remove", "Remove a user. Their sessions end.") { Name, CommonOptions.Server }.Asking((host, parsed, token) =>
-            host.DeleteAsync(Path("users", parsed), token)),
+            .Asking(SetPasswordAsync),
+        new Command("remove", "Remove a user. Their sessions end.") { Name, CommonOptions.Server }
+            .Asking((host, parsed, token) => RemoveAsync(host, parsed, "user", token)),
         CommonOptions.Server,
     }.Asking((host, _, token) => ListAsync(host, "users", token));
 
@@ -31,15 +29,39 @@ internal static class AccessCommands
             .Asking(async (host, parsed, token) =>
             Console.WriteLine((await host.PostAsync<NewKey>(Path("keys", parsed), new KeyRequest(parsed.GetValue(Role)), token)).Key)),
         new Command("remove", "Remove a key.") { Name, CommonOptions.Server }
-            .Asking((host, parsed, token) => host.DeleteAsync(Path("keys", parsed), token)),
+            .Asking((host, parsed, token) => RemoveAsync(host, parsed, "key", token)),
         CommonOptions.Server,
     }.Asking((host, _, token) => ListAsync(host, "keys", token));
+
+    private static async Task AddUserAsync(HostClient host, ParseResult parsed, CancellationToken token)
+    {
+        await host.PostAsync(Path("users", parsed), new UserRequest(parsed.GetValue(Role), Password()), token);
+        Tell($"The user '{parsed.GetValue(Name)}' was added, with the role {parsed.GetValue(Role)}.");
+    }
+
+    private static async Task SetPasswordAsync(HostClient host, ParseResult parsed, CancellationToken token)
+    {
+        await host.PostAsync($"{Path("users", parsed)}/password", new PasswordRequest(Password()), token);
+        Tell($"The user '{parsed.GetValue(Name)}' has a new password, and must log in again.");
+    }
+
+    private static async Task RemoveAsync(HostClient host, ParseResult parsed, string noun, CancellationToken token)
+    {
+        await host.DeleteAsync(Path($"{noun}s", parsed), token);
+        Tell($"The {noun} '{parsed.GetValue(Name)}' was removed.");
+    }
+
+    /// <summary>Scripts read standard output, so it has only names and keys.</summary>
+    private static void Tell(string message) => Console.Error.WriteLine(Printable.Line(message));
 
     private static string Path(string kind, ParseResult parsed) => $"api/{kind}/{Uri.EscapeDataString(parsed.GetValue(Name)!)}";
 
     private static async Task ListAsync(HostClient host, string kind, CancellationToken cancellationToken)
     {
-        foreach (var one in await host.GetAsync<IReadOnlyList<NamedRole>>($"api/{kind}", cancellationToken))
+        var all = await host.GetAsync<IReadOnlyList<NamedRole>>($"api/{kind}", cancellationToken);
+        if (all.Count == 0)
+            Tell($"There are no {kind}. Add one with `masterplan {kind} add NAME`.");
+        foreach (var one in all)
             Console.WriteLine($"{one.Name}  {one.Role}");
     }
 

@@ -73,7 +73,7 @@ internal sealed class OperationCommand
         foreach (var option in start.Inputs)
         {
             if (await option.ReadAsync(parsed, cancellationToken) is { } value)
-                input.Values[option.Input.Name] = value;
+                input.Values[option.Input.Name] = option.Input.NamesNodes ? NodeNames.InFull(input.Cluster, $"{value}") : value;
         }
 
         if (parsed.GetValue(CommonOptions.Webhook) is { } webhook)

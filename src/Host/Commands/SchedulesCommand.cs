@@ -54,6 +54,7 @@ internal static class SchedulesCommand
 
         Output.PrintTable(["SCHEDULE", "NAME", "WHEN", "LAST RESULT", "NEXT"],
             schedules.Select(schedule => new[] { schedule.Id, schedule.Title, schedule.When, Last(schedule), Next(schedule) }));
+        Console.WriteLine("At these times, a shipped schedule checks which clusters are due. Their specs say when that is.");
         if (schedules.Any(schedule => !schedule.IsServed))
             Console.WriteLine("Schedules start runs only while `masterplan serve` is running.");
     }

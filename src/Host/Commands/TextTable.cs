@@ -19,7 +19,9 @@ internal sealed class TextTable(IReadOnlyList<string> columns, IReadOnlyList<IRe
             widths[loosest]--;
         }
 
-        return all.SelectMany(row => Row(row, widths));
+        var wrapped = all.ConvertAll(row => Row(row, widths).ToList());
+        var isCramped = wrapped.Count(lines => lines.Count > 2) * 2 > rows.Count;
+        return isCramped ? Blocks(width) : wrapped.SelectMany(lines => lines);
     }
 
     private static int Total(int[] widths) => widths.Sum() + (Gap.Length * (widths.Length - 1));
@@ -54,7 +56,7 @@ internal sealed class TextTable(IReadOnlyList<string> columns, IReadOnlyList<IRe
     private int[] Measure(List<IReadOnlyList<string>> all, Func<string, int> size) =>
         [.. Enumerable.Range(0, columns.Count).Select(column => all.Max(row => size(row[column])))];
 
-    /// <summary>If the longest words do not fit side by side, each row becomes a block with one line for each cell.</summary>
+    /// <summary>If the cells do not fit side by side, each row becomes a block with one line for each cell.</summary>
     private IEnumerable<string> Blocks(int width)
     {
         var label = columns.Max(column => column.Length);

@@ -18,6 +18,11 @@ public sealed class TextTableTests
             .ShouldBe(["ID        12345678", "WORKFLOW  os-maintenance", "", "ID        9"]);
 
     [Fact]
+    public void Rows_become_blocks_if_most_would_need_three_lines() =>
+        new TextTable(["RUN", "WHAT"], [["123456789012", "Store own keys"]]).Lines(20)
+            .ShouldBe(["RUN   123456789012", "WHAT  Store own keys"]);
+
+    [Fact]
     public void No_word_is_broken_or_lost_at_80_columns()
     {
         var random = new Random(1);

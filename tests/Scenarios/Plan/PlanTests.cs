@@ -1,4 +1,5 @@
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios.Plan;
 
@@ -51,6 +52,9 @@ public sealed class PlanTests
         await stage.BootstrapAsync();
         await stage.InjectAsync("etcd-full");
         (await stage.RunAsync("plan", "demo", "--exit-code")).ShouldExitWith(18).Texts("obstacles").ShouldHaveSingleItem().ShouldContain("kubernetes-etcd: 0 of 1 members are healthy");
+        var health = (await stage.SucceedAsync("doctor demo")).Lines.Single(line => line["check"] == "health");
+        health["status"].ShouldBe("warning");
+        health["message"].ShouldContain("full");
     }
 
     private static async Task CompareAsync(IEnumerable<int> seeds, int kinds)

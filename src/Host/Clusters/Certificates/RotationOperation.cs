@@ -16,6 +16,7 @@ internal sealed class RotationOperation : Operation
         new("Leak", InputKind.Text, "Replace this node, whose keys were stolen. Then rotate and complete at once.")
         {
             ValueName = "NODE",
+            NamesNodes = true,
             Label = "The node whose keys were stolen, if any",
             ChoicesAsync = async scope => ["", .. (await scope.PlanAsync()).AllNodes.Select(node => node.Name)],
         };

@@ -20,6 +20,7 @@ internal sealed class CareChecks(ClusterScope scope)
             lines.AddRange(await Task.WhenAll(batch.Select(node => TryAsync(scope, node.Name, NodeAsync))));
         if (scope.Plan.Spec.AddOns.IngressElasticIp)
             lines.Add(await TryAsync(scope, "ingress", IngressAsync));
+        lines.Add(await TryAsync(scope, "health", HealthAsync));
         return [.. lines, await BackupAsync("backup"), Channels("notifications"), Schedules("schedules"), Advisories("advisories")];
     }
 
@@ -57,6 +58,21 @@ internal sealed class CareChecks(ClusterScope scope)
         {
             return fault;
         }
+    }
+
+    private async Task<DoctorLine> HealthAsync(string check)
+    {
+        var reader = scope.Service<ClusterStatusReader>();
+        var look = await reader.LookAsync(scope.Cluster, isFresh: true, scope.CancellationToken);
+        var status = await reader.ReadAsync(scope.Cluster, look, scope.CancellationToken);
+        var verdict = $"The cluster is {status.Health}.";
+        var remedy = $"`masterplan status {scope.Cluster}` names each cause and its remedy.";
+        var advice = await StatusAdvice.OfAsync(status, scope.Service<IServiceProvider>(), scope.CancellationToken);
+        if (advice is [var first, ..])
+            return Warning(check, $"{verdict} {first.Subject}", remedy);
+
+        var isWell = status.Health is HealthVerdict.Healthy or HealthVerdict.Changing;
+        return isWell ? Ok(check, verdict) : Warning(check, verdict, remedy);
     }
 
     private async Task<DoctorLine> IngressAsync(string check)

@@ -10,6 +10,7 @@ internal sealed class MasterReplaceOperation : Operation
         new("Node", InputKind.Text, "The master's name, such as demo-master-2.")
         {
             Option = "master",
+            NamesNodes = true,
             IsRequired = true,
             Label = "Master",
             FormName = OperationForm.Value,

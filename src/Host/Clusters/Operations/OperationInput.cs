@@ -14,6 +14,9 @@ internal sealed record OperationInput(string Name, InputKind Kind, string Descri
     /// <summary>The value of a command that does not name one.</summary>
     public string? Default { get; init; }
 
+    /// <summary>The command also accepts such a name without the cluster's, as in worker-2.</summary>
+    public bool NamesNodes { get; init; }
+
     /// <summary>Not every release had this input, so an edited workflow may lack it.</summary>
     public bool IsLater { get; init; }
 

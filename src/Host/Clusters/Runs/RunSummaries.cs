@@ -20,6 +20,7 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
                 : null,
             Blocked = detail.Blocked,
             Missed = detail.Missed,
+            IsIdle = detail.Run.IsIdle,
             Warnings = detail.Warnings,
             Report = Operation.Find(run.DefinitionId) is ReportingOperation reporting
                 ? await reporting.ReportAsync(services.GetRequiredService<DrillReports>(), run.CorrelationId ?? "", id, cancellationToken)

@@ -20,6 +20,9 @@ internal sealed record RunSummary(
 
     public string? Missed { get; init; }
 
+    /// <summary>A scheduled run that found no cluster to work on.</summary>
+    public bool IsIdle { get; init; }
+
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>Of the cluster's last drill or upgrade trial; null for other runs.</summary>
@@ -69,6 +72,8 @@ internal sealed record RunSummary(
     public string Next => OfOperation ?? Status switch
     {
         "succeeded" when Definition == RunWebhooks.DefinitionId => "The webhook was notified.",
+        "succeeded" when IsIdle =>
+            $"It checked all clusters, and none needed a run. See its steps with: ./masterplan runs show {Run}{There}",
         "succeeded" when Cluster.Length == 0 || Operation.Find(Definition) is null =>
             $"See what it did with: ./masterplan runs show {Run}{There}",
         "succeeded" when Changes == 0 => $"Nothing had to change. Next: {Kubectl}",

@@ -20,6 +20,7 @@ internal sealed class WorkerRemoveOperation : Operation
         {
             Option = "--node",
             ValueName = "NODE",
+            NamesNodes = true,
             IsLater = true,
             Label = "Worker",
             FormName = OperationForm.Value,

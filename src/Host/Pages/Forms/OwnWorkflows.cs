@@ -13,11 +13,11 @@ internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns n
         {
             if (await definitions.FindAsync(id, VersionOptions.Published, cancellationToken) is not { IsInternal: false } published)
                 continue;
-            if (WorkflowNames.ClustersIn(published.Document["root"]).Any(named => named != cluster))
+            if (OwnInputs.Misfits(published, cluster).Any())
                 continue;
-            var inputs = RunInputReader.Offered(published.Document["inputs"] as JsonArray).ToList();
-            if (inputs.RemoveAll(input => References.Text(input["name"]) == RunInput.ClusterName) > 0)
-                found.Add(new(id, string.IsNullOrWhiteSpace(published.Name) ? id : published.Name, published.Description, inputs));
+
+            var name = string.IsNullOrWhiteSpace(published.Name) ? id : published.Name;
+            found.Add(new(id, name, published.Description, OwnInputs.Of(published)));
         }
 
         return [.. found.OrderBy(workflow => workflow.Name, StringComparer.OrdinalIgnoreCase)];
