@@ -1,4 +1,5 @@
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios;
 
@@ -32,6 +33,31 @@ public sealed class OverviewCommandsTests
         var reboots = (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary.Json.GetProperty("pendingReboots");
         reboots.GetProperty("nodes").EnumerateArray().Select(name => name.GetString()).ShouldBe(["demo-master-1", "demo-worker-1"]);
         (await stage.RunAsync("status")).ShouldSucceed().Summary.Json[0].GetProperty("health").GetString().ShouldBe("healthy");
+    }
+
+    [Fact]
+    public async Task Commands_say_why_they_have_nothing_to_do()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+
+        (await stage.SucceedAsync("recover demo --dry-run")).Output.ShouldContain("No master is lost");
+        (await stage.SucceedAsync("schedules run repair-check")).Summary["next"].ShouldContain("none needed a run");
+    }
+
+    [Fact]
+    public async Task Users_and_keys_confirm_each_change_beside_the_output_that_scripts_read()
+    {
+        await using var stage = new Stage();
+
+        var none = await stage.SucceedAsync("keys");
+        var added = (await stage.PipeAsync("a long enough password", "users", "add", "reader")).ShouldSucceed();
+        var removed = await stage.SucceedAsync("users remove reader");
+
+        none.Errors.ShouldContain("There are no keys");
+        added.Errors.ShouldContain("'reader' was added");
+        removed.Errors.ShouldContain("'reader' was removed");
+        (none.Output + added.Output + removed.Output).ShouldBeEmpty();
     }
 
     [Fact]

@@ -41,7 +41,7 @@ internal sealed class MasterChange(ClusterScope scope, string name)
     /// <summary>Null once the node has the new manifest of every pod.</summary>
     public async Task<Progress?> ReplaceAsync(INode node, IReadOnlyList<StaticPod> pods) =>
         await LastApiServer.ObstacleAsync(scope, node, pods)
-        ?? await StaticPodChange.ReplaceAsync(scope, node, pods);
+        ?? await StaticPodChange.ReplaceAsync(scope, node, pods, () => EtcdLeadership.HandOverAsync(scope, node, name));
 
     /// <summary>Null once all pods run.</summary>
     public async Task<Progress?> AdvanceAsync(INode node, IReadOnlyList<StaticPod> pods) =>

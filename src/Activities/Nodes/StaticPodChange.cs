@@ -1,5 +1,3 @@
-using Masterplan.Activities.Etcd;
-
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>A new process must never find the old one on its port, so a new manifest is written only when the old pod is gone.</summary>
@@ -17,7 +15,8 @@ internal static class StaticPodChange
     }
 
     /// <summary>Null once the node has the new manifest of every pod. Steps reach it through MasterChange.</summary>
-    public static async Task<Progress?> ReplaceAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
+    public static async Task<Progress?> ReplaceAsync(
+        ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods, Func<Task> beforeEtcdStops)
     {
         var facts = await node.InspectAsync([.. pods.Select(pod => pod.Manifest.Path)], scope.CancellationToken);
         var due = pods.Where(pod => facts.GetValueOrDefault(pod.Manifest.Path) != pod.Manifest.Fact).ToList();
@@ -30,7 +29,7 @@ internal static class StaticPodChange
         foreach (var pod in old)
             await node.PullAsync(pod.Image, scope.CancellationToken);
         if (old.Exists(pod => pod.Name == StaticPods.Etcd))
-            await EtcdLeadership.HandOverAsync(scope, node, node.Name);
+            await beforeEtcdStops();
         await ManifestTimer.StartAsync(scope, node, due, old);
         await scope.RemoveAsync(node, [.. old.Select(pod => pod.Manifest.Path)]);
         var obstacles = scope.Preview is null ? await ObstaclesAsync(scope, node, due) : [];

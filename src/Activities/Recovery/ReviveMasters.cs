@@ -42,8 +42,6 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
             return CloudStep.Waiting($"Master '{starting}' is starting");
 
         await survey.RequireWitnessAsync(damage);
-        if (scope.Preview is not null && damage.Way == RecoveryWay.NothingLost)
-            scope.Warn("No master is lost, so there is nothing to recover.");
         damage = damage.AfterStarts();
         scope.Context.Set(Lost, damage.Lost);
         scope.Context.Set(Dead, damage.With(MasterState.Silent));

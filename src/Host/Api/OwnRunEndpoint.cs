@@ -53,13 +53,14 @@ internal static class OwnRunEndpoint
         var published = await services.GetRequiredService<IWorkflowDefinitions>().ListAsync(VersionOptions.Published, token);
         var own = published.Where(workflow => !shipped.Has(workflow.DefinitionId) && !workflow.IsInternal).ToList();
         var named = own.FindAll(workflow => string.Equals(workflow.Name, name, StringComparison.OrdinalIgnoreCase));
+        var ids = string.Join(", ", named.Select(workflow => workflow.DefinitionId));
         var known = string.Join(", ", own.Select(workflow => $"'{workflow.Name ?? workflow.DefinitionId}'"));
         return own.Find(workflow => workflow.DefinitionId == name) ?? named switch
         {
             [var only] => only,
             [] when own.Count == 0 => throw Refusal("You have published no workflow of your own. Create one in Studio."),
             [] => throw Refusal($"It is none of your published workflows: {known}."),
-            _ => throw Refusal($"Several have this name. Use an id: {string.Join(", ", named.Select(workflow => workflow.DefinitionId))}."),
+            _ => throw Refusal($"Several have this name. Use an id: {ids}."),
         };
 
         ConfigurationException Refusal(string why) => new($"The workflow '{name}'", "", why);

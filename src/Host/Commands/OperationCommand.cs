@@ -72,8 +72,11 @@ internal sealed class OperationCommand
         var input = RunInput.Of(parsed.GetValue(CommonOptions.Cluster)!);
         foreach (var option in start.Inputs)
         {
-            if (await option.ReadAsync(parsed, cancellationToken) is { } value)
-                input.Values[option.Input.Name] = option.Input.NamesNodes ? NodeNames.InFull(input.Cluster, $"{value}") : value;
+            if (await option.ReadAsync(parsed, cancellationToken) is not { } value)
+                continue;
+            if (option.Input.NamesNodes)
+                value = NodeNames.InFull(input.Cluster, $"{value}");
+            input.Values[option.Input.Name] = value;
         }
 
         if (parsed.GetValue(CommonOptions.Webhook) is { } webhook)

@@ -54,7 +54,7 @@ internal static class SchedulesCommand
 
         Output.PrintTable(["SCHEDULE", "NAME", "WHEN", "LAST RESULT", "NEXT"],
             schedules.Select(schedule => new[] { schedule.Id, schedule.Title, schedule.When, Last(schedule), Next(schedule) }));
-        Console.WriteLine("At these times, a shipped schedule checks which clusters are due. Their specs say when that is.");
+        Console.WriteLine("A shipped schedule works only on the clusters that are due by their specs.");
         if (schedules.Any(schedule => !schedule.IsServed))
             Console.WriteLine("Schedules start runs only while `masterplan serve` is running.");
     }
