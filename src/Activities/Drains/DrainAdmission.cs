@@ -43,7 +43,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         // A run that ended while the cluster refused changes has left its cordon.
         var hasLeftovers = ended.Exists(old => old.Run != scope.Run && situation.Find(old.Run) is null);
         if (hasLeftovers && scope.FindService<IUnclaimedChanges>() is { } unclaimed)
-            await unclaimed.UndoAsync(scope, api);
+            await unclaimed.UndoAsync(scope);
 
         var claim = new DrainClaim(node.Name(), scope.Run, situation.Now);
         var verdict = Verdict.Yes;

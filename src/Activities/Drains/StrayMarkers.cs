@@ -87,9 +87,3 @@ internal sealed class StrayMarkers(ClusterScope scope, KubernetesApi api, Func<s
         await scope.RememberAsync(node, row => (row.RebootRun, row.RebootBegan) = (null, null));
     }
 }
-
-/// <summary>Only the host knows how the run of a marker has ended.</summary>
-internal interface IUnclaimedChanges
-{
-    Task UndoAsync(ClusterScope scope, KubernetesApi api);
-}

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 

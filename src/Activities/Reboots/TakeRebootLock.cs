@@ -1,6 +1,3 @@
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-
 namespace Masterplan.Activities.Etcd;
 
 [Activity("Masterplan", "etcd",
@@ -55,7 +52,7 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned
         var rows = await scope.NodesAsync();
         var isOurs = rows.Any(row => row.RebootRun is not null && holders.Contains(row.MachineId));
         if (isOurs && scope.FindService<IUnclaimedChanges>() is { } unclaimed)
-            await unclaimed.UndoAsync(scope, await scope.AnyApiServerAsync());
+            await unclaimed.UndoAsync(scope);
     }
 
     /// <summary>Closes the connection again: the lock is taken on a master, which may be this node.</summary>

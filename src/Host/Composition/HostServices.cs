@@ -1,4 +1,3 @@
-using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Notifications;
 using Masterplan.Exoscale.Http;
 using Masterplan.Host.Clusters.Messaging;

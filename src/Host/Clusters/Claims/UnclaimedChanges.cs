@@ -12,7 +12,11 @@ internal sealed class UnclaimedChanges(
     ILogger<UnclaimedChanges> log)
     : IUnclaimedChanges
 {
-    public Task UndoAsync(ClusterScope scope, KubernetesApi api) => MarkersOf(scope, api).RemoveAsync();
+    public async Task UndoAsync(ClusterScope scope)
+    {
+        var api = await scope.AnyApiServerAsync();
+        await MarkersOf(scope, api).RemoveAsync();
+    }
 
     public async Task UndoAsync(WorkflowInstance ending, string cluster, CancellationToken cancellationToken)
     {

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Etcd;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.Kubernetes;
 
 /// <summary>Writes that are on their way to a stopping leader time out, so another member leads first.</summary>
 internal static class EtcdLeadership

@@ -1,0 +1,7 @@
+namespace Masterplan.Activities.Records;
+
+/// <summary>Only the host knows how the run of a marker has ended.</summary>
+internal interface IUnclaimedChanges
+{
+    Task UndoAsync(ClusterScope scope);
+}
