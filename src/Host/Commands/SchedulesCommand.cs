@@ -54,7 +54,7 @@ internal static class SchedulesCommand
 
         Output.PrintTable(["SCHEDULE", "NAME", "WHEN", "LAST RESULT", "NEXT"],
             schedules.Select(schedule => new[] { schedule.Id, schedule.Title, schedule.When, Last(schedule), Next(schedule) }));
-        Console.WriteLine("A shipped schedule works only on the clusters that are due by their specs.");
+        Console.WriteLine("Shipped schedules act on a cluster only when its spec says that work is due.");
         if (schedules.Any(schedule => !schedule.IsServed))
             Console.WriteLine("Schedules start runs only while `masterplan serve` is running.");
     }
