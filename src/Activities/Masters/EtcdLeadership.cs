@@ -16,11 +16,12 @@ internal static class EtcdLeadership
         if (peers.Count == 0)
             return;
 
-        await using var peer = await scope.Service<INodeConnector>().OpenAnyAsync(peers, scope.CancellationToken);
+        var connector = scope.Service<INodeConnector>();
+        await using var peer = await connector.OpenAnyAsync(peers, scope.CancellationToken);
         await HandOverAsync(scope, peer, stopping);
     }
 
-    /// <summary>For the etcd of the API servers. A failure only warns, because the stop may be the cure.</summary>
+    /// <summary>A failure only warns, because a restart may be what repairs the member.</summary>
     public static async Task HandOverAsync(ClusterScope scope, INode node, string stopping)
     {
         if (scope.Preview is not null || !HasPeers(scope, stopping))
@@ -28,11 +29,13 @@ internal static class EtcdLeadership
 
         var held = await scope.HeldAsync();
         var masters = held.MasterAddresses(scope.Plan);
-        var seen = await new EtcdCtl(node, EtcdCluster.Kubernetes, masters).ObserveAsync(scope.CancellationToken);
+        var etcd = new EtcdCtl(node, EtcdCluster.Kubernetes, masters);
+        var seen = await etcd.ObserveAsync(scope.CancellationToken);
         if (HeirOf(stopping, seen) is not { } heir)
             return;
 
-        var leader = new EtcdCtl(node, EtcdCluster.Kubernetes, [.. masters.Where(master => master.Key == stopping)]);
+        var leading = masters.Where(master => master.Key == stopping).ToList();
+        var leader = new EtcdCtl(node, EtcdCluster.Kubernetes, leading);
         try
         {
             await leader.MoveLeaderAsync(heir.Id, scope.CancellationToken);

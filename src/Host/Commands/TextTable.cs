@@ -20,7 +20,8 @@ internal sealed class TextTable(IReadOnlyList<string> columns, IReadOnlyList<IRe
         }
 
         var wrapped = all.ConvertAll(row => Row(row, widths).ToList());
-        var isCramped = wrapped.Count(lines => lines.Count > 2) * 2 > rows.Count;
+        var tallRows = wrapped.Count(lines => lines.Count > 2);
+        var isCramped = tallRows > rows.Count / 2;
         return isCramped ? Blocks(width) : wrapped.SelectMany(lines => lines);
     }
 

@@ -64,10 +64,14 @@ internal sealed class Availability(Scene scene)
 
     private void CheckLeader(List<NodeChange> changes)
     {
-        if (changes.Find(change => change.Before.LedEtcd is not null) is not { Before.LedEtcd: { } etcd } leader)
+        var leader = changes.Find(change => change.Before.LedEtcd is not null);
+        if (leader?.Before.LedEtcd is not { } etcd)
             return;
 
-        var members = changes.Select(change => change.Before).Where(node => node.Etcds.Contains(etcd)).ToList();
+        var members = changes
+            .Select(change => change.Before)
+            .Where(node => node.Etcds.Contains(etcd))
+            .ToList();
         var hadHeir = members.Count >= 3 && !etcd.Space.IsFull;
         if (hadHeir && leader.LostMemberOf(etcd) && IsOurs(members))
             scene.Break(Promise.Leader, $"etcd on '{leader.Before.Name}' was stopped while it was the leader.");
