@@ -38,6 +38,19 @@ public sealed class MasterRemoveTests
         await ShouldBeWholeAsync(stage, masters: 1);
     }
 
+    [Fact]
+    public async Task New_masters_with_the_names_of_founders_join_even_if_the_records_do_not_say_so()
+    {
+        await using var stage = await ClusterAsync(masters: 3);
+        (await stage.RunAsync("master-remove", "demo", "--masters", "1")).ShouldSucceed();
+        await using (var records = stage.Records)
+            await records.Clusters.BeginEtcdAnewAsync("demo");
+
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(3, 1))).ShouldSucceed();
+
+        await ShouldBeWholeAsync(stage, masters: 3);
+    }
+
     private static async Task<Stage> ClusterAsync(int masters)
     {
         var stage = new Stage();

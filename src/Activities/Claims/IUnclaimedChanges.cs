@@ -4,4 +4,7 @@ namespace Masterplan.Activities.Records;
 internal interface IUnclaimedChanges
 {
     Task UndoAsync(ClusterScope scope);
+
+    /// <summary>Whether the run with this id still claims its changes.</summary>
+    Task<bool> IsClaimedAsync(string id, CancellationToken cancellationToken);
 }

@@ -8,7 +8,7 @@ public static class Cordon
 
     public static async Task AddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
     {
-        if (node.IsCordoned())
+        if (await HoldsAsync(scope, node))
             return;
 
         var name = node.Metadata.Name;
@@ -26,6 +26,18 @@ public static class Cordon
         var patch = OutOfService.Remove(Patch(false, null), node);
         await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", patch, cancellationToken);
         return true;
+    }
+
+    /// <summary>The cordon of an ended run may be removed at any moment, so the next drain takes it over.</summary>
+    private static async Task<bool> HoldsAsync(ClusterScope scope, V1Node node)
+    {
+        if (!node.IsCordoned())
+            return false;
+        if (node.GetAnnotation(Annotation) is not { } owner || owner == scope.Run)
+            return true;
+
+        var changes = scope.FindService<IUnclaimedChanges>();
+        return changes is null || await changes.IsClaimedAsync(owner, scope.CancellationToken);
     }
 
     internal static Change Adding(string node) => new(ChangeKind.Api, $"Cordoning node '{node}'");

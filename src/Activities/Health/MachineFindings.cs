@@ -1,5 +1,6 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Health;
 
@@ -22,6 +23,27 @@ internal static class MachineFindings
             yield return Hanging(plan.Name, master, isAlone: lost.Count == 1);
 
         bool IsBeingChanged(string node) => runs.Any(run => run.Pace != RunPace.Halted && run.IsAt(node) && !run.IsQuiet);
+    }
+
+    /// <summary>A cancelled run may leave masters without a machine, or with one that has no data.</summary>
+    public static IEnumerable<Finding> Unreplaced(
+        string cluster, IReadOnlyList<string> masters, IReadOnlyList<ActiveRun> runs)
+    {
+        if (masters.Count == 0 || runs.Any(MayReplace))
+            return [];
+
+        var command = $"recover {cluster}";
+        var names = string.Join(" and ", masters.Select(name => $"'{name}'"));
+        var text = $"A run ended before it had replaced {names}. `masterplan {command}` completes the replacement.";
+        var remedy = Remedy.Run(Remedy.Always, command);
+        return [new("unreplaced", "A master is out of service", text, [remedy]) { IsOfFailedNode = true }];
+
+        bool MayReplace(ActiveRun run) => run.Footprint.Reach switch
+        {
+            Reach.Alone or Reach.Final => true,
+            Reach.Disruptive => !run.IsQuiet || masters.Any(run.IsAt),
+            _ => false,
+        };
     }
 
     /// <summary>A removal of masters deletes their machines after it has changed the spec.</summary>

@@ -8,15 +8,17 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         var row = await scope.NodeAsync(name);
+        if (row.ConfiguredAt is not null)
+            return Progress.Done;
+
         var members = await InServiceAsync(scope, name);
-        var isAloneAndUnconfigured = members.Count == 0 && row is { FirstMasters: not null, ConfiguredAt: null };
-        if (isAloneAndUnconfigured && !await LostMasters.HasDataAsync(scope, name))
+        if (members.Count == 0 && row.WasConfigured() && !await LostMasters.HasDataAsync(scope, name))
         {
             var reason = $"Master '{name}' is a new machine, and no other master is in service.";
             throw LostMasters.Refusal(scope.Cluster, reason);
         }
 
-        if (!Joins(row, members))
+        if (!await JoinsAsync(scope, row, members))
             return Progress.Done;
         if (members.Count == 0)
         {
@@ -66,6 +68,9 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
     {
         var name = NodeOf(scope);
         var row = await scope.NodeAsync(name);
+        if (row.ConfiguredAt is not null)
+            return;
+
         var members = await InServiceAsync(scope, name);
         if (members.Count == 0)
         {
@@ -73,7 +78,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
             return;
         }
 
-        if (row.ConfiguredAt is not null || !Joins(row, members))
+        if (!await JoinsAsync(scope, row, members))
             return;
 
         if (scope.Preview!.FindDeleted(name)?.NodeAddress(scope.Plan) is { } address)
@@ -106,10 +111,15 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
         await scope.ChangeAsync([.. changes], () => Task.CompletedTask);
     }
 
-    /// <summary>A master that an older one does not know was added to the spec later.</summary>
-    private static bool Joins(NodeRow row, Dictionary<string, NodeRow> members) =>
-        row.EtcdJoins is not null
-        || members.Values.Any(member => member.ReadFirstMasters()?.Any(master => master.Key == row.Name) == false);
+    /// <summary>Only a machine that all members in service were configured with is a founder.</summary>
+    private static async Task<bool> JoinsAsync(ClusterScope scope, NodeRow row, Dictionary<string, NodeRow> members)
+    {
+        if (row.EtcdJoins is not null)
+            return true;
+
+        var machine = KeyValuePair.Create(row.Name, await scope.AddressAsync(row.Name));
+        return members.Values.Any(member => member.ReadFirstMasters()?.Contains(machine) == false);
+    }
 
     private static Change Removal(EtcdMember lost, EtcdCluster cluster) =>
         new(ChangeKind.Api, $"Removing member '{lost.Name}' at {lost.PeerUrl} from {cluster.Id}-etcd");

@@ -19,6 +19,14 @@ internal static class LostMasters
         return ([.. built.Select(row => row.Name)], lost);
     }
 
+    /// <summary>The masters that a run has taken out of service, and has not configured again.</summary>
+    public static async Task<IReadOnlyList<string>> UnreplacedAsync(ClusterScope scope)
+    {
+        var rows = await scope.NodesAsync();
+        var former = rows.Where(row => row.WasConfigured() && row.ConfiguredAt is null).Select(row => row.Name);
+        return [.. scope.Plan.Masters.Select(master => master.Name).Intersect(former)];
+    }
+
     /// <summary>The masters that are lost, or have yet to join. No wait makes their members healthy.</summary>
     public static async Task<IReadOnlyList<string>> OutOfServiceAsync(ClusterScope scope)
     {

@@ -101,10 +101,10 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
     public Task ForgetMachineAsync(ClusterPlan plan, PlannedNode node, CancellationToken cancellationToken = default) =>
         RememberAsync(plan.Name, node.Name, row => row.ForgetMachine(IsMember(plan, node)), cancellationToken);
 
-    /// <summary>The successor of one of several masters has to join etcd, so its row stays.</summary>
+    /// <summary>A master's row stays, so that its successor never starts an empty etcd.</summary>
     public async Task ForgetNodeAsync(ClusterPlan plan, PlannedNode node, CancellationToken cancellationToken = default)
     {
-        if (IsMember(plan, node))
+        if (node.Role == NodeRole.Master)
         {
             await ForgetMachineAsync(plan, node, cancellationToken);
             return;

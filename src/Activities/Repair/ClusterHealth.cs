@@ -1,4 +1,5 @@
 using k8s.Models;
+using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
@@ -43,6 +44,7 @@ internal sealed record ClusterHealth(IReadOnlyList<UnhealthyNode> Masters, IRead
     {
         var registered = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
         var built = (await NodeSurvey.BuiltAsync(scope)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        built.UnionWith(await LostMasters.UnreplacedAsync(scope));
         var watched = scope.Plan.AllNodes.Where(node => built.Contains(node.Name) || record.HasTouched(node.Name));
         var situation = await scope.SituationAsync();
         return Of(watched.Where(node => Arbiter.Decide(new Request.Repair(scope.Run, node.Name, Replaces: false), situation).IsYes),

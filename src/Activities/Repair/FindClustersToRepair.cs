@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records.Claims;
@@ -61,7 +62,8 @@ public sealed class FindClustersToRepair : DurableActivity
         var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
         if (holding is not null && runs.All(run => run.Id != DisruptionLock.RunOf(holding.Owner)))
             return Finding.Skipped($"Cluster '{scope.Cluster}' was skipped: run '{holding.Owner}' holds its disruption lock.");
-        if (!(await NodeSurvey.BuiltAsync(scope)).Any(node => node.Role == NodeRole.Master))
+        var hasMaster = (await NodeSurvey.BuiltAsync(scope)).Any(node => node.Role == NodeRole.Master);
+        if (!hasMaster && await LostMasters.UnreplacedAsync(scope) is [])
             return Finding.Skipped(null);
 
         var health = areAllReady is null ? null : await ClusterHealth.ReadAsync(scope, known);

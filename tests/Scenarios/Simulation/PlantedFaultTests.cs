@@ -70,6 +70,20 @@ public sealed class PlantedFaultTests
     }
 
     [Fact]
+    public Task Leader_that_is_powered_off_without_a_handover_is_found()
+    {
+        var backup = Simulating.Shipped("cluster-backup");
+        backup.Step("BackUp").ReplaceWith(JsonNode.Parse("""
+            {
+              "id": "BackUp", "type": "Masterplan.FenceMaster",
+              "node": { "typeName": "String", "expression": { "type": "Literal", "value": "demo-master-1" } }
+            }
+            """));
+
+        return ShouldBreakAsync(Promise.Leader, "while it was the leader", Only("backup"), backup);
+    }
+
+    [Fact]
     public Task Backups_that_never_reach_the_bucket_are_found() => ShouldBreakAsync(
         Promise.Backups, "no backup in the bucket", Quiet(days: 3), Simulating.Shipped("etcd-backup").Without("CopyToBucket"));
 

@@ -97,6 +97,15 @@ public sealed class SeedTests
         return PlayAsync(whole with { Start = start, Days = 2, Episodes = [episode], Teardown = teardown });
     }
 
+    [Theory]
+    [InlineData(1, "upgrade cancel@10")] // Seed 29
+    [InlineData(3, "backup; masters-lost#2 cancel@9")] // Seed 31
+    [InlineData(3, "backup; masters-lost#1 cancel@20")] // Seeds 32 and 80
+    [InlineData(3, "master-replace#1; master-remove; spec-masters")] // Seed 36
+    [InlineData(1, "backup; masters-lost cancel@9")]
+    public Task Events_that_once_broke_a_promise_keep_it(int masters, string episodes) =>
+        PlayAsync(Script.Of(masters, episodes));
+
     internal static async Task PlayAsync(History history)
     {
         var outcome = await Simulating.PlayAsync(history);

@@ -138,6 +138,27 @@ public sealed class RecoverTests
         (await stage.RefuseAsync("recover demo --yes")).ShouldContain("No node answers");
     }
 
+    [Fact]
+    public async Task Only_master_that_a_cancelled_recovery_has_deleted_is_not_followed_by_an_empty_cluster()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await stage.CreateConfigMapAsync("early");
+        await stage.SucceedAsync("backup demo");
+        await StrikeAsync(stage, "deleted");
+        await using (var records = stage.Records)
+        {
+            var plan = await records.Clusters.PlanAsync("demo");
+            await records.Clusters.ForgetNodeAsync(plan, plan.Masters[0]);
+        }
+
+        (await stage.StatusAsync())["findings"].ShouldContain("completes the replacement");
+        (await stage.RefuseAsync("bootstrap demo")).ShouldContain("No master is left");
+        await stage.SucceedAsync("recover demo");
+
+        await ShouldExistAsync(stage, "configmap/early");
+    }
+
     private static async Task WriteAroundBackupAsync(Stage stage)
     {
         await stage.BootstrapAsync(masters: 3);

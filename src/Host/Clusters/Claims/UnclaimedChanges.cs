@@ -78,7 +78,7 @@ internal sealed class UnclaimedChanges(
     }
 
     /// <summary>A user's own workflow may succeed and leave a node cordoned on purpose.</summary>
-    private async Task<bool> IsClaimedAsync(string id, CancellationToken cancellationToken)
+    public async Task<bool> IsClaimedAsync(string id, CancellationToken cancellationToken)
     {
         if (await instances.FindAsync(id, cancellationToken) is not { } run)
             return false;

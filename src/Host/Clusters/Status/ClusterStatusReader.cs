@@ -1,4 +1,5 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
@@ -101,14 +102,16 @@ internal sealed class ClusterStatusReader(
         ClusterPlan plan, IReadOnlyList<LedgerEntry> held, ClusterObservation look, CancellationToken cancellationToken)
     {
         var work = await runs.ReadAsync(plan.Name, cancellationToken);
+        var scope = new ClusterScope(services, "", plan, cancellationToken);
         List<Finding> findings =
         [
             .. MachineFindings.OfOutage(plan, look.Outage, work.Runs),
+            .. MachineFindings.Unreplaced(plan.Name, await LostMasters.UnreplacedAsync(scope), work.Runs),
             .. look.Findings,
             .. AuthorityFindings.Of(plan.Name, secrets.AuthoritiesExpire(plan.Name), clock.GetUtcNow()),
             .. MachineFindings.Surplus(plan, held),
             .. LiveFindings.OfNodes(plan, look.Nodes.Values, upgrades.Find(plan.Name)),
-            .. await RecordedFindings.ReadAsync(new(services, "", plan, cancellationToken)),
+            .. await RecordedFindings.ReadAsync(scope),
         ];
         return findings.ConvertAll(finding => BlockedRemedies.Clear(finding, work));
     }

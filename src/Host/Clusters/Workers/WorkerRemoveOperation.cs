@@ -120,6 +120,15 @@ internal sealed class WorkerRemoveOperation : Operation
         return left is null ? null : $"cluster '{scope.Cluster}' still has {left.Name}";
     }
 
+    public override string? ClosingText(RunSummary summary)
+    {
+        if (summary is not { IsSuccess: true, Changes: 0 })
+            return null;
+
+        return "There was no worker to remove. "
+            + $"List the workers with: ./masterplan status {summary.Cluster}{summary.There}";
+    }
+
     public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
         Task.FromResult(WaitChain.OfRemoval(waits));
 }

@@ -66,7 +66,7 @@ internal sealed class Terminal(Scene scene)
             var operation = Operation.All.First(one => one.Command == arguments[0]);
             return await operation.LossesAsync(new(scene.Host.Services, input, CancellationToken.None));
         }
-        catch (MasterplanException)
+        catch (Exception refusal) when (refusal is MasterplanException or ExoscaleException)
         {
             // The command is refused for the same reason.
             return [];

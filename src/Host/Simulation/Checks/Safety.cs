@@ -82,7 +82,7 @@ internal sealed class Safety
     {
         if (_scene.Runs.Has(WorkflowIds.Restore))
             return true;
-        if (_isRebuilding)
+        if (_isRebuilding && _scene.Runs.Has(WorkflowIds.Recovery))
             return true;
         if (_removal?.ValueOf("--node") == node.Name && _scene.Runs.Has(WorkflowIds.WorkerRemove))
             return true;
