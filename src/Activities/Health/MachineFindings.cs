@@ -7,11 +7,14 @@ namespace Masterplan.Activities.Health;
 /// <summary>Explains outages by the state of the machines, and finds machines that nobody needs.</summary>
 internal static class MachineFindings
 {
-    public static IEnumerable<Finding> OfOutage(ClusterPlan plan, Outage outage, IReadOnlyList<ActiveRun> runs)
+    /// <summary>The quorum is that of the members, of which a growing cluster has fewer than its spec.</summary>
+    public static IEnumerable<Finding> OfOutage(
+        ClusterPlan plan, IReadOnlyList<string> members, Outage outage, IReadOnlyList<ActiveRun> runs)
     {
         var lost = outage.LostMasters;
         var isRestoring = runs.Any(run => run is { Workflow: WorkflowIds.Restore, Pace: RunPace.Halted });
-        var hasLostQuorum = !outage.IsApiReady && lost.Count * 2 >= plan.Masters.Count;
+        var lostMembers = members.Count(lost.Contains);
+        var hasLostQuorum = !outage.IsApiReady && lostMembers > 0 && lostMembers * 2 >= members.Count;
         var needsRestore = hasLostQuorum || (isRestoring && lost.Count > 0);
         if (needsRestore)
             yield return LostMasters(plan, outage, hasLostQuorum, isRestoring);

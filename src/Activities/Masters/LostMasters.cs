@@ -19,13 +19,13 @@ internal static class LostMasters
         return ([.. built.Select(row => row.Name)], lost);
     }
 
+    /// <summary>The masters that have ever joined etcd.</summary>
+    public static Task<IReadOnlyList<string>> MembersAsync(ClusterScope scope) =>
+        NamesAsync(scope, row => row.WasConfigured());
+
     /// <summary>The masters that a run has taken out of service, and has not configured again.</summary>
-    public static async Task<IReadOnlyList<string>> UnreplacedAsync(ClusterScope scope)
-    {
-        var rows = await scope.NodesAsync();
-        var former = rows.Where(row => row.WasConfigured() && row.ConfiguredAt is null).Select(row => row.Name);
-        return [.. scope.Plan.Masters.Select(master => master.Name).Intersect(former)];
-    }
+    public static Task<IReadOnlyList<string>> UnreplacedAsync(ClusterScope scope) =>
+        NamesAsync(scope, row => row.WasConfigured() && row.ConfiguredAt is null);
 
     /// <summary>The masters that are lost, or have yet to join. No wait makes their members healthy.</summary>
     public static async Task<IReadOnlyList<string>> OutOfServiceAsync(ClusterScope scope)
@@ -69,6 +69,13 @@ internal static class LostMasters
         return new($"Cluster '{cluster}'", "", $"{found} A bootstrap cannot bring back etcd's data. "
             + $"`masterplan recover {cluster}` keeps the newest data that is left. "
             + $"Run `masterplan restore {cluster}` to return to the latest backup.{empty}");
+    }
+
+    private static async Task<IReadOnlyList<string>> NamesAsync(ClusterScope scope, Func<NodeRow, bool> matches)
+    {
+        var rows = await scope.NodesAsync();
+        var names = rows.Where(matches).Select(row => row.Name);
+        return [.. scope.Plan.Masters.Select(master => master.Name).Intersect(names)];
     }
 
     /// <summary>The launch deletes an instance in the state error.</summary>

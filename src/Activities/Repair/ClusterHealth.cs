@@ -44,7 +44,7 @@ internal sealed record ClusterHealth(IReadOnlyList<UnhealthyNode> Masters, IRead
     {
         var registered = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
         var built = (await NodeSurvey.BuiltAsync(scope)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-        built.UnionWith(await LostMasters.UnreplacedAsync(scope));
+        built.UnionWith(await LostMasters.MembersAsync(scope));
         var watched = scope.Plan.AllNodes.Where(node => built.Contains(node.Name) || record.HasTouched(node.Name));
         var situation = await scope.SituationAsync();
         return Of(watched.Where(node => Arbiter.Decide(new Request.Repair(scope.Run, node.Name, Replaces: false), situation).IsYes),

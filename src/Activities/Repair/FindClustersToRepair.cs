@@ -62,8 +62,7 @@ public sealed class FindClustersToRepair : DurableActivity
         var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
         if (holding is not null && runs.All(run => run.Id != DisruptionLock.RunOf(holding.Owner)))
             return Finding.Skipped($"Cluster '{scope.Cluster}' was skipped: run '{holding.Owner}' holds its disruption lock.");
-        var hasMaster = (await NodeSurvey.BuiltAsync(scope)).Any(node => node.Role == NodeRole.Master);
-        if (!hasMaster && await LostMasters.UnreplacedAsync(scope) is [])
+        if (await LostMasters.MembersAsync(scope) is [])
             return Finding.Skipped(null);
 
         var health = areAllReady is null ? null : await ClusterHealth.ReadAsync(scope, known);

@@ -102,7 +102,9 @@ public sealed class SeedTests
     [InlineData(3, "backup; masters-lost#2 cancel@9")] // Seed 31
     [InlineData(3, "backup; masters-lost#1 cancel@20")] // Seeds 32 and 80
     [InlineData(3, "master-replace#1; master-remove; spec-masters")] // Seed 36
+    [InlineData(1, "backup; backup cloud-away masters-lost")] // Seed 39
     [InlineData(1, "backup; masters-lost cancel@9")]
+    [InlineData(1, "backup; spec-masters cancel@21 master-dies#3@21")]
     public Task Events_that_once_broke_a_promise_keep_it(int masters, string episodes) =>
         PlayAsync(Script.Of(masters, episodes));
 

@@ -103,10 +103,12 @@ internal sealed class ClusterStatusReader(
     {
         var work = await runs.ReadAsync(plan.Name, cancellationToken);
         var scope = new ClusterScope(services, "", plan, cancellationToken);
+        var members = await LostMasters.MembersAsync(scope);
+        var unreplaced = await LostMasters.UnreplacedAsync(scope);
         List<Finding> findings =
         [
-            .. MachineFindings.OfOutage(plan, look.Outage, work.Runs),
-            .. MachineFindings.Unreplaced(plan.Name, await LostMasters.UnreplacedAsync(scope), work.Runs),
+            .. MachineFindings.OfOutage(plan, members, look.Outage, work.Runs),
+            .. MachineFindings.Unreplaced(plan.Name, unreplaced, work.Runs),
             .. look.Findings,
             .. AuthorityFindings.Of(plan.Name, secrets.AuthoritiesExpire(plan.Name), clock.GetUtcNow()),
             .. MachineFindings.Surplus(plan, held),

@@ -82,7 +82,13 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         return [.. planned.Select(node => node.Name).Except(present)];
     }
 
-    private bool HasLostMostMasters() => Lost(scene.Plan.Masters).Count * 2 >= scene.Plan.Masters.Count;
+    /// <summary>A new machine without etcd's data is no help to the others.</summary>
+    private bool HasLostMostMasters()
+    {
+        var empty = Nodes(node => node is { IsUp: true, Etcds.Count: 0 } && !scene.Built.Contains(node.Id));
+        var masters = scene.Plan.Masters.ExceptBy(empty.Select(node => node.Name), master => master.Name).ToList();
+        return masters.Count > 0 && Lost(masters).Count * 2 >= masters.Count;
+    }
 
     private static bool Hangs(NodeState node) => node is { IsUp: false, IsStopped: false };
 
