@@ -19,11 +19,12 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
             return await ChangeInTurnAsync(scope, node, desired, changes);
 
         await ApplyAsync(scope, node, desired, changes);
+        var isJoining = !isInService && memory.EtcdJoins is not null;
         var early = changes.StaticPods
-            .Where(pod => memory.EtcdJoins is null || pod.Name == StaticPods.Etcd)
+            .Where(pod => !isJoining || pod.Name == StaticPods.Etcd)
             .ToList();
         await WriteAsync(scope, node, memory, early);
-        if (memory.EtcdJoins is not null && await JoinEtcd.PromoteAsync(scope, node) is { } joining)
+        if (isJoining && await JoinEtcd.PromoteAsync(scope, node) is { } joining)
             return joining;
 
         await WriteAsync(scope, node, memory, [.. changes.StaticPods.Except(early)]);

@@ -86,23 +86,25 @@ public sealed class SeedTests
     }
 
     [Theory]
-    [InlineData(3025, 157)]
-    public Task Episode_that_once_broke_a_promise_keeps_it(int seed, int day)
+    [InlineData(3025, 157, 1)]
+    [InlineData(40, 169, 2)]
+    public Task Episodes_that_once_broke_a_promise_keep_it(int seed, int lastDay, int count)
     {
         var whole = History.Of(seed, 400, null);
-        var episode = whole.Episodes.Last(one => whole.DayOf(one.At) <= day);
-        var start = whole.Start.AddDays(whole.DayOf(episode.At) - 1);
-        var teardown = whole.Teardown with { At = start.AddDays(2), Strikes = [] };
+        var episodes = whole.Episodes.Where(one => whole.DayOf(one.At) <= lastDay).TakeLast(count).ToList();
+        var start = whole.Start.AddDays(whole.DayOf(episodes[0].At) - 1);
+        var teardown = whole.Teardown with { At = start.AddDays(count + 1), Strikes = [] };
 
-        return PlayAsync(whole with { Start = start, Days = 2, Episodes = [episode], Teardown = teardown });
+        return PlayAsync(whole with { Start = start, Days = count + 1, Episodes = episodes, Teardown = teardown });
     }
 
     [Theory]
     [InlineData(1, "upgrade cancel@10")] // Seed 29
     [InlineData(3, "backup; masters-lost#2 cancel@9")] // Seed 31
     [InlineData(3, "backup; masters-lost#1 cancel@20")] // Seeds 32 and 80
-    [InlineData(3, "master-replace#1; master-remove; spec-masters")] // Seed 36
+    [InlineData(3, "master-replace#1; master-remove; spec-flag; spec-masters")] // Seed 36
     [InlineData(1, "backup; backup cloud-away masters-lost")] // Seed 39
+    [InlineData(5, "backup cloud-away@9 master-remove@9")] // Seed 46
     [InlineData(1, "backup; masters-lost cancel@9")]
     [InlineData(1, "backup; spec-masters cancel@21 master-dies#3@21")]
     public Task Events_that_once_broke_a_promise_keep_it(int masters, string episodes) =>

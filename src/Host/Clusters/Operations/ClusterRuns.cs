@@ -212,13 +212,12 @@ internal static class RunMarks
     {
         if (!cloud.IsRehearsal)
             return;
-
-        using var http = Client(cloud);
-        var status = await http.GetFromJsonAsync<RehearsalStatus>("rehearsal/status", cancellationToken);
+        if (await AskAsync<RehearsalStatus>(cloud, "rehearsal/status", cancellationToken) is not { } status)
+            return;
 
         var path = PathOf(folder, run);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        await File.WriteAllTextAsync(path, status!.Latencies.ToString(), cancellationToken);
+        await File.WriteAllTextAsync(path, status.Latencies.ToString(), cancellationToken);
     }
 
     public static async Task<IReadOnlyList<LatencyLog.Entry>> WaitsAsync(
@@ -227,24 +226,25 @@ internal static class RunMarks
         if (!cloud.IsRehearsal || !File.Exists(PathOf(folder, run)))
             return [];
 
-        using var http = Client(cloud);
         var since = await File.ReadAllTextAsync(PathOf(folder, run), cancellationToken);
+        var page = await AskAsync<LatencyPage>(cloud, $"rehearsal/latencies?since={since}", cancellationToken);
+        return page?.Entries ?? [];
+    }
+
+    /// <summary>Null if the rehearsal has stopped. Neither a run nor its summary needs the waits.</summary>
+    private static async Task<T?> AskAsync<T>(CloudEndpoint cloud, string path, CancellationToken cancellationToken)
+        where T : class
+    {
+        var transport = Surroundings.Current.Transport(new SocketsHttpHandler());
+        using var http = new HttpClient(transport) { BaseAddress = new Uri(cloud.Address!, "/") };
         try
         {
-            var page = await http.GetFromJsonAsync<LatencyPage>($"rehearsal/latencies?since={since}", cancellationToken);
-            return page!.Entries;
+            return await http.GetFromJsonAsync<T>(path, cancellationToken);
         }
         catch (HttpRequestException)
         {
-            // The rehearsal has stopped. The summary is useful without its waits.
-            return [];
+            return null;
         }
-    }
-
-    private static HttpClient Client(CloudEndpoint cloud)
-    {
-        var transport = Surroundings.Current.Transport(new SocketsHttpHandler());
-        return new(transport) { BaseAddress = new Uri(cloud.Address!, "/") };
     }
 
     private static string PathOf(DataFolder folder, string run) =>
