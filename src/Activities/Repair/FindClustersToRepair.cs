@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records.Claims;
 
