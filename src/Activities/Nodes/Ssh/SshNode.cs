@@ -6,6 +6,9 @@ namespace Masterplan.Activities.Nodes.Ssh;
 internal sealed class SshNode(string name, SshConnection connection) : INode
 {
     /// <summary>The node itself ends a command this long after its limit.</summary>
+    // If a script exits early, SSH.NET may end its input after the channel has closed. sshd then drops the connection.
+    private const string AwaitEndOfInput = "trap 'cat >/dev/null' EXIT\n";
+
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
     private static readonly ActivitySource Source = new("Masterplan.Nodes");
 
@@ -133,7 +136,7 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
         $"sudo -n -- timeout --kill-after=5 {(limit + Grace).TotalSeconds:0} {command}";
 
     private Task<string> ScriptAsync(string title, TimeSpan limit, string script, CancellationToken cancellationToken) =>
-        ShellAsync(title, limit, "-s", Encoding.UTF8.GetBytes(script), cancellationToken);
+        ShellAsync(title, limit, "-s", Encoding.UTF8.GetBytes(AwaitEndOfInput + script), cancellationToken);
 
     private async Task<string> ShellAsync(
         string title, TimeSpan limit, string arguments, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
