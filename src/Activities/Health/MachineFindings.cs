@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Health;
 /// <summary>Explains outages by the state of the machines, and finds machines that nobody needs.</summary>
 internal static class MachineFindings
 {
-    /// <summary>The quorum is that of the members, of which a growing cluster has fewer than its spec.</summary>
+    /// <summary>Only members count for the quorum. A growing cluster has masters that have not joined yet.</summary>
     public static IEnumerable<Finding> OfOutage(
         ClusterPlan plan, IReadOnlyList<string> members, Outage outage, IReadOnlyList<ActiveRun> runs)
     {

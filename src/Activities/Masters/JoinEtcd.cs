@@ -111,7 +111,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
         await scope.ChangeAsync([.. changes], () => Task.CompletedTask);
     }
 
-    /// <summary>Only a machine that all members in service were configured with is a founder.</summary>
+    /// <summary>A machine must join if a member in service was configured without its address.</summary>
     private static async Task<bool> JoinsAsync(ClusterScope scope, NodeRow row, Dictionary<string, NodeRow> members)
     {
         if (row.EtcdJoins is not null)

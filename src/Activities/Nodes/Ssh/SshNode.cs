@@ -5,10 +5,10 @@ namespace Masterplan.Activities.Nodes.Ssh;
 /// <summary>Content goes over standard input: every process on the node can read command lines.</summary>
 internal sealed class SshNode(string name, SshConnection connection) : INode
 {
-    /// <summary>The node itself ends a command this long after its limit.</summary>
     // If a script exits early, SSH.NET may end its input after the channel has closed. sshd then drops the connection.
     private const string AwaitEndOfInput = "trap 'cat >/dev/null' EXIT\n";
 
+    /// <summary>The node itself ends a command this long after its limit.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
     private static readonly ActivitySource Source = new("Masterplan.Nodes");
 
