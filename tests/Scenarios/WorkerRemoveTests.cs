@@ -59,6 +59,7 @@ public sealed class WorkerRemoveTests
         (await stage.RunAsync("worker-remove", "demo", "--node", "demo-worker-2", "--node", "demo-worker-4")).ShouldSucceed();
         await ShouldBeLeftAsync(stage, "demo-worker-1", "demo-worker-3");
         (await stage.RunAsync("worker-remove", "demo", "--node", "demo-worker-2")).ShouldSucceed().Summary["changes"].ShouldBe("0");
+        (await stage.RunAsync("worker-remove", "demo", "--node", "worker-9")).Summary["next"].ShouldContain("no worker to remove");
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
         (await stage.RunAsync("worker-add", "demo", "--workers", "3")).ShouldSucceed();
         await ShouldBeLeftAsync(stage, "demo-worker-1", "demo-worker-3", "demo-worker-4");
