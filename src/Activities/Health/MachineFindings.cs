@@ -37,7 +37,7 @@ internal static class MachineFindings
 
         var command = $"recover {cluster}";
         var names = string.Join(" and ", masters.Select(name => $"'{name}'"));
-        var text = $"A run ended before it had replaced {names}. `masterplan {command}` completes the replacement.";
+        var text = $"A run has left {names} out of service. Run `masterplan {command}`.";
         var remedy = Remedy.Run(Remedy.Always, command);
         return [new("unreplaced", "A master is out of service", text, [remedy]) { IsOfFailedNode = true }];
 

@@ -6,9 +6,7 @@ internal static class LostMasters
     /// <summary>The masters that were configured once, and those of them that no longer have etcd's data.</summary>
     public static async Task<(IReadOnlyList<string> Built, IReadOnlyList<string> Lost)> FindAsync(ClusterScope scope)
     {
-        var masters = scope.Plan.Masters.Select(master => master.Name).ToHashSet(StringComparer.Ordinal);
-        var built = (await scope.NodesAsync()).Where(row => masters.Contains(row.Name) && row.WasConfigured())
-            .OrderBy(row => row.Name, StringComparer.Ordinal).ToList();
+        var built = await MembersAsync(scope);
         var lost = new List<string>();
         foreach (var row in built)
         {
@@ -20,12 +18,14 @@ internal static class LostMasters
     }
 
     /// <summary>The masters that have ever joined etcd.</summary>
-    public static Task<IReadOnlyList<string>> MembersAsync(ClusterScope scope) =>
-        NamesAsync(scope, row => row.WasConfigured());
-
-    /// <summary>The masters that a run has taken out of service, and has not configured again.</summary>
-    public static Task<IReadOnlyList<string>> UnreplacedAsync(ClusterScope scope) =>
-        NamesAsync(scope, row => row.WasConfigured() && row.ConfiguredAt is null);
+    public static async Task<List<NodeRow>> MembersAsync(ClusterScope scope)
+    {
+        var rows = await scope.NodesAsync();
+        return rows.IntersectBy(scope.Plan.Masters.Select(master => master.Name), row => row.Name)
+            .Where(row => row.WasConfigured())
+            .OrderBy(row => row.Name, StringComparer.Ordinal)
+            .ToList();
+    }
 
     /// <summary>The masters that are lost, or have yet to join. No wait makes their members healthy.</summary>
     public static async Task<IReadOnlyList<string>> OutOfServiceAsync(ClusterScope scope)
@@ -69,13 +69,6 @@ internal static class LostMasters
         return new($"Cluster '{cluster}'", "", $"{found} A bootstrap cannot bring back etcd's data. "
             + $"`masterplan recover {cluster}` keeps the newest data that is left. "
             + $"Run `masterplan restore {cluster}` to return to the latest backup.{empty}");
-    }
-
-    private static async Task<IReadOnlyList<string>> NamesAsync(ClusterScope scope, Func<NodeRow, bool> matches)
-    {
-        var rows = await scope.NodesAsync();
-        var names = rows.Where(matches).Select(row => row.Name);
-        return [.. scope.Plan.Masters.Select(master => master.Name).Intersect(names)];
     }
 
     /// <summary>The launch deletes an instance in the state error.</summary>

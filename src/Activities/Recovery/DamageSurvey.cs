@@ -15,12 +15,7 @@ internal sealed class DamageSurvey(ClusterScope scope)
 
     public async Task<Damage> TakeAsync()
     {
-        var names = scope.Plan.Masters.Select(master => master.Name);
-        var built = (await scope.NodesAsync())
-            .IntersectBy(names, row => row.Name)
-            .Where(row => row.WasConfigured())
-            .OrderBy(row => row.Name, StringComparer.Ordinal)
-            .ToList();
+        var built = await LostMasters.MembersAsync(scope);
         if (built.Count == 0)
             throw Refusal($"It has never had a master. Run `masterplan bootstrap {scope.Cluster}`.");
 

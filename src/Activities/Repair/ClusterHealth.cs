@@ -44,7 +44,8 @@ internal sealed record ClusterHealth(IReadOnlyList<UnhealthyNode> Masters, IRead
     {
         var registered = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
         var built = (await NodeSurvey.BuiltAsync(scope)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-        built.UnionWith(await LostMasters.MembersAsync(scope));
+        var members = await LostMasters.MembersAsync(scope);
+        built.UnionWith(members.Select(row => row.Name));
         var watched = scope.Plan.AllNodes.Where(node => built.Contains(node.Name) || record.HasTouched(node.Name));
         var situation = await scope.SituationAsync();
         return Of(watched.Where(node => Arbiter.Decide(new Request.Repair(scope.Run, node.Name, Replaces: false), situation).IsYes),

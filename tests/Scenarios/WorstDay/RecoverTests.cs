@@ -152,7 +152,7 @@ public sealed class RecoverTests
             await records.Clusters.ForgetNodeAsync(plan, plan.Masters[0]);
         }
 
-        (await stage.StatusAsync())["findings"].ShouldContain("completes the replacement");
+        (await stage.StatusAsync())["findings"].ShouldContain("out of service. Run");
         (await stage.RefuseAsync("bootstrap demo")).ShouldContain("No master is left");
         await stage.SucceedAsync("recover demo");
 

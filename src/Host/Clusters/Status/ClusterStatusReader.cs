@@ -104,10 +104,10 @@ internal sealed class ClusterStatusReader(
         var work = await runs.ReadAsync(plan.Name, cancellationToken);
         var scope = new ClusterScope(services, "", plan, cancellationToken);
         var members = await LostMasters.MembersAsync(scope);
-        var unreplaced = await LostMasters.UnreplacedAsync(scope);
+        var unreplaced = members.Where(row => row.ConfiguredAt is null).Select(row => row.Name).ToList();
         List<Finding> findings =
         [
-            .. MachineFindings.OfOutage(plan, members, look.Outage, work.Runs),
+            .. MachineFindings.OfOutage(plan, members.ConvertAll(row => row.Name), look.Outage, work.Runs),
             .. MachineFindings.Unreplaced(plan.Name, unreplaced, work.Runs),
             .. look.Findings,
             .. AuthorityFindings.Of(plan.Name, secrets.AuthoritiesExpire(plan.Name), clock.GetUtcNow()),
