@@ -11,6 +11,7 @@ public sealed class DefinitionsTests(Chromium chromium) : BrowserTests
     private const string Address = "/studio/workflows/definitions";
     private const string Brought = """{"$schema":"https://elsaworkflows.io/schemas/workflow-definition/v3.0.0/schema.json","id":"brought-1","definitionId":"brought","name":"Brought along","version":1,"root":{"id":"Flow","type":"Elsa.Flowchart","version":1,"activities":[{"id":"W","type":"Elsa.WriteLine","version":1,"text":{"typeName":"String","expression":{"type":"Literal","value":"here"}},"metadata":{"designer":{"position":{"x":100,"y":100}}}}],"connections":[]}}""";
     [Fact]
+    [Trait("Length", "long")]
     public async Task Workflows_are_paged_and_found_and_the_designer_opens_and_closes_without_loading_the_page_anew()
     {
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Viewer, 1600, 1000);

@@ -10,6 +10,7 @@ public sealed class InstancesTests(Chromium chromium) : BrowserTests
 {
     private const string Address = "/studio/workflows/instances";
     [Fact]
+    [Trait("Length", "long")]
     public async Task Runs_are_paged_and_filtered_by_status_workflow_and_correlation_and_the_viewer_opens()
     {
         var runtime = Server.Services.GetRequiredService<IWorkflowRuntime>();

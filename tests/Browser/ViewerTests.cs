@@ -23,6 +23,7 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
         """;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_bootstrap_is_watched_from_first_to_last_step_through_an_incident_that_the_page_retries()
     {
         using var faults = Server.InjectAfter("CheckCloud", "quota", "etcd-port-busy");
@@ -50,6 +51,7 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_step_that_fails_shows_its_attempts_its_error_and_its_next_retry_and_is_done_in_the_end()
     {
         var nodes = new ClosedNodes();
@@ -73,6 +75,7 @@ public sealed class ViewerTests(Chromium chromium) : BrowserTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task The_viewer_opens_on_the_step_that_the_address_names_also_in_a_child_run()
     {
         await using var viewer = await Window.OpenAsync(chromium, Server, AccessRole.Viewer, 1440, 900);

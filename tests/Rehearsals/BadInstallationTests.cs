@@ -16,6 +16,7 @@ public sealed class BadInstallationTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Damaged_definition_file_is_named_with_the_place_of_the_damage_and_nothing_starts()
     {
         await using var stage = Stage.OfProcesses();
@@ -40,6 +41,7 @@ public sealed class BadInstallationTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Damaged_child_is_named_in_a_new_data_folder_and_its_run_continues_after_the_repair()
     {
         await using var stage = Stage.OfProcesses();

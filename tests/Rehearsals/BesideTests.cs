@@ -29,6 +29,7 @@ public sealed class BesideTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task The_host_of_two_runs_is_killed_and_the_command_that_follows_the_other_run_completes_both()
     {
         await using var stage = Stage.OfProcesses();
@@ -44,6 +45,7 @@ public sealed class BesideTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Backup_of_the_database_and_the_key_ring_are_all_that_another_machine_needs()
     {
         await using var stage = Stage.OfProcesses();

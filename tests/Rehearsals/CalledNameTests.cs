@@ -9,6 +9,7 @@ public sealed class CalledNameTests(CalledNameTests.Checkout checkout) : IClassF
     private UserShell User => checkout.User;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task The_next_line_works_when_pasted_and_never_reaches_the_default_cluster()
     {
         try

@@ -5,6 +5,7 @@ namespace Masterplan.Rehearsals;
 public sealed class CompletionTests
 {
     [Fact]
+    [Trait("Length", "long")]
     public async Task Shells_complete_the_names_of_clusters_and_help_does_not_open_the_data_folder_for_them()
     {
         await using var stage = new Stage();

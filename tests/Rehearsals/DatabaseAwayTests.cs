@@ -90,6 +90,7 @@ public sealed class DatabaseAwayTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Settings_that_are_wrong_end_a_command_with_what_to_do_and_without_the_password()
     {
         await using var postgres = await PostgresServer.StartAsync(Cancelled);

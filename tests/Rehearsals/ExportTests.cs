@@ -8,6 +8,7 @@ public sealed class ExportTests(SharedServices services, ITestOutputHelper outpu
     private const string Passphrase = "three rivers and a stone";
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Cluster_half_built_is_exported_and_built_to_its_end_on_a_fresh_machine()
     {
         await using var stage = NewStage();

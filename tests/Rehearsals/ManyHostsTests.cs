@@ -99,6 +99,7 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Of_two_people_who_act_on_one_run_through_two_hosts_one_wins()
     {
         await using var stage = Stage.OfProcesses();

@@ -14,6 +14,7 @@ public sealed class RehearsalTimeTests
         """;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task An_unfinished_release_of_another_helm_is_waited_for_in_the_time_of_its_step()
     {
         await using var stage = new Stage();
@@ -34,6 +35,7 @@ public sealed class RehearsalTimeTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_cluster_that_was_created_on_a_shifted_calendar_knows_its_volumes()
     {
         await using var stage = new Stage();

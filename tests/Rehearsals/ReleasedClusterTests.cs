@@ -18,6 +18,7 @@ public sealed class ReleasedClusterTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Trait("Length", "long")]
     [MemberData(nameof(Releases))]
     public Task Suspended_upgrade_continues_to_its_end(string release) => WithAsync(release, postgres: null, FinishUpgradeAsync);
 

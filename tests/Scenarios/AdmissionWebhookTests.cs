@@ -18,6 +18,7 @@ public sealed class AdmissionWebhookTests
         """;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_restore_gets_past_webhooks_without_a_backend_and_each_fails_closed_again_when_its_backend_is_ready()
     {
         await using var stage = new Stage();

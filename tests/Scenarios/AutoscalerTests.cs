@@ -95,6 +95,7 @@ public sealed class AutoscalerTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_worker_that_never_got_an_instance_is_given_up_even_below_the_minimum()
     {
         await using var stage = new Stage();
@@ -112,6 +113,7 @@ public sealed class AutoscalerTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_certificate_that_is_not_the_autoscalers_own_is_refused()
     {
         await using var stage = new Stage();

@@ -10,6 +10,7 @@ public sealed class BackupTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task What_was_stored_is_put_back_though_the_host_is_killed_and_the_rest_is_taken_along()
     {
         await using var stage = new Stage();
@@ -42,6 +43,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_cluster_that_lost_all_masters_and_a_worker_comes_back_with_the_workers_that_it_shall_have_now()
     {
         await using var stage = new Stage();
@@ -62,6 +64,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_restore_does_not_bring_back_the_nodes_of_a_removed_pool()
     {
         await using var stage = new Stage();
@@ -75,6 +78,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_worker_that_came_after_the_backup_announces_itself_anew()
     {
         await using var stage = new Stage();
@@ -86,6 +90,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Cancelled_before_data_were_replaced_a_bootstrap_starts_what_was_there()
     {
         await using var stage = new Stage();
@@ -112,6 +117,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task The_schedule_takes_backups_keeps_as_many_as_the_spec_says_and_stands_in_nobodys_way()
     {
         await using var stage = new Stage();

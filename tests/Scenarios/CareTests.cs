@@ -28,6 +28,7 @@ public sealed class CareTests
         """;
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData("demo-worker-1", 3)]
     [InlineData("demo-master-1", 1)]
     public async Task Maintenance_and_renewal_skip_a_stopped_node_and_name_it(string stopped, int reboots)
@@ -79,6 +80,7 @@ public sealed class CareTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Half_upgraded_worker_is_left_alone_and_an_added_worker_is_upgraded_too()
     {
         await using var stage = new Stage();

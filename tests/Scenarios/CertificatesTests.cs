@@ -19,6 +19,7 @@ public sealed class CertificatesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Those_that_end_soon_are_renewed_and_all_of_them_where_that_is_asked_for_though_the_host_is_killed()
     {
         await using var stage = new Stage();
@@ -46,6 +47,7 @@ public sealed class CertificatesTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task The_schedule_renews_in_the_masters_window()
     {
         await using var stage = new Stage();
@@ -78,6 +80,7 @@ public sealed class CertificatesTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Expired_certificates_are_renewed_because_etcd_reads_its_own_for_each_connection()
     {
         await using var stage = new Stage();

@@ -28,6 +28,7 @@ public sealed class ControlPlaneHealthTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_full_etcd_is_compacted_beside_the_run_that_it_has_suspended()
     {
         await using var stage = new Stage();
@@ -49,6 +50,7 @@ public sealed class ControlPlaneHealthTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_full_etcd_is_compacted_while_new_masters_wait_to_join_it()
     {
         await using var stage = new Stage();

@@ -102,6 +102,7 @@ public sealed class DrainTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_spare_worker_takes_the_first_pods_of_an_upgrade_and_the_others_move_once()
     {
         await using var stage = await StartAsync(workers: 3, "maxSurge: 1");

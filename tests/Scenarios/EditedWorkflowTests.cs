@@ -71,6 +71,7 @@ public sealed class EditedWorkflowTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_compaction_that_leaves_etcd_full_is_no_success()
     {
         await using var stage = new Stage();

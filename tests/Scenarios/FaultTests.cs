@@ -22,6 +22,7 @@ public sealed class FaultTests(ITestOutputHelper output)
     ];
 
     [Theory]
+    [Trait("Length", "long")]
     [MemberData(nameof(Alone))]
     [MemberData(nameof(Pairs))]
     public async Task Plan_is_reached_in_spite_of(string faults, int seed)

@@ -15,6 +15,7 @@ public sealed class FirstBootTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Late_keys_a_busy_elastic_IP_and_refused_security_groups_stop_no_bootstrap()
     {
         await using var stage = new Stage();
@@ -28,6 +29,7 @@ public sealed class FirstBootTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Instances_that_do_not_boot_name_the_boot_mode_and_the_other_one_works()
     {
         await using var stage = new Stage();

@@ -11,6 +11,7 @@ public sealed class GuardedChangeTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Etcd_rises_after_a_backup_and_only_from_a_version_that_allows_it()
     {
         await using var stage = new Stage();
@@ -27,6 +28,7 @@ public sealed class GuardedChangeTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Outgoing_traffic_is_open_before_the_first_egress_rule_and_until_after_the_last()
     {
         await using var stage = new Stage();

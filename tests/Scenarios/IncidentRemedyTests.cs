@@ -22,6 +22,7 @@ public sealed class IncidentRemedyTests
     }
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData("demo-worker-1", "/opt/bin/kubelet", "Last errors of kubelet.service on 'demo-worker-1'")]
     [InlineData("demo-master-1", "/var/lib/etcd/member/snap/db", "Last errors of kubernetes-etcd on 'demo-master-1'")]
     public async Task A_wait_shows_the_errors_of_what_does_not_start(string name, string lost, string heading)

@@ -6,6 +6,7 @@ namespace Masterplan.Scenarios;
 public sealed class KilledAnywhereTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Length", "long")]
     public async Task Bootstrap_worker_add_upgrade_and_worker_remove_stopped_at_each_checkpoint_make_exactly_what_is_planned()
     {
         await using var stage = new Stage();

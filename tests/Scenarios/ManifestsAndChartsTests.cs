@@ -40,6 +40,7 @@ public sealed class ManifestsAndChartsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task One_bootstrap_installs_all_in_order_and_later_ones_repair_drift_and_show_no_secret()
     {
         await using var stage = new Stage();
@@ -76,6 +77,7 @@ public sealed class ManifestsAndChartsTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Objects_that_leave_the_spec_are_deleted_but_data_only_if_it_is_asked_for()
     {
         await using var stage = new Stage();
@@ -130,6 +132,7 @@ public sealed class ManifestsAndChartsTests
     }
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData("pending-install", 1)]
     [InlineData("pending-upgrade", 2)]
     public async Task A_release_whose_helm_was_killed_is_finished(string status, int revision)

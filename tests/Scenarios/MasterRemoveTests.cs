@@ -7,6 +7,7 @@ public sealed class MasterRemoveTests
     private const string ConfigMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: greeting, namespace: default}\ndata: {text: hello}\n";
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Five_masters_with_a_lost_one_become_three_then_one_and_grow_again()
     {
         await using var stage = await ClusterAsync(masters: 5);

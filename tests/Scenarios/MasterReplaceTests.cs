@@ -10,6 +10,7 @@ public sealed class MasterReplaceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_master_that_serves_is_replaced_though_the_host_is_killed_and_nothing_in_etcd_is_lost()
     {
         await using var stage = new Stage();
@@ -56,6 +57,7 @@ public sealed class MasterReplaceTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_replacement_waits_for_a_second_silent_master_and_launches_both_once_it_is_deleted()
     {
         await using var stage = new Stage();
@@ -80,6 +82,7 @@ public sealed class MasterReplaceTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_master_that_is_lost_while_masters_are_added_is_replaced_and_they_join_with_it()
     {
         await using var stage = new Stage();

@@ -31,6 +31,7 @@ public sealed class NodeIdentityTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_deleted_node_object_returns_with_a_bootstrap_and_not_with_a_new_connection()
     {
         await using var stage = new Stage();

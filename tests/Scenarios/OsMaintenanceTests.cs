@@ -12,6 +12,7 @@ public sealed class OsMaintenanceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Every_node_that_waits_is_rebooted_once_and_one_at_a_time_though_the_host_is_killed()
     {
         await using var stage = new Stage();

@@ -6,6 +6,7 @@ namespace Masterplan.Scenarios;
 public sealed class OutdatedRecordsTests
 {
     [Theory]
+    [Trait("Length", "long")]
     [InlineData("bootstrap demo")]
     [InlineData("upgrade demo --to v1.37.1")]
     [InlineData("restore demo")]

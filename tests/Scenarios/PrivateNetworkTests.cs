@@ -12,6 +12,7 @@ public sealed class PrivateNetworkTests
     private const string List = $"file: {Worker}: /var/lib/masterplan/private-networks";
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Existing_workers_follow_a_changed_list_and_keep_what_others_attached()
     {
         await using var stage = new Stage();

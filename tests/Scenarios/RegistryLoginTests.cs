@@ -11,6 +11,7 @@ public sealed class RegistryLoginTests
         """;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Nodes_download_binaries_and_images_with_a_password_and_not_without_it()
     {
         await using var stage = new Stage();

@@ -36,6 +36,7 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_completed_minor_upgrade_goes_back_only_if_the_old_api_server_reads_everything()
     {
         await using var stage = new Stage();
@@ -57,6 +58,7 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task An_upgrade_that_was_paused_halfway_is_cancelled_and_taken_back()
     {
         await using var stage = new Stage();

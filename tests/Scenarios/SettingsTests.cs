@@ -22,6 +22,7 @@ public sealed class SettingsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Settings_are_applied_as_planned_repaired_and_removed_again()
     {
         await using var stage = new Stage();

@@ -21,6 +21,7 @@ public sealed class SoakTests
         """;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Other_runs_keep_the_state_in_between_and_a_rollback_ends_the_soak()
     {
         await using var stage = new Stage();
@@ -61,6 +62,7 @@ public sealed class SoakTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_soak_with_approval_asks_again_after_a_rejection_and_completes_when_approved()
     {
         await using var stage = new Stage();
@@ -80,6 +82,7 @@ public sealed class SoakTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_soak_with_another_time_still_notices_what_has_got_worse_since_the_first()
     {
         await using var stage = new Stage();

@@ -10,6 +10,7 @@ public sealed class SuccessorTests
     private const string Source = "repository: 'https://charts.example.org', version: 1.0.0";
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Objects_pass_from_a_chart_to_a_moved_or_renamed_one_to_a_manifest_and_back()
     {
         await using var stage = new Stage();
@@ -80,6 +81,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Foreign_release_and_object_need_adopt_and_the_plan_names_them()
     {
         const string Map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: notes}, data: {a: ours}}";
@@ -136,6 +138,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Last_backend_of_a_webhook_stays_until_another_one_is_ready()
     {
         const string Service = "{apiVersion: v1, kind: Service, metadata: {name: gate}, spec: {selector: {app: gate}, ports: [{port: 443}]}}";

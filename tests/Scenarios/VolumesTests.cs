@@ -65,6 +65,7 @@ public sealed class VolumesTests
     }
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData("/var/lib/kubelet/plugins/kubernetes.io/csi/csi.exoscale.com/HANDLE/vol_data.json")]
     [InlineData("/var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/NAME/data/vol_data.json")]
     [InlineData("/etc/mtab")]
@@ -96,6 +97,7 @@ public sealed class VolumesTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Volumes_cannot_be_switched_off_while_some_exist_and_leave_nothing_behind()
     {
         await using var stage = new Stage();
@@ -121,6 +123,7 @@ public sealed class VolumesTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Volumes_grow_and_are_copied_from_snapshots_and_a_teardown_deletes_all_if_it_is_asked_to()
     {
         await using var stage = new Stage();

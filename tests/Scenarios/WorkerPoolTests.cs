@@ -24,6 +24,7 @@ public sealed class WorkerPoolTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_pool_grows_gets_other_labels_and_instances_and_goes()
     {
         await using var stage = new Stage();

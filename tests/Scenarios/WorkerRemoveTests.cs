@@ -66,6 +66,7 @@ public sealed class WorkerRemoveTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_worker_that_is_dead_or_unregistered_or_without_instance_goes_too()
     {
         await using var stage = new Stage();

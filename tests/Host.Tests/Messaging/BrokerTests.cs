@@ -95,6 +95,7 @@ public sealed class BrokerTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Host_stops_at_once_though_the_broker_has_an_alarm()
     {
         await using var broker = await RabbitMqServer.StartAsync(cancellationToken: Token);

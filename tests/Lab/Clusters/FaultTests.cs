@@ -35,6 +35,7 @@ public sealed class FaultTests(BuiltCluster lab, ITestOutputHelper output)
     }
 
     [LabFact]
+    [Trait("Length", "long")]
     public async Task Cluster_serves_without_the_master_that_led_and_an_upgrade_does_not_start()
     {
         var leader = (await lab.HealthAsync(EtcdCluster.Kubernetes)).Leader!;

@@ -10,16 +10,6 @@ public sealed class UpgradeTests(BuiltCluster lab)
 {
     private static readonly TimeSpan PushDeadline = TimeSpan.FromSeconds(35);
 
-    /// <summary>Where the long tests run as well, the next one is the cluster's upgrade.</summary>
-    [Trait("Length", "short")]
-    [LabFact]
-    public async Task Upgrade_brings_every_node_to_the_next_version()
-    {
-        (await lab.Cloud.RunAsync("upgrade", "lab", "--to", LabCloud.NextVersion)).ShouldExitWith(0);
-        (await lab.NodesAsync()).ShouldAllBe(line => line.Contains(LabCloud.NextVersion, StringComparison.Ordinal) && !line.Contains("SchedulingDisabled", StringComparison.Ordinal));
-        await lab.UntilHealthyAsync();
-    }
-
     [Trait("Length", "long")]
     [LabFact]
     public async Task Upgrade_waits_for_held_ports_suspends_when_they_stay_held_and_lives_through_a_power_cut_and_a_restart_of_sshd()

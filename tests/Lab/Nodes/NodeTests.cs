@@ -183,6 +183,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     }
 
     [LabFact]
+    [Trait("Length", "long")]
     public async Task Upload_that_is_cut_off_leaves_the_old_file_whole_and_can_be_repeated()
     {
         const string path = "/var/lib/lab/cut";

@@ -16,6 +16,7 @@ public sealed class KilledProcessTests
     public Task Killed_after_single_checkpoints_the_run_goes_on_and_nothing_before_it_runs_again() => KillAsync(kill => kill % 3 == 2 ? 8 : 1);
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_step_that_ends_its_host_three_times_suspends_and_the_others_continue()
     {
         var folder = Directory.CreateTempSubdirectory("killed-").FullName;

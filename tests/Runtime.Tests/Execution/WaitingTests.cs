@@ -66,6 +66,7 @@ public sealed class WaitingTests
 
     [Trait("Size", "large")]
     [Fact]
+    [Trait("Length", "long")]
     public async Task Ten_thousand_suspended_runs_are_rows_and_one_of_them_resumes()
     {
         await using var runtime = await TestRuntime.StartAsync();

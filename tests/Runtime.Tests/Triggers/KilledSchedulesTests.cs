@@ -10,6 +10,7 @@ namespace Masterplan.Runtime.Tests.Triggers;
 public sealed class KilledSchedulesTests
 {
     [Fact]
+    [Trait("Length", "long")]
     public async Task Kill_neither_doubles_nor_loses_a_run()
     {
         var seed = Random.Shared.Next();

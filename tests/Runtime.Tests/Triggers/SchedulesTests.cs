@@ -125,6 +125,7 @@ public sealed class SchedulesTests
 
     [Trait("Size", "large")]
     [Fact]
+    [Trait("Length", "long")]
     public async Task Thousand_schedules_share_one_timer_and_each_starts_its_run()
     {
         var time = new CountingTime(Noon);

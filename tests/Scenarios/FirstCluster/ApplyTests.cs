@@ -11,6 +11,7 @@ public sealed class ApplyTests
     internal const string Bare = "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }\n";
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task One_file_removes_workers_and_masters_and_upgrades_after_a_yes()
     {
         await using var stage = new Stage();
@@ -26,6 +27,7 @@ public sealed class ApplyTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_new_pool_exists_before_the_old_one_leaves()
     {
         await using var stage = new Stage();

@@ -26,6 +26,7 @@ public sealed class FirstContactTests
     }
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData("legacy-boot", "operatingSystem.bootMode", "operatorCidrs", "operatingSystem: {bootMode: legacy}")]
     [InlineData("wrong-address", "access.operatorCidrs", "bootMode", "access: {operatorCidrs: [192.0.2.77/32]}")]
     public async Task A_silent_first_master_is_kept_alone_and_its_remedy_works(string fault, string cause, string other, string fix)
@@ -49,6 +50,7 @@ public sealed class FirstContactTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_new_image_of_an_existing_cluster_gets_one_instance_until_that_answers()
     {
         await using var stage = new Stage();

@@ -32,6 +32,7 @@ public sealed class IngressTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task The_ports_and_the_default_class_follow_the_active_controller()
     {
         await using var stage = new Stage();

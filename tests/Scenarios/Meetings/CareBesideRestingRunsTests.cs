@@ -29,6 +29,7 @@ public sealed class CareBesideRestingRunsTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_worker_that_is_replaced_during_an_upgrade_gets_the_new_version_too()
     {
         await using var stage = new Stage();
@@ -50,6 +51,7 @@ public sealed class CareBesideRestingRunsTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_reboot_that_was_suspended_for_hours_does_not_end_all_reboots()
     {
         await using var stage = new Stage();

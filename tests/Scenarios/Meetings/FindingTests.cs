@@ -16,6 +16,7 @@ public sealed class FindingTests
         """;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Failed_checks_and_a_webhook_without_a_backend_show_in_the_status_and_are_notified()
     {
         await using var stage = new Stage();

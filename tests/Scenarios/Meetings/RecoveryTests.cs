@@ -40,6 +40,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_rollback_leaves_a_worker_to_its_repair_that_the_old_version_does_not_bring_back()
     {
         await using var stage = new Stage();
@@ -75,6 +76,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task An_only_master_gets_its_API_server_back_without_the_host()
     {
         await using var stage = new Stage();
@@ -104,6 +106,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_master_is_replaced_beside_the_run_that_its_loss_has_suspended()
     {
         await using var stage = new Stage();
@@ -136,6 +139,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task An_outage_of_the_bucket_only_postpones_a_patch()
     {
         await using var stage = new Stage();
@@ -153,6 +157,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_rollback_does_not_wait_for_a_spare_worker_that_cannot_be_drained()
     {
         await using var stage = new Stage();
@@ -188,6 +193,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_restore_removes_the_cordon_the_extra_replica_and_the_reboot_lock_of_its_backup()
     {
         const string Port = "ports: [{ containerPort: 8080, hostPort: 8080 }]";

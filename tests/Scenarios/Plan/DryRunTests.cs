@@ -50,6 +50,7 @@ public sealed class DryRunTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Every_operation_runs_as_its_dry_run_says()
     {
         await using var stage = new Stage();

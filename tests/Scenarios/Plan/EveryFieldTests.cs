@@ -47,6 +47,7 @@ public sealed class EveryFieldTests
         """.Replace("SHA512", new('a', 128), StringComparison.Ordinal))!.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!);
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task A_change_of_any_field_is_refused_or_has_the_effect_that_the_field_declares()
     {
         await using var stage = new Stage();

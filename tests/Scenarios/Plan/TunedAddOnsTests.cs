@@ -7,6 +7,7 @@ public sealed class TunedAddOnsTests
     private const string IsDefault = "storageclass.kubernetes.io/is-default-class";
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Tuned_fields_stay_and_the_plan_names_every_other_revert()
     {
         await using var stage = new Stage();
@@ -35,6 +36,7 @@ public sealed class TunedAddOnsTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task The_namespace_of_a_removed_add_on_stays_while_it_holds_objects_of_the_user()
     {
         await using var stage = new Stage();

@@ -14,6 +14,7 @@ public sealed class PlantedFaultTests
         """);
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Masters_that_are_all_cordoned_are_found_and_the_story_shrinks_to_the_upgrade()
     {
         var upgrade = Simulating.Shipped("cluster-upgrade");
@@ -36,6 +37,7 @@ public sealed class PlantedFaultTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Nodes_that_a_workflow_would_upgrade_side_by_side_stay_within_the_limit()
     {
         var workers = Simulating.Shipped("upgrade-workers");
@@ -50,6 +52,7 @@ public sealed class PlantedFaultTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public Task Upgrade_that_leaves_out_the_workers_is_found() => ShouldBreakAsync(
         Promise.Recovery, "'demo-worker-1' has the kubelet v1.36.5", Only("upgrade"), Simulating.Shipped("cluster-upgrade").Without("Workers"));
 
@@ -58,6 +61,7 @@ public sealed class PlantedFaultTests
         Promise.Takeover, "`masterplan backup demo` did not succeed", Quiet(days: 1), Simulating.Shipped("cluster-backup").Without("BackUp"));
 
     [Fact]
+    [Trait("Length", "long")]
     public Task Reboot_that_leaves_its_cordon_is_found() => ShouldBreakAsync(
         Promise.Recovery, "suspended again and again", Only("os-update"), Simulating.Shipped("node-reboot").Without("Uncordon"));
 
@@ -84,14 +88,17 @@ public sealed class PlantedFaultTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public Task Backups_that_never_reach_the_bucket_are_found() => ShouldBreakAsync(
         Promise.Backups, "no backup in the bucket", Quiet(days: 3), Simulating.Shipped("etcd-backup").Without("CopyToBucket"));
 
     [Fact]
+    [Trait("Length", "long")]
     public Task Renewal_that_forgets_the_nodes_is_found_when_their_certificates_expire() => ShouldBreakAsync(
         Promise.Certificates, "expired on 2028-01-04", Quiet(days: 400), Simulating.Shipped("certificate-renewal").Without("RenewNodes"));
 
     [Fact]
+    [Trait("Length", "long")]
     public Task Teardown_that_leaves_the_elastic_ip_is_found() => ShouldBreakAsync(Promise.Billing, "elastic IP", Quiet(days: 1),
         Simulating.Shipped("cluster-teardown").Without("Verify"),
         Simulating.Shipped("teardown-cloud-resources").Without("DeleteElasticIps"));

@@ -13,6 +13,7 @@ public sealed class SeedTests
     public static TheoryData<int, int> OfSixDays => [.. SixDaySeeds.Select(seed => (seed, 6))];
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData(2, 4)]
     [InlineData(3, 4)]
     [InlineData(5, 4)]
@@ -78,6 +79,7 @@ public sealed class SeedTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public Task A_history_gets_the_gateway_api_without_a_download()
     {
         var whole = History.Of(3001, 400, null);
@@ -86,6 +88,7 @@ public sealed class SeedTests
     }
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData(3025, 157, 1)]
     [InlineData(40, 169, 2)]
     public Task Episodes_that_once_broke_a_promise_keep_it(int seed, int lastDay, int count)

@@ -19,6 +19,7 @@ public sealed class SimulateCommandTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("masterplan-simulate-").FullName;
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Own_spec_reaches_none_of_its_addresses_and_the_same_seed_repeats_every_line()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -47,6 +48,7 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Violation_exits_with_1_and_prints_the_promise_the_story_and_the_replay()
     {
         var teardown = Simulating.Shipped("cluster-teardown").Without("Verify").Without("DeleteRest");

@@ -28,6 +28,7 @@ public sealed class RecoverTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Without_a_master_the_newest_complete_backup_is_restored()
     {
         await using var stage = new Stage();
@@ -63,6 +64,7 @@ public sealed class RecoverTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Recovery_needs_no_backup_and_survives_kills()
     {
         await using var stage = new Stage();
@@ -90,6 +92,7 @@ public sealed class RecoverTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Restore_continues_when_silent_masters_are_deleted_and_saves_the_survivors_data()
     {
         await using var stage = new Stage();
@@ -106,6 +109,7 @@ public sealed class RecoverTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Dead_machines_stay_while_the_survivors_data_is_not_saved_even_after_a_skip()
     {
         await using var stage = new Stage();

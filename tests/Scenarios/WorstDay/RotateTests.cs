@@ -47,6 +47,7 @@ public sealed class RotateTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Leak_during_a_rotation_drops_its_new_keys_too_although_the_host_is_killed()
     {
         await using var stage = new Stage();
@@ -66,6 +67,7 @@ public sealed class RotateTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Node_that_was_skipped_stops_the_next_stage_and_a_new_run_catches_it_up()
     {
         await using var stage = new Stage();

@@ -76,6 +76,7 @@ public sealed class UndeleteTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Refused_object_does_not_hold_up_the_others()
     {
         await using var stage = new Stage();
@@ -106,6 +107,7 @@ public sealed class UndeleteTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Kept_volume_is_bound_again_and_a_deleted_one_is_not_replaced_by_an_empty_one()
     {
         await using var stage = new Stage();
