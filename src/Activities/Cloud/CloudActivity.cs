@@ -59,8 +59,10 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
         if (pending.Count == 0)
             return null;
         var what = pending.Count == 1 ? pending[0].What : $"{pending[0].What}, and {pending.Count - 1} more";
-        return Progress.NotYet(what,
-            OperationPolling.Delay(scope.Tempo.ToCloud(scope.Clock.GetUtcNow() - pending.Min(operation => operation.Since))));
+        var running = scope.Clock.GetUtcNow() - pending.Min(operation => operation.Since);
+        var usual = OperationPolling.Delay(scope.Tempo.ToCloud(running));
+        var longest = scope.Context.Activity is DurableActivity step ? scope.Context.Get(step.Ceiling) : usual;
+        return Progress.NotYet(what, longest > TimeSpan.Zero && longest < usual ? longest : usual);
     }
 
     private sealed record PendingOperation(Guid Id, string What, DateTimeOffset Since);

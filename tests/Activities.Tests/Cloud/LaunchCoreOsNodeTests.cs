@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
@@ -182,6 +183,22 @@ public sealed class LaunchCoreOsNodeTests
         await host.StartAgainAsync();
         (await host.EndAsync(run)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
         host.Cloud.Machines.Calls.ShouldBe(["create demo-worker-1"]);
+    }
+
+    [Theory]
+    [InlineData("00:00:01", 1)]
+    [InlineData("00:00:15", 3)]
+    public async Task An_operation_is_polled_within_the_longest_delay(string ceiling, int seconds)
+    {
+        await using var host = await StartAsync();
+
+        var run = await host.RunAsync(
+            "Masterplan.LaunchCoreOsNode", ("cluster", "demo"), ("node", Node), ("ceiling", ceiling));
+        await host.UntilSuspendedAsync(run, Token);
+
+        var poll = (await host.Instances.BookmarksAsync(run, Token)).ShouldHaveSingleItem();
+        var wait = host.Services.GetRequiredService<Tempo>().ToReal(TimeSpan.FromSeconds(seconds));
+        poll.DueAt.ShouldBe(host.Clock.GetUtcNow() + wait);
     }
 
     private static async Task<TestHost> StartAsync()
