@@ -33,6 +33,7 @@ public sealed class CalledNameTests(CalledNameTests.Checkout checkout) : IClassF
     [Theory]
     [InlineData("mp", "mp")]
     [InlineData("wrapper", "wrapper")]
+    [InlineData("MASTERPLAN_CALLED_AS='./lab\trun\tmy lab' mp", "./lab run 'my lab'")]
     [InlineData("'./my checkout/masterplan'", "'./my checkout/masterplan'")]
     [InlineData("cd 'my checkout'; sh masterplan", "./masterplan")]
     public async Task Errors_and_help_use_the_name_that_was_typed(string call, string name)

@@ -3,7 +3,7 @@ namespace Masterplan.Host.Setup;
 /// <summary>The words with which a shell starts this program: its name or path, or <c>dotnet</c> and its library.</summary>
 internal sealed record CalledName(params IReadOnlyList<string> Words)
 {
-    /// <summary>A script that starts the program passes its own name in this variable.</summary>
+    /// <summary>A script that starts the program passes its own name in this variable. Tabs separate words.</summary>
     private const string Setting = "MASTERPLAN_CALLED_AS";
 
     /// <summary>.NET replaces the first argument with the path of the library. Linux keeps it here.</summary>
@@ -29,7 +29,7 @@ internal sealed record CalledName(params IReadOnlyList<string> Words)
     private static CalledName OfThisProcess()
     {
         if (Settings.Variable(Setting) is { Length: > 0 } script)
-            return new(script);
+            return new(script.Split('\t'));
         var program = Environment.ProcessPath!;
         var typed = File.Exists(Arguments) ? File.ReadAllText(Arguments).Split('\0')[0] : program;
         return Path.GetFileName(program) == "dotnet" ? new(typed, Environment.GetCommandLineArgs()[0]) : new(typed);

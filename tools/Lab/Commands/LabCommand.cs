@@ -247,7 +247,7 @@ internal static class LabCommand
         if (file > 0 && file < arguments.Length && LabDescription.Find(name) is { } target)
             arguments[file] = LabSpec.Adapt(target, arguments[file]);
 
-        var code = Inside(name, [LabCloud.Program, .. arguments]);
+        var code = Inside(name, ["env", $"MASTERPLAN_CALLED_AS=./lab\trun\t{name}", LabCloud.Program, .. arguments]);
         if (arguments is ["rotate" or "runs", ..] && LabDescription.Find(name) is { } lab)
             File.Delete(lab.Kubeconfig);
         return code;
