@@ -40,7 +40,7 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
                 Patch: nodes.TryGetValue(planned.Name, out var node) ? NodeMarks.Compare(planned, node) : null))
             .Where(change => change.Patch is not null).ToList();
         return scope.ChangeAsync([.. changes.Select(change => Labelling(change.Name))], () =>
-            Parallel.ForEachAsync(changes, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = scope.CancellationToken },
+            Parallel.ForEachAsync(changes, new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = scope.CancellationToken },
                 async (change, token) => await api.PatchAsync($"/api/v1/nodes/{change.Name}", change.Patch!, token)));
     }
 }

@@ -16,9 +16,10 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
         var rows = string.Join(", ", changes.Select((_, i) => $"({{{(2 * i) + 3}}}, {{{(2 * i) + 4}}})"));
         object[] values = [run, cluster, ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow()),
             .. changes.SelectMany(change => new[] { Word(change.Kind), change.What })];
+        // SQLite compares each row with the whole result of NOT IN, so that leaves out other nodes' changes.
         var added = await ExecuteAsync($$"""
             INSERT INTO Changes (Run, Cluster, At, IsMade, Kind, What) SELECT {0}, {1}, {2}, FALSE, column1, column2 FROM given
-            WHERE (column1, column2) NOT IN (SELECT Kind, What FROM Changes WHERE {{Begun}})
+            WHERE (column1, column2) NOT IN (SELECT Kind, What FROM Changes WHERE {{Begun}} AND {{Given}})
             """);
         var answer = await make();
         await ExecuteAsync(isMade is null || isMade(answer)

@@ -3,7 +3,6 @@ using Masterplan.Host.Formats;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging.Console;
 
@@ -43,7 +42,7 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
             await PostgresAccess.WaitAsync(postgres, setup.IsServing ? Timeout.InfiniteTimeSpan : Patience, Console.Error.WriteLine,
                 TimeProvider.System, cancellationToken);
         if (setup.Cloud is not null)
-            _ = Task.Run(PrepareQueries, CancellationToken.None);
+            _ = Task.Run(Warmup.Queries, CancellationToken.None);
         var app = Build(setup, replace);
         var definitions = Task.CompletedTask;
         try
@@ -57,6 +56,8 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
             // Without a cloud, they could not run.
             if (setup is { Role: not HostRole.Answers, Cloud: not null })
                 definitions = Task.Run(() => ProvideAsync(app, setup.FirstWorkflow, cancellationToken), cancellationToken);
+            if (setup is { FirstWorkflow: not null, Begin: { } begin } && VirtualProcess.Running is null)
+                _ = Warmup.KubernetesClientAsync(begin);
             if (setup.Cloud is { } cloud)
                 await cloud.Endpoint;
             return new(app, definitions);
@@ -75,7 +76,7 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
         {
             await Task.WhenAny(definitions, Task.Delay(Settled, TimeProvider.System, cancellationToken));
             if (!definitions.IsCompleted)
-                PrepareFirstRequest();
+                Warmup.FirstRequest(app);
         }
 
         await definitions;
@@ -105,21 +106,6 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
         await definitions.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var shipped = app.Services.GetRequiredService<ShippedWorkflows>();
         await shipped.Providing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    /// <summary>The first query of EF Core takes a third of a second. Much of that work needs no database, and runs while the host is
-    /// composed.</summary>
-    private static void PrepareQueries()
-    {
-        using var context = new ClusterDatabase(new DbContextOptionsBuilder<ClusterDatabase>().UseSqlite("Data Source=:memory:").Options);
-        _ = context.Clusters.AsNoTracking().OrderBy(row => row.Name).ToQueryString();
-    }
-
-    /// <summary>A new data folder publishes its workflows on one core. The other one compiles routes and specs.</summary>
-    private void PrepareFirstRequest()
-    {
-        _ = ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints).Count();
-        _ = ResolvedSpec.OfNewCluster("{}", "example");
     }
 
     private static WebApplication Build(HostSetup setup, Action<IServiceCollection>? replace)

@@ -33,6 +33,8 @@ internal static class ServingProcess
         var start = new ProcessStartInfo(Shell, ["-c", Detach, folder.Log, .. command, .. arguments]) { WorkingDirectory = folder.Path };
         foreach (var name in Credentials)
             start.Environment.Remove(name);
+        // A rehearsal trusts only the authorities of its clusters. Loading the public ones delays its first etcd.
+        start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
         return Process.Start(start)!;
     }
 
