@@ -9,6 +9,7 @@ namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>What a whole cluster on real nodes is and does.</summary>
 [Collection(typeof(BuiltClusterCollection))]
+[Trait("Length", "long")]
 public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
 {
     private const long MostMemory = 1_500_000_000;

@@ -20,6 +20,7 @@ public sealed class EtcdTests(BuiltCluster lab)
     ];
 
     [LabFact]
+    [Trait("Length", "long")]
     public async Task Client_without_a_valid_certificate_of_the_cluster_is_refused()
     {
         var secrets = lab.Cloud.OpenSecrets();

@@ -6,6 +6,7 @@ namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>The way of a request from outside: a worker's haproxy, its NodePort, the ingress controller, the pod network, a service's pod.</summary>
 [Collection(typeof(BuiltClusterCollection))]
+[Trait("Length", "long")]
 public sealed class IngressTests(BuiltCluster lab)
 {
     private const string Plain = "plain.example";
