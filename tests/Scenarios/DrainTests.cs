@@ -82,6 +82,20 @@ public sealed class DrainTests
         (await GetAsync(stage, "deployment/web", "{.spec.replicas}")).ShouldBe("1");
     }
 
+    [Fact] // Seed 7001
+    public async Task The_raised_number_stays_if_somebody_has_applied_it_too()
+    {
+        await using var stage = await StartWithoutRoomAsync(minutes: 45);
+        using var removal = await RemoveUntilPendingAsync(stage);
+        var same = stage.Write("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {replicas: 2}");
+
+        (await stage.KubectlAsync("apply", "--server-side", "--field-manager=team", "-f", same)).ShouldSucceed();
+        (await stage.RunAsync("runs", "cancel", removal.Run)).ShouldSucceed();
+
+        (await removal.Running.EndAsync()).ShouldExitWith(14);
+        (await GetAsync(stage, "deployment/web", "{.spec.replicas}")).ShouldBe("2");
+    }
+
     [Fact]
     public async Task A_manager_that_resets_the_number_twice_stops_the_run_before_the_eviction()
     {

@@ -1,5 +1,6 @@
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Kubernetes.Patches;
 
 namespace Masterplan.Host.Simulation.Actors;
 
@@ -82,10 +83,13 @@ internal sealed class Workloads(Scene scene)
         _isScaleLost = _isScaleLost && !Scale("web", Replicas["web"]);
     }
 
+    /// <summary>A server-side apply, because only that takes ownership of an unchanged number.</summary>
     public bool Scale(string name, int replicas) => IsInstalled && Try(objects =>
     {
-        var deployment = Get(objects, "deployments", name);
-        objects.Change("deployments", deployment, value => value.Make("spec")["replicas"] = replicas);
+        var type = Catalogue.Of("deployments");
+        var wanted = new JsonObject { ["spec"] = new JsonObject { ["replicas"] = replicas } };
+        objects.Modify(type, Space, name, new(IsApply: true),
+            live => ServerSideApply.Apply(type, live, wanted, "kubectl", subresource: "", force: true, scene.Now));
         (Replicas[name], _scaledAt) = (replicas, scene.Now);
     });
 
