@@ -1,3 +1,5 @@
+using Masterplan.Exoscale;
+
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Combines changes into one pass, and does nothing without changes.</summary>
@@ -11,6 +13,7 @@ public sealed class ReconcileLoop(Pace pace, Func<int> nodes, Func<Task> pass)
 
     private int _state;
     private TimeSpan _lastPass;
+    private string? _lastFailure;
 
     public ReconcileLoop(Pace pace, Func<int> nodes, Action pass)
         : this(pace, nodes, () =>
@@ -57,10 +60,20 @@ public sealed class ReconcileLoop(Pace pace, Func<int> nodes, Func<Task> pass)
             catch (Exception failure)
             {
                 // The store may be down, for example during an election, and then no event starts the next pass.
-                await Console.Error.WriteLineAsync($"A simulated controller failed and will retry: {failure.Message}");
+                await ReportAsync(failure);
                 Interlocked.Exchange(ref _state, 2);
             }
         }
         while (Interlocked.CompareExchange(ref _state, 0, 1) != 1);
+    }
+
+    /// <summary>An outage of the cloud is a staged fault, and no news.</summary>
+    private async Task ReportAsync(Exception failure)
+    {
+        if (failure is ExoscaleException { IsTransient: true } || failure.Message == _lastFailure)
+            return;
+
+        _lastFailure = failure.Message;
+        await Console.Error.WriteLineAsync($"A simulated controller failed and will retry: {failure.Message}");
     }
 }
