@@ -42,6 +42,10 @@ internal static class Arbiter
         var (own, other) = (start.Footprint.Reach, run.Footprint.Reach);
         var isSame = run.Workflow == start.Workflow;
 
+        // A user's workflow may start operations itself, and wait for them.
+        if (run.IsUsers)
+            return run.Pace == RunPace.Halted && start.Footprint.Takes != Parts.None;
+
         // It gives way by itself. Nobody attends it, so a suspended one must not be the last.
         if (run.Footprint is { Reach: Reach.Harmless, Priority: Priority.Background })
             return isSame && run.Pace != RunPace.Halted;
@@ -106,6 +110,8 @@ internal static class Arbiter
     /// <summary>A master that is half configured keeps the lock, except from a run that brings masters back.</summary>
     private static Verdict BorrowLock(Request.BorrowLock borrow, Situation situation)
     {
+        if (IsKeptByUser(borrow.Owner, borrow.Run, situation))
+            return Locked(borrow.Owner);
         if (situation.Find(borrow.Owner) is { Pace: not RunPace.Working })
             return Verdict.Yes;
 
@@ -116,9 +122,21 @@ internal static class Arbiter
 
     private static Verdict WorkWithoutLock(Request.WorkWithoutLock work, Situation situation)
     {
+        if (IsKeptByUser(work.Owner, work.Run, situation))
+            return Locked(work.Owner);
+
         var isHolderQuiet = situation.Find(DisruptionLock.RunOf(work.Owner)) is { IsQuiet: true };
         var needsNothing = situation.Find(work.Run) is { } own && NeedsNothing(own.Footprint);
         return isHolderQuiet && needsNothing ? Verdict.Yes : Locked(work.Owner);
+    }
+
+    /// <summary>Routine runs start beside a user's run, so the lock must keep them waiting.</summary>
+    private static bool IsKeptByUser(string owner, string asking, Situation situation)
+    {
+        if (situation.Find(DisruptionLock.RunOf(owner)) is not { IsUsers: true } holder)
+            return false;
+
+        return holder.GuardsLock || situation.Find(asking) is not { Footprint.IsRecovery: true };
     }
 
     private static Verdict Locked(string owner) => new($"Run '{owner}' holds the disruption lock");
@@ -176,7 +194,7 @@ internal static class Arbiter
             .Where(run => run.Workflow == own?.Workflow);
         var other = situation.Runs
             .Except(later)
-            .Where(run => !run.IsBackup)
+            .Where(run => !run.IsBackup && !run.IsUsers)
             .FirstOrDefault(run => run.Pace != RunPace.Halted || run.BusyNodes.Count > 0);
 
         return other is null ? Verdict.Yes : Verdict.WaitFor(other, "is active");

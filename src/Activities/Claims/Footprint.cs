@@ -9,6 +9,9 @@ internal sealed record Footprint(Reach Reach)
 
     public static Footprint Watching { get; } = new(Reach.Watching);
 
+    /// <summary>That of a user's own workflow.</summary>
+    public static Footprint Undeclared { get; } = new(Reach.Undeclared) { Keeps = Parts.Drains };
+
     /// <summary>It does not start beside a resting run that keeps one of these.</summary>
     public Parts Needs { get; init; } = Parts.All;
 
@@ -46,6 +49,9 @@ internal enum Reach
 
     /// <summary>All but a final one. It changes the cluster only through other runs.</summary>
     Watching,
+
+    /// <summary>All. Only its claims keep their steps waiting.</summary>
+    Undeclared,
 }
 
 internal enum Priority

@@ -9,7 +9,7 @@ internal static class ScopeClaims
     public static async Task<Verdict> AskAsync(this ClusterScope scope, Request request) =>
         Arbiter.Decide(request, await scope.SituationAsync());
 
-    /// <summary>That of the step's own run. A user's workflow counts as routine.</summary>
+    /// <summary>That of the step's own run. A run that the arbiter does not know counts as routine.</summary>
     public static async Task<Footprint> FootprintAsync(this ClusterScope scope)
     {
         if (scope.Preview?.Footprint is { } previewed)

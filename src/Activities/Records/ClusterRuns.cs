@@ -45,6 +45,11 @@ public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOn
     /// <summary>Whether no step has begun for a while. At a master, such a run still counts as working.</summary>
     internal bool IsQuiet { get => field || Pace != RunPace.Working; init; }
 
+    internal bool IsUsers => Footprint.Reach == Reach.Undeclared;
+
+    /// <summary>A user's workflow may hold the disruption lock on purpose while it waits.</summary>
+    internal bool GuardsLock => IsUsers && Pace != RunPace.Halted;
+
     internal bool IsAt(string node) => BusyNodes.Any(busy => busy.Name == node);
 }
 

@@ -54,7 +54,8 @@ public abstract class FindClusters : DurableActivity
             return false;
         if (!NeedsLock || await context.GetRequiredService<DisruptionLock>().FindAsync(cluster, cancellationToken) is not { } holding)
             return true;
-        // Nobody releases the lock of a run that has ended, so the new run would suspend.
-        return (await runs.ActiveAsync(cluster, cancellationToken)).Any(run => run.Id == holding.Owner.Split('/')[0]);
+        // Neither a run that has ended nor a user's run lends its lock, so the new run would suspend.
+        var active = await runs.ActiveAsync(cluster, cancellationToken);
+        return active.Any(run => run.Id == DisruptionLock.RunOf(holding.Owner) && !run.IsUsers);
     }
 }

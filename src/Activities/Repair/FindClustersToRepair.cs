@@ -59,7 +59,8 @@ public sealed class FindClustersToRepair : DurableActivity
         if (runs.Any(run => Explains(run, isApiSilent: areAllReady is null)))
             return Finding.Skipped(null);
         var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
-        if (holding is not null && runs.All(run => run.Id != DisruptionLock.RunOf(holding.Owner)))
+        var holder = runs.FirstOrDefault(run => holding is not null && DisruptionLock.IsOf(run.Id, holding.Owner));
+        if (holding is not null && holder is null)
             return Finding.Skipped($"Cluster '{scope.Cluster}' was skipped: run '{holding.Owner}' holds its disruption lock.");
         if (await LostMasters.MembersAsync(scope) is [])
             return Finding.Skipped(null);
@@ -67,6 +68,7 @@ public sealed class FindClustersToRepair : DurableActivity
         var health = areAllReady is null ? null : await ClusterHealth.ReadAsync(scope, known);
         var finding = await JudgeAsync(scope, known.Current?.Run, health);
         var mayStart = finding.IsDue
+            && holder is not { GuardsLock: true }
             && await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.WorkerRepair, scope.Cluster, scope.CancellationToken);
         return finding with { IsDue = mayStart };
     }

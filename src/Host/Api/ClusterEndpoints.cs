@@ -110,8 +110,7 @@ internal static class ClusterEndpoints
     {
         if (await services.GetRequiredService<ClusterWatch>().FindAsync(cluster.Name, cancellationToken, isFresh: true) is not { } status)
             return cluster;
-        var host = services.GetRequiredService<HostSetup>();
-        status = status with { Runs = [.. status.Runs.Select(run => run.At(host))] };
+        status = status with { Runs = await ShownRunsAsync(status, services, cancellationToken) };
         return cluster with
         {
             Health = status.Health,
@@ -121,8 +120,21 @@ internal static class ClusterEndpoints
         };
     }
 
+    private static async Task<IReadOnlyList<RunLine>> ShownRunsAsync(
+        ClusterStatus status, IServiceProvider services, CancellationToken cancellationToken)
+    {
+        var shown = new List<RunLine>();
+        foreach (var run in status.Runs)
+        {
+            var named = await services.GetRequiredService<WorkflowNames>().CompleteAsync(run, cancellationToken);
+            shown.Add(named.At(services.GetRequiredService<HostSetup>()));
+        }
+
+        return shown;
+    }
+
     private static async Task<IResult> FindAsync(
-        string name, [Description("true looks at the cluster now.")] string? fresh, ClusterWatch watch, HostSetup host,
+        string name, [Description("true looks at the cluster now.")] string? fresh, ClusterWatch watch,
         RebootSurvey reboots, ShippedWorkflows shipped, IServiceProvider services, CancellationToken cancellationToken)
     {
         var isFresh = fresh == "true";
@@ -130,7 +142,7 @@ internal static class ClusterEndpoints
             return Unknown(name);
         return Results.Ok(status with
         {
-            Runs = [.. status.Runs.Select(run => run.At(host))],
+            Runs = await ShownRunsAsync(status, services, cancellationToken),
             PendingReboots = isFresh ? await reboots.TakeAsync(status, cancellationToken) : null,
             WorkflowUpdates = await shipped.OfferedAsync(),
             Advice = isFresh ? await StatusAdvice.OfAsync(status, services, cancellationToken) : [],

@@ -19,7 +19,7 @@ internal static class ClusterStatusText
 
     public static string Describe(RunLine run)
     {
-        var subject = $"{run.Definition} {run.Id}";
+        var subject = Printable.Line($"{run.Workflow ?? run.Definition} {run.Id}");
         var details = $"Details: `masterplan runs show {run.Id}`";
         return run switch
         {

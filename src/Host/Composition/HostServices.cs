@@ -78,6 +78,7 @@ internal static class HostServices
 
     private static IServiceCollection AddRuns(this IServiceCollection services) => services
         .AddSingleton<ClusterRuns>()
+        .AddSingleton<UsersRuns>()
         .AddSingleton<ActiveRuns>()
         .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ActiveRuns>())
         .AddSingleton<IOperations, WorkflowOperations>()

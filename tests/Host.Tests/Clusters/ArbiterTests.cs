@@ -51,6 +51,8 @@ public sealed class ArbiterTests
     [InlineData("cluster-rollback", "cluster-restore", RunPace.Halted, false)]
     [InlineData("cluster-restore", "cluster-teardown", RunPace.Halted, false)]
     [InlineData("certificate-renewal", "drain-cleanup", RunPace.Halted, true)]
+    [InlineData("cluster-upgrade", "a user's workflow", RunPace.Working, true)]
+    [InlineData("cluster-teardown", "a user's workflow", RunPace.Halted, true)]
     public void A_run_starts_only_beside_runs_that_it_cannot_disturb(string starting, string active, RunPace pace, bool starts) =>
         (Work(Run("1", active, pace, [])).Obstacle(starting) is null).ShouldBe(starts);
 
@@ -134,6 +136,10 @@ public sealed class ArbiterTests
     [InlineData("cluster-restore", "cluster-backup", RunPace.Halted, true)]
     [InlineData("cluster-restore", "drain-cleanup", RunPace.Working, true)]
     [InlineData("worker-repair", "drain-cleanup", RunPace.Working, false)]
+    [InlineData("cluster-rollback", "a user's workflow", RunPace.Halted, true)]
+    [InlineData("cluster-rollback", "a user's workflow", RunPace.Waiting, false)]
+    [InlineData("cluster-restore", "a user's workflow", RunPace.Halted, true)]
+    [InlineData("worker-repair", "a user's workflow", RunPace.Halted, false)]
     public void Recovery_starts_beside_routine_and_cancels_only_what_is_in_its_way(string starting, string active, RunPace pace, bool cancels)
     {
         var verdict = Work(Run("1", active, pace, [])).Ask(starting);
@@ -158,12 +164,24 @@ public sealed class ArbiterTests
     [InlineData("1", RunPace.Working, false, false)]
     [InlineData("1", RunPace.Waiting, true, true)]
     [InlineData("1/master", RunPace.Halted, false, true)]
-    [InlineData("a user's run", RunPace.Halted, false, false)]
+    [InlineData("an ended run", RunPace.Halted, false, false)]
     public void Only_a_resting_run_lends_its_lock_and_no_repair_waits_for_a_master(string owner, RunPace pace, bool lends, bool repairs)
     {
         var situation = Of(Run("1", "cluster-bootstrap", pace, []), Run("2", "worker-repair", RunPace.Working, []));
         Arbiter.Decide(new Request.BorrowLock("2", owner), situation).IsYes.ShouldBe(lends);
         Arbiter.Decide(new Request.WorkWithoutLock("2", owner), situation).IsYes.ShouldBe(repairs);
+    }
+
+    [Theory]
+    [InlineData("worker-repair", RunPace.Halted, true)]
+    [InlineData("worker-repair", RunPace.Waiting, false)]
+    [InlineData("cluster-upgrade", RunPace.Halted, false)]
+    [InlineData("cluster-upgrade", RunPace.Waiting, false)]
+    public void A_users_run_lends_its_lock_only_while_halted_and_only_to_a_recovery(string asking, RunPace pace, bool lends)
+    {
+        var situation = Of(Run("1", "a user's workflow", pace, []), Run("2", asking, RunPace.Working, []));
+        Arbiter.Decide(new Request.BorrowLock("2", "1"), situation).IsYes.ShouldBe(lends);
+        Arbiter.Decide(new Request.WorkWithoutLock("2", "1"), situation).IsYes.ShouldBe(lends);
     }
 
     [Theory]

@@ -7,6 +7,7 @@ internal sealed class ActiveRuns(
     IServiceProvider services,
     IWorkflowInstances instances,
     ClusterRegistry registry,
+    UsersRuns usersRuns,
     TimeProvider clock)
     : IClusterRuns
 {
@@ -14,12 +15,14 @@ internal sealed class ActiveRuns(
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Oldest first, with the runs that schedules dispatched, and without soaks. Without a cluster, those of all.
+    /// Oldest first, with the runs that schedules dispatched, and without soaks. Users' runs come last.
+    /// Without a cluster, those of all, but not users' runs.
     /// </summary>
     public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken)
     {
         var runs = await UnfinishedAsync(cluster, ClusterWorkflows.Ids, cancellationToken);
-        return [.. runs.Where(run => !IsSoaking(run))];
+        var ofUsers = cluster is null ? [] : await usersRuns.ListAsync(cluster, cancellationToken);
+        return [.. runs.Where(run => !IsSoaking(run)), .. ofUsers];
     }
 
     public async Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken)
@@ -77,7 +80,7 @@ internal sealed class ActiveRuns(
         var runs = await ListAsync(cluster, cancellationToken);
         return runs
             .Select(run => run.DefinitionId)
-            .Any(workflow => workflow != WorkflowIds.ScheduledBackup && !ClusterWorkflows.OnlyWatches(workflow));
+            .Any(workflow => workflow != WorkflowIds.ScheduledBackup && ClusterWorkflows.ExplainsChanges(workflow));
     }
 
     public async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken)

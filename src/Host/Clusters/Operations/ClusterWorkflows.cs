@@ -24,8 +24,14 @@ internal static class ClusterWorkflows
     /// <summary>Such a run explains no outage, and the steps of other runs need not know of it.</summary>
     public static bool OnlyWatches(string workflow) => FootprintOf(workflow).Reach == Reach.Watching;
 
-    public static ActiveRun RunOf(string id, string workflow, RunPace pace, IReadOnlyList<BusyNode> nodes) =>
-        new(id, workflow, pace, nodes) { Footprint = FootprintOf(workflow) };
+    /// <summary>A user's run may last for ever, so it must not excuse the state of its cluster.</summary>
+    public static bool ExplainsChanges(string workflow) => Ids.Contains(workflow) && !OnlyWatches(workflow);
+
+    public static ActiveRun RunOf(string id, string workflow, RunPace pace, IReadOnlyList<BusyNode> nodes)
+    {
+        var footprint = Ids.Contains(workflow) ? FootprintOf(workflow) : Footprint.Undeclared;
+        return new(id, workflow, pace, nodes) { Footprint = footprint };
+    }
 
     /// <summary>Whether a run of the first must wait for a working run of the second.</summary>
     public static bool Excludes(string starting, string active)

@@ -152,7 +152,14 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
         foreach (var id in ids)
         {
             var root = (await instances.GetAsync(id, cancellationToken)).RootInstanceId;
-            foreach (var run in ofClusters.Where(run => run.Id == id || run.RootInstanceId == id || run.Id == root))
+            var concerned = ofClusters
+                .Where(run => run.Id == id || run.RootInstanceId == id || run.Id == root)
+                .ToList();
+
+            // A user's run is not among those of all clusters.
+            if (concerned.Count == 0 && await instances.FindAsync(root, cancellationToken) is { CorrelationId: not null } own)
+                concerned.Add(own);
+            foreach (var run in concerned)
             {
                 if ((await active.ReadAsync(run.CorrelationId!, cancellationToken)).ObstacleToContinue(run.Id) is { } other)
                     throw new AlreadyRunningException(run.DefinitionId, run.CorrelationId, other.Id, other.Workflow);

@@ -22,7 +22,7 @@ internal static class HealthVerdict
 
         // A run takes nodes and etcd members away on purpose, unless it only reads.
         var run = cluster.Runs
-            .Where(run => !ClusterWorkflows.OnlyWatches(run.Definition))
+            .Where(run => ClusterWorkflows.ExplainsChanges(run.Definition))
             .FirstOrDefault(run => run.Definition is not (WorkflowIds.Backup or WorkflowIds.ScheduledBackup));
         if (run is not null)
             return run.Status == RunLine.UnderWay ? Changing : Incomplete;
