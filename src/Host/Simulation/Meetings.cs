@@ -7,7 +7,7 @@ internal sealed class Meetings
 {
     private readonly Dictionary<(string Operation, string Event), int> _counts = [];
 
-    public static int Possible => ClusterWorkflows.Ids.Count * EventKind.All.Count;
+    public static int Possible => RunWatch.Watched.Count * EventKind.All.Count;
 
     public int Met => _counts.Count;
 
@@ -24,7 +24,7 @@ internal sealed class Meetings
 
     /// <summary>Every operation, with the kinds of event that have met it and how often.</summary>
     public Dictionary<string, Dictionary<string, int>> ByOperation() =>
-        ClusterWorkflows.Ids.Order(StringComparer.Ordinal).ToDictionary(operation => operation, EventsOf);
+        RunWatch.Watched.Order(StringComparer.Ordinal).ToDictionary(operation => operation, EventsOf);
 
     private Dictionary<string, int> EventsOf(string operation) => _counts
         .Where(count => count.Key.Operation == operation)

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Host.Simulation.Events;
 
 namespace Masterplan.Host.Simulation;
 
@@ -24,6 +25,9 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     /// <summary>Raised with a run and one of succeeded, failed, cancelled and suspended.</summary>
     public event Action<WatchedRun, string>? Stopped;
+
+    public static IReadOnlyList<string> Watched { get; } =
+        [.. ClusterWorkflows.Ids, UsersWorkflowEvents.Drain, UsersWorkflowEvents.Reboot];
 
     public IReadOnlyList<WatchedRun> Active => _active;
 
@@ -56,9 +60,8 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     private void Notice(RunEvent happened)
     {
-        var isOperation =
-            happened.CorrelationId == cluster && ClusterWorkflows.Ids.Contains(happened.DefinitionId);
-        if (isOperation && _seen.Add(happened.InstanceId))
+        var isWatched = happened.CorrelationId == cluster && Watched.Contains(happened.DefinitionId);
+        if (isWatched && _seen.Add(happened.InstanceId))
             _active.Add(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId));
         var run = Find(happened.InstanceId) ?? _active.FindLast(one => one.Root == happened.RootInstanceId);
         if (run is null)

@@ -113,6 +113,17 @@ public sealed class SeedTests
     public Task Events_that_once_broke_a_promise_keep_it(int masters, string episodes) =>
         PlayAsync(Script.Of(masters, episodes));
 
+    [Theory]
+    [InlineData("own-drain maintenance@1", "own-drain")]
+    [InlineData("own-reboot#1 worker-dies@2", "own-reboot")]
+    public async Task Users_workflow_succeeds_beside_other_events(string episode, string workflow)
+    {
+        var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, episode));
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        outcome.Story.ShouldContain(line => line.Text == $"The run of {workflow} has succeeded.", outcome.Told());
+    }
+
     internal static async Task PlayAsync(History history)
     {
         var outcome = await Simulating.PlayAsync(history);

@@ -11,7 +11,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     }
 
     public static IReadOnlyList<EventKind> All => field ??=
-        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All];
+        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All, .. UsersWorkflowEvents.All];
 
     /// <summary>These may strike during any episode.</summary>
     public static IReadOnlyList<EventKind> Striking => field ??=
