@@ -12,8 +12,6 @@ internal static class PatchEvidence
     /// <summary>Why the failure says nothing about the version. Null if it does.</summary>
     public static async Task<string?> FindExcuseAsync(ClusterScope scope, UpgradeRecord upgrade, HealthReport? baseline)
     {
-        if (await AbsentAsync(scope) is [var absent, ..])
-            return $"{absent}";
         if (upgrade.Phase == UpgradePhase.Upgraded)
             return null;
 
@@ -21,7 +19,7 @@ internal static class PatchEvidence
         return health.WorseThan(baseline).Count == 0 ? "The cluster is healthy with it." : null;
     }
 
-    private static async Task<IReadOnlyList<AbsentMachine>> AbsentAsync(ClusterScope scope)
+    public static async Task<IReadOnlyList<AbsentMachine>> AbsentAsync(ClusterScope scope)
     {
         using var late = new CancellationTokenSource(Patience, scope.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);

@@ -50,7 +50,7 @@ public sealed record PatchRelease(string Version, DateTimeOffset At);
 
 public sealed record RejectedPatch(string Version, string Reason, DateTimeOffset At);
 
-/// <summary>It is tried once more. The end is that of its run, whose rollback is not one by hand.</summary>
+/// <summary>It is tried again. The end is that of its run, whose rollback is not one by hand.</summary>
 internal sealed record ExcusedPatch(string Version, string Run, DateTimeOffset? End = null)
 {
     public bool Covers(UpgradeRecord rollback) => rollback.To == Version && !(rollback.Since > End);

@@ -75,9 +75,11 @@ public sealed class RejectPatch : PatchActivity
     private static PatchRecord Rejecting(PatchRecord record, PatchAttempt attempt) =>
         record.Reject(new(attempt.To, attempt.Reason, attempt.At)) with { Last = attempt };
 
-    /// <summary>A second failure of a version is evidence by itself.</summary>
+    /// <summary>A second failure of a version is evidence by itself, but no version powers a machine off.</summary>
     private async Task<string?> FindExcuseAsync(ClusterScope scope, PatchRecord known, UpgradeRecord upgrade)
     {
+        if (await PatchEvidence.AbsentAsync(scope) is [var absent, ..])
+            return $"{absent}";
         if (known.Excused is { } earlier && earlier.Version == upgrade.To && earlier.Run != scope.Run)
             return null;
 

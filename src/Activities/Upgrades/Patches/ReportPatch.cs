@@ -86,7 +86,7 @@ public sealed class ReportPatch : PatchActivity, IUnplanned
     {
         var cluster = scope.Cluster;
         var rejected = isExcused
-            ? $"Nothing speaks against {attempt.To} itself, so it is tried once more."
+            ? $"Nothing speaks against {attempt.To} itself, so it is tried again."
             : $"{attempt.To} is not tried again. `masterplan upgrade {cluster} --to {attempt.To}` installs it by hand.";
 
         if (attempt.Outcome == PatchOutcome.Installed)
