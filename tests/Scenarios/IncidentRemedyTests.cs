@@ -22,6 +22,16 @@ public sealed class IncidentRemedyTests
     }
 
     [Theory]
+    [InlineData("NodeException", "Node 'demo-worker-1' has no address: its instance was not launched.", "cancel")]
+    [InlineData("ExpressionException", "x is not defined", "cancel")]
+    [InlineData("NodeException", "The disk is full.", "retry")]
+    public void Advice_that_ends_the_run_is_not_followed_by_a_retry(string fault, string message, string verb)
+    {
+        var incident = new Incident("", "", "", "", "", "", "Masterplan.ConfigureNode", "", message, fault, null, default);
+        IncidentRemedy.Closing(incident).ShouldEndWith($"runs {verb}");
+    }
+
+    [Theory]
     [Trait("Length", "long")]
     [InlineData("demo-worker-1", "/opt/bin/kubelet", "Last errors of kubelet.service on 'demo-worker-1'")]
     [InlineData("demo-master-1", "/var/lib/etcd/member/snap/db", "Last errors of kubernetes-etcd on 'demo-master-1'")]

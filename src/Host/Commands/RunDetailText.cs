@@ -30,7 +30,7 @@ internal static partial class RunDetailText
             Console.WriteLine(RunDetail.CancelAdvice(detail.Root ?? run.Id));
         }
         else if (detail.Open.Any())
-            Console.WriteLine($"{IncidentRemedy.Of(detail.Open, run.Cluster)} Then: ./masterplan runs retry {run.Id}");
+            Console.WriteLine($"{IncidentRemedy.Of(detail.Open, run.Cluster)} {IncidentRemedy.Closing(detail.Open)} {run.Id}");
     }
 
     /// <summary>Of attempts in a row that failed for the same reason, only the first is kept, and the others are counted.</summary>

@@ -87,7 +87,10 @@ internal static class IncidentRemedy
 
     private static readonly Advice MissingMachine = new(
         $"Cancel this run, and launch the missing machine with `masterplan bootstrap {Name}`. Then repeat the command.",
-        Remedy.Run(Remedy.Always, Cancel, $"bootstrap {Name}"));
+        Remedy.Run(Remedy.Always, Cancel, $"bootstrap {Name}"))
+    {
+        EndsRun = true,
+    };
 
     private static readonly Advice OnPurpose = new(
         "The workflow stops here on purpose. Remove the cause that its message names, then skip this step or cancel the run.",
@@ -121,7 +124,10 @@ internal static class IncidentRemedy
         [nameof(Runtime.Activities.ChildFailedException)] = "Look at the child run that the message names.",
         [nameof(Runtime.Definitions.Expressions.ExpressionException)] = new(
             "Correct the expression in Studio. This run keeps its version, so cancel it and start a new one.",
-            Remedy.Run(Remedy.Always, Cancel)),
+            Remedy.Run(Remedy.Always, Cancel))
+        {
+            EndsRun = true,
+        },
     };
 
     private static readonly Dictionary<string, Advice> OfWaits = new(StringComparer.Ordinal)
@@ -213,6 +219,14 @@ internal static class IncidentRemedy
     public static string Of(IEnumerable<Incident> incidents, string? cluster) =>
         string.Join(' ', incidents.Select(incident => Of(incident, cluster)).Distinct());
 
+    /// <summary>Whether no retry helps, because the advice for each incident begins with a cancel.</summary>
+    public static bool NeedsCancel(IEnumerable<Incident> incidents) =>
+        incidents.All(incident => Find(incident).EndsRun);
+
+    /// <summary>The sentence after the advice, up to the run's id.</summary>
+    public static string Closing(params IEnumerable<Incident> incidents) =>
+        NeedsCancel(incidents) ? "To cancel it: ./masterplan runs cancel" : "Then: ./masterplan runs retry";
+
     /// <summary>The same advice as data. Its last remedy retries the run.</summary>
     public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run) =>
     [
@@ -246,6 +260,8 @@ internal static class IncidentRemedy
 
     private sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     {
+        public bool EndsRun { get; init; }
+
         public static implicit operator Advice(string text) => new(text);
     }
 }

@@ -80,6 +80,8 @@ internal sealed record RunSummary(
         "succeeded" => $"Next: {Kubectl}",
         "suspended" when Blocked is not null => $"{RunDetail.CancelAdvice(Run)}{There}",
         "suspended" when Incidents.Count == 0 => $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
+        "suspended" when IncidentRemedy.NeedsCancel(Incidents) =>
+            $"{IncidentRemedy.Of(Incidents, Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
         "suspended" => $"{IncidentRemedy.Of(Incidents, Cluster)} You can also skip the step or cancel the run; "
             + $"`./masterplan runs show {Run}{There}` has the details. Once the cause is gone: ./masterplan runs retry {Run}{There}",
         "failed" when Missed is not null =>

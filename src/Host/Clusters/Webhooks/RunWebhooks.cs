@@ -88,9 +88,15 @@ internal sealed record WebhookNotice(string Event, string Run, string Workflow, 
     public static WebhookNotice OfIncident(WorkflowInstance run, WorkflowInstance instance, Incident incident) => Of(
         run,
         RunLine.Suspended,
-        new(incident.DisplayName, RunDetail.Input(instance, "Node"), incident.Message,
-            Hints.Apply($"{IncidentRemedy.Of(incident, run.CorrelationId)} Then: ./masterplan runs retry {run.Id}   (or skip, or cancel)")),
+        new(incident.DisplayName, RunDetail.Input(instance, "Node"), incident.Message, RemedyOf(run, incident)),
         incident.Timestamp);
+
+    private static string RemedyOf(WorkflowInstance run, Incident incident)
+    {
+        var advice = IncidentRemedy.Of(incident, run.CorrelationId);
+        var others = IncidentRemedy.NeedsCancel([incident]) ? "" : "   (or skip, or cancel)";
+        return Hints.Apply($"{advice} {IncidentRemedy.Closing(incident)} {run.Id}{others}");
+    }
 
     public string ToJson() => JsonSerializer.Serialize(this, Options);
 
