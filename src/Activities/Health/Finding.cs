@@ -8,4 +8,8 @@ internal sealed record Finding(string Key, string Title, string Text, IReadOnlyL
     /// <summary>The check of repairs notifies of failed nodes, and knows how long they have been away.</summary>
     [System.Text.Json.Serialization.JsonIgnore]
     public bool IsOfFailedNode { get; init; }
+
+    /// <summary>No run causes it on purpose, so its alert does not wait for the end of a run.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public bool IsIndependentOfRuns { get; init; }
 }

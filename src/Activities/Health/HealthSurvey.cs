@@ -44,8 +44,6 @@ internal sealed class HealthSurvey(ClusterScope scope)
         return new(_problems, _workloads);
     }
 
-    private static long Count(JsonNode? node) => long.TryParse(node?.ToString(), CultureInfo.InvariantCulture, out var count) ? count : 0;
-
     private async Task TryAsync(string part, Func<Task> look)
     {
         try
@@ -79,11 +77,8 @@ internal sealed class HealthSurvey(ClusterScope scope)
     {
         await foreach (var pod in ListAsync(api, "/api/v1/namespaces/kube-system/pods"))
         {
-            var conditions = pod["status"]?["conditions"] as JsonArray ?? [];
-            var isReady = conditions.Any(condition => $"{condition?["type"]}" == "Ready" && $"{condition?["status"]}" == "True");
-            var name = $"{pod["metadata"]!["name"]}";
-            if (!isReady && pod["metadata"]!["annotations"]?["kubernetes.io/config.mirror"] is not null)
-                _problems.Add(new($"pod/{name}", $"The static pod '{name}' is not ready."));
+            if (HealthProblem.OfStaticPod(pod) is { } problem)
+                _problems.Add(problem);
         }
     }
 
@@ -94,14 +89,10 @@ internal sealed class HealthSurvey(ClusterScope scope)
         {
             await foreach (var item in ListAsync(api, $"/apis/apps/v1/{kind.ToLowerInvariant()}s"))
             {
-                var (metadata, status) = (item["metadata"]!, item["status"]);
-                var (wanted, available) = kind == "DaemonSet"
-                    ? (Count(status?["desiredNumberScheduled"]), Count(status?["numberAvailable"]))
-                    : (Count(item["spec"]?["replicas"]), Count(status?["availableReplicas"]));
-                var title = ManifestText.Title(kind, $"{metadata["namespace"]}", $"{metadata["name"]}");
-                workloads[title] = available;
-                if (available < wanted && metadata["deletionTimestamp"] is null)
-                    _problems.Add(new(title, $"{title} has {available} of {wanted} pods available.") { Available = available });
+                var pods = WorkloadPods.Of(kind, item);
+                workloads[pods.Title] = pods.Available;
+                if (pods.Problem is { } problem)
+                    _problems.Add(problem);
             }
         }
 

@@ -60,7 +60,10 @@ internal static class LiveFindings
         $"pressure/{node}",
         "A node's disk is nearly full",
         $"'{node}' is short of disk space, and evicts pods. Make room there, or raise its pool's diskGib.",
-        [Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.")]);
+        [Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.")])
+    {
+        IsIndependentOfRuns = true,
+    };
 
     private static Finding LeftBehind(string cluster, string node, UpgradeRecord rollback) => new(
         $"version/{node}",

@@ -40,7 +40,7 @@ internal sealed record MasterGauges(string Name, long? FreeBytes, TimeSpan? Cloc
             var text = $"'{Name}' has {FreeBytes >> 20} MiB free in /var/lib, and etcd stops when that disk is full. "
                 + "Make room there, or raise masters.diskGib.";
             var remedy = Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.");
-            yield return new($"disk/{Name}", "A master's disk is nearly full", text, [remedy]);
+            yield return new($"disk/{Name}", "A master's disk is nearly full", text, [remedy]) { IsIndependentOfRuns = true };
         }
 
         if (ClockOffset is { } offset && offset.Duration() > MostOffset)
@@ -48,7 +48,7 @@ internal sealed record MasterGauges(string Name, long? FreeBytes, TimeSpan? Cloc
             var direction = offset > TimeSpan.Zero ? "ahead of" : "behind";
             var text = $"The clock of '{Name}' is {offset.Duration().TotalSeconds:0} s {direction} this host's. "
                 + "Leases and certificates need the right time. Check `timedatectl` on both.";
-            yield return new($"clock/{Name}", "A master's clock differs", text, []);
+            yield return new($"clock/{Name}", "A master's clock differs", text, []) { IsIndependentOfRuns = true };
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed record History(
             AddPair(new(Scramble(~seed)), ApplicationEvents.All, slot, offset: 0.8, gap: 0.1);
             AddPair(new(Scramble(Scramble(seed))), WorstDayEvents.All, slot, offset: 0.72, gap: 0.04);
             AddPair(new(Scramble(Scramble(~seed))), SpecEvents.All, slot, offset: 0.93, gap: 0.04);
-            AddPair(new(Scramble(~Scramble(seed))), UsersWorkflowEvents.All, slot, offset: 0.02, gap: 0.04);
+            AddPair(new(Scramble(~Scramble(seed))), EventKind.Tinkering, slot, offset: 0.02, gap: 0.04);
             episodes.Sort((one, other) => one.At.CompareTo(other.At));
         }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios.Meetings;
@@ -97,6 +98,57 @@ public sealed class FindingTests
         (await KeysAsync(stage)).ShouldBe(["reboot"]);
         (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed();
         (await KeysAsync(stage)).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_cluster_without_dns_is_not_healthy()
+    {
+        const string Nowhere = """{"spec": {"template": {"spec": {"nodeSelector": {"zone": "nowhere"}}}}}""";
+        await using var stage = new Stage();
+        var spec = stage.Spec(more: "addOns: { metricsServer: false, ingress: none, volumes: false, networkPolicies: false }");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        (await KeysAsync(stage)).ShouldBeEmpty();
+
+        (await stage.KubectlAsync("-n", "kube-system", "patch", "deployment", "coredns", "-p", Nowhere)).ShouldSucceed();
+        (await stage.KubectlAsync("-n", "kube-system", "delete", "replicasets", "--all", "--wait=false")).ShouldSucceed();
+
+        await stage.UntilAsync(async () => await KeysAsync(stage) is ["add-on/coredns"]);
+        (await stage.StatusAsync())["health"].ShouldBe("degraded");
+    }
+
+    [Fact]
+    public async Task A_scheduler_that_does_not_start_is_named_and_its_remedy_brings_it_back()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        const string Manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml";
+        var disk = (await stage.MachineAsync("demo-master-1")).Disk;
+        var broken = disk.ReadText(Manifest)!.Replace("--leader-elect", "--no-such-flag").Replace("uid: \"", "uid: \"0");
+
+        await using (var door = await stage.DoorAsync("demo-master-1"))
+            await door.UploadAsync([new(Manifest, Encoding.UTF8.GetBytes(broken))], TestContext.Current.CancellationToken);
+
+        await stage.UntilAsync(async () => await KeysAsync(stage) is ["pod/kube-scheduler-demo-master-1"]);
+        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+        await stage.UntilAsync(async () => await KeysAsync(stage) is []);
+    }
+
+    [Fact]
+    public async Task A_full_disk_is_notified_while_a_drain_waits()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await stage.GuardAsync("demo-worker-1");
+        using var drill = new RepairDrill(stage);
+        await drill.ListenAsync();
+        using var removal = stage.Start("worker-remove", "demo", "--node", "demo-worker-1");
+        await removal.NextAsync(line => line["message"].Contains("Draining 'demo-worker-1'"));
+
+        (await stage.MachineAsync("demo-master-1")).IsDiskFull = true;
+        (await stage.RunAsync("schedules", "run", "problem-check:Clusters")).ShouldSucceed();
+
+        (await stage.StatusAsync())["health"].ShouldBe("changing");
+        await drill.ExpectAsync("problem", "A master's disk is nearly full in cluster 'demo'");
     }
 
     private static async Task<List<string>> KeysAsync(Stage stage) =>

@@ -124,6 +124,9 @@ public sealed class SeedTests
         outcome.Story.ShouldContain(line => line.Text == $"The run of {workflow} has succeeded.", outcome.Told());
     }
 
+    [Fact]
+    public Task Status_shows_a_scheduler_that_does_not_start() => PlayAsync(Script.Of(masters: 1, "scheduler-fails"));
+
     internal static async Task PlayAsync(History history)
     {
         var outcome = await Simulating.PlayAsync(history);

@@ -92,7 +92,7 @@ internal static class AddOnInstaller
     }
 
     /// <summary>Objects without fields have no manager, so add-ons label theirs.</summary>
-    private static bool IsOurs(JsonObject? live) =>
+    internal static bool IsOurs(JsonObject? live) =>
         (live?["metadata"]?["managedFields"] as JsonArray ?? [])
             .Any(entry => entry?["manager"]?.ToString() == KubernetesApi.FieldManager && entry["operation"]?.ToString() == "Apply");
 }

@@ -33,10 +33,9 @@ internal sealed class ProblemReports(
         {
             var status = await ReadAsync(cluster, cancellationToken);
             current.AddRange(Problems(status));
+            current.AddRange(Findings(status));
             if (status.Health == HealthVerdict.Changing)
                 changing.Add(cluster.Name);
-            else
-                current.AddRange(Findings(status));
         }
 
         // Any problem of a cluster ends with its teardown.
@@ -50,6 +49,7 @@ internal sealed class ProblemReports(
     private static IEnumerable<Notice> Findings(ClusterStatus status) =>
         from finding in status.Findings
         where !finding.IsOfFailedNode
+        where finding.IsIndependentOfRuns || status.Health != HealthVerdict.Changing
         select new Notice($"{finding.Title} in cluster '{status.Cluster}'", finding.Text)
         {
             Cause = $"{Found}{status.Cluster}/{finding.Key}", Cluster = status.Cluster, Remedies = finding.Remedies,
@@ -136,11 +136,17 @@ internal sealed class ProblemReports(
         return line.FindLast(member => ClusterOf(member) is not null) ?? line[^1];
     }
 
-    private static string Describe(Incident incident, WorkflowInstance run) => $"""
-        Step '{incident.DisplayName}' failed: {incident.Message}
-        {IncidentRemedy.Of(incident, ClusterOf(run))}
-        Details: `masterplan runs show {run.Id}`. Then: `masterplan runs retry {run.Id}`.
-        """;
+    private static string Describe(Incident incident, WorkflowInstance run)
+    {
+        var next = IncidentRemedy.NeedsCancel([incident])
+            ? $"To cancel it: `masterplan runs cancel {run.Id}`"
+            : $"Then: `masterplan runs retry {run.Id}`";
+        return $"""
+            Step '{incident.DisplayName}' failed: {incident.Message}
+            {IncidentRemedy.Of(incident, ClusterOf(run))}
+            Details: `masterplan runs show {run.Id}`. {next}.
+            """;
+    }
 
     /// <summary>A failure lasts until a later run of the same workflow and cluster has succeeded.</summary>
     private async Task<IEnumerable<Notice>> FailedAsync(CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
         if (!_last.TryGetValue(cluster, out var last))
             return null;
 
-        var kept = last is { Findings: [], SilentMasters: [] } ? KeptIfWell : KeptOtherwise;
+        var kept = last is { Findings: [], SilentMasters: [], OfComponents: [] } ? KeptIfWell : KeptOtherwise;
         return clock.GetUtcNow() - last.At < kept ? last : null;
     }
 
@@ -52,6 +52,7 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
         {
             KeptVolumes = [.. await TryAsync(api, ready => KeptVolume.ListAsync(hurried, ready))],
             OldCredentials = await OldCredentialsAsync(hurried, api),
+            OfComponents = [.. await TryAsync(api, ready => ComponentFindings.ReadAsync(hurried, ready))],
         };
         _last[hurried.Cluster] = diagnosis;
         return diagnosis;
@@ -84,6 +85,9 @@ internal sealed record Diagnosis(
     public IReadOnlyList<KeptVolume> KeptVolumes { get; init; } = [];
 
     public IReadOnlyList<string> OldCredentials { get; init; } = [];
+
+    /// <summary>They count only while every node is Ready. Otherwise, a node is the likelier cause.</summary>
+    public IReadOnlyList<Finding> OfComponents { get; init; } = [];
 
     public static Diagnosis None { get; } = new(default, [], []);
 }

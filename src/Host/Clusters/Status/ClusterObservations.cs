@@ -50,11 +50,12 @@ internal sealed class ClusterObservations(
             .Where(master => byName.GetValueOrDefault(master)?.IsReady() != true);
         var absent = instances is null ? [] : AbsentMachines.Of(plan, held, instances);
         var server = nodes is null ? null : api!.Server;
+        var areAllReady = plan.AllNodes.All(node => byName.GetValueOrDefault(node.Name)?.IsReady() == true);
         return new(server, byName, views)
         {
             UnknownMachines = UnknownMachines.Of(plan, held, instances ?? []),
             Outage = new(absent, [.. silent], IsApiReady: nodes is not null),
-            Findings = diagnosis.Findings,
+            Findings = areAllReady ? [.. diagnosis.Findings, .. diagnosis.OfComponents] : diagnosis.Findings,
             KeptVolumes = diagnosis.KeptVolumes,
             OldCredentials = diagnosis.OldCredentials,
         };

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Etcd;
+using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
 
@@ -45,6 +46,8 @@ internal static class Differences
             return $"'{failed.Name}' does not work";
         if (scene.World.IsEtcdFull)
             return "etcd is full";
+        if (scene.World.Nodes().Where(scene.IsPlanned).Any(MachineEvents.HasBrokenScheduler))
+            return "a scheduler does not start";
         if (scene.Workloads.HasDeadWebhook)
             return "a webhook refuses every new pod";
         return scene.Internet.IsShopDown ? "the spec's own health check fails" : null;

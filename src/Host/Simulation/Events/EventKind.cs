@@ -11,7 +11,11 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     }
 
     public static IReadOnlyList<EventKind> All => field ??=
-        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All, .. UsersWorkflowEvents.All];
+        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All, .. Tinkering];
+
+    /// <summary>People work on nodes in their own ways.</summary>
+    public static IReadOnlyList<EventKind> Tinkering => field ??=
+        [.. UsersWorkflowEvents.All, MachineEvents.SchedulerFails];
 
     /// <summary>These may strike during any episode.</summary>
     public static IReadOnlyList<EventKind> Striking => field ??=

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Virtual;
 
@@ -7,6 +8,8 @@ namespace Masterplan.Host.Simulation.Events;
 internal static class MachineEvents
 {
     public static readonly TimeSpan UntilRepair = TimeSpan.FromMinutes(9);
+    private const string SchedulerManifest = $"{NodePaths.Manifests}/{StaticPods.Scheduler}.yaml";
+    private const string UnknownFlag = "--no-such-flag";
     private static readonly string[] OfRepairs =
         ["host-killed", "cloud-away", "quota", "cancel", "portal-stop-master"];
 
@@ -29,6 +32,12 @@ internal static class MachineEvents
         new("disk-full", FillDisk) { Share = 0.15 },
     ];
 
+    /// <summary>It only leads episodes.</summary>
+    public static EventKind SchedulerFails { get; } = new("scheduler-fails", BreakScheduler) { Steps = 1 };
+
+    public static bool HasBrokenScheduler(NodeState node) =>
+        node.Machine.Disk.ReadText(SchedulerManifest)?.Contains(UnknownFlag, StringComparison.Ordinal) == true;
+
     public static bool UpdateOperatingSystem(Scene scene)
     {
         var running = scene.World.Nodes().Where(node => node.IsReady).ToList();
@@ -39,6 +48,35 @@ internal static class MachineEvents
     {
         var isMaster = role == NodeRole.Master;
         return random.AnyOf(scene.World.Nodes().Where(node => node.IsReady && scene.IsMaster(node) == isMaster));
+    }
+
+    private static string? BreakScheduler(Scene scene, Random random)
+    {
+        if (Victim(scene, random, NodeRole.Master) is not { Machine.IsDiskFull: false } master)
+            return null;
+        if (master.Machine.Disk.ReadText(SchedulerManifest) is not { } manifest || HasBrokenScheduler(master))
+            return null;
+
+        // The kubelet restarts the pod only if its uid changes.
+        var mistyped = manifest.Replace("--leader-elect=", $"{UnknownFlag}=").Replace("uid: \"", "uid: \"0");
+        master.Machine.Disk.WriteText(SchedulerManifest, mistyped);
+        scene.Agenda.After(random.Minutes(60, 180), Correct);
+        return $"A person mistypes a flag of the scheduler on '{master.Name}'.";
+
+        void Correct()
+        {
+            if (scene.World.Nodes().All(node => node.Id != master.Id) || !HasBrokenScheduler(master))
+                return;
+
+            if (master.Machine.IsDiskFull)
+            {
+                scene.Agenda.After(TimeSpan.FromHours(1), Correct);
+                return;
+            }
+
+            master.Machine.Disk.WriteText(SchedulerManifest, manifest);
+            scene.Story.Add("end", "The person corrects the scheduler's flag.");
+        }
     }
 
     private static string? ReleaseUpdate(Scene scene, Random random) =>
