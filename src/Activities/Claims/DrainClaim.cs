@@ -4,4 +4,8 @@ namespace Masterplan.Activities.Records.Claims;
 internal sealed record DrainClaim(string Node, string Run, DateTimeOffset Since)
 {
     public bool IsCordoned { get; init; }
+
+    /// <summary>A claim stays in the list until the next drain finds that it has ended.</summary>
+    public static List<DrainClaim> Of(ClaimBook claims, string cluster) =>
+        claims.Find<List<DrainClaim>>(new(cluster, ClaimKinds.Nodes)) ?? [];
 }

@@ -3,8 +3,12 @@ namespace Masterplan.Activities.Records.Claims;
 /// <summary>How steps ask the arbiter.</summary>
 internal static class ScopeClaims
 {
-    public static async Task<Situation> SituationAsync(this ClusterScope scope) =>
-        Situation.Of(await scope.ActiveRunsAsync(), scope.Plan, await scope.NodesAsync(), scope.Clock.GetUtcNow());
+    public static async Task<Situation> SituationAsync(this ClusterScope scope)
+    {
+        var runs = await scope.ActiveRunsAsync();
+        var nodes = await scope.NodesAsync();
+        return Situation.Of(runs, scope.Plan, nodes, scope.Service<ClaimBook>(), scope.Clock.GetUtcNow());
+    }
 
     public static async Task<Verdict> AskAsync(this ClusterScope scope, Request request) =>
         Arbiter.Decide(request, await scope.SituationAsync());

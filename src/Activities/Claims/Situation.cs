@@ -19,7 +19,7 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
     public DateTimeOffset Now { get; init; }
 
     public static Situation Of(
-        IReadOnlyList<ActiveRun> runs, ClusterPlan plan, IEnumerable<NodeRow> nodes, DateTimeOffset now)
+        IReadOnlyList<ActiveRun> runs, ClusterPlan plan, IEnumerable<NodeRow> nodes, ClaimBook claims, DateTimeOffset now)
     {
         var built = nodes
             .Where(node => node.ConfiguredAt is not null)
@@ -31,6 +31,7 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
             Masters = [.. plan.Masters.Select(master => master.Name)],
             HasMasters = plan.Masters.All(master => built.Contains(master.Name)),
             HasWorkers = plan.Workers.All(worker => built.Contains(worker.Name)),
+            Drains = DrainClaim.Of(claims, plan.Name),
             Calendar = plan.Spec.Maintenance,
             Now = now,
         };
@@ -43,8 +44,12 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
     public Parts KeptBy(ActiveRun run)
     {
         var building = HasWorkers ? Parts.None : run.Footprint.KeepsUntilBuilt;
-        return Parts.Turn | run.Footprint.Keeps | building;
+        var drained = HasDrainedWorker(run) ? Parts.Drains : Parts.None;
+        return Parts.Turn | run.Footprint.Keeps | building | drained;
     }
 
     public bool IsAtMaster(ActiveRun run) => run.BusyNodes.Any(node => Masters.Contains(node.Name));
+
+    private bool HasDrainedWorker(ActiveRun run) =>
+        Drains.Any(drain => drain.Run == run.Id && run.IsAt(drain.Node) && !Masters.Contains(drain.Node));
 }

@@ -77,9 +77,8 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     /// <summary>The claims are read before the nodes, so that each cordon which they report is seen.</summary>
     private async Task<List<DrainClaim>> EndedAsync(Situation situation)
     {
-        var claims = _claims.Find<List<DrainClaim>>(_key) ?? [];
         var ended = new List<DrainClaim>();
-        foreach (var claim in claims)
+        foreach (var claim in situation.Drains)
         {
             var isOfActiveRun = claim.Run == scope.Run || situation.Find(claim.Run) is not null;
             var isReserved = !claim.IsCordoned && situation.Now - claim.Since < Reservation;

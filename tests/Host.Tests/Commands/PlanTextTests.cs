@@ -19,7 +19,7 @@ public sealed class PlanTextTests
     [Fact]
     public void A_plan_opens_with_its_summary_and_says_repeated_lines_once() =>
         string.Join('\n', PlanText.Lines(Plan, isVerbose: false)).ShouldBe("""
-            In all: 48 to change, 12 to delete, 1 to revert, on 12 nodes.
+            In all: 48 to change, 12 to evict, 1 to revert, on 12 nodes.
             Lost for good:
               Pod 'a' is lost.
               Pod 'b' is lost.
@@ -27,11 +27,11 @@ public sealed class PlanTextTests
             Change: workerPools[db].labels[empty]: (none) -> ""
             w-1, w-2, w-3, w-4, w-5 and 6 more:
               change   Cordoning node (each)
-              delete   Evicting its pods
+              evict    its pods
               change   3 files
             w-12:
               change   Cordoning node 'w-12'
-              delete   Evicting its pods
+              evict    its pods
               change   3 files
               revert   /etc/hosts
             Repeated lines are folded; --verbose shows all.

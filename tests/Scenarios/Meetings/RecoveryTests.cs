@@ -20,6 +20,26 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    public async Task A_rollback_names_and_cancels_a_bootstrap_that_is_suspended_at_a_drain()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch)).ShouldSucceed();
+        await stage.GuardAsync("demo-worker-2");
+        var larger = stage.Write(File.ReadAllText(stage.Spec(1, 2)).Replace("count: 2", "count: 2, diskGib: 60"));
+        var bootstrap = (await stage.RunAsync("bootstrap", "demo", "--spec", larger)).ShouldExitWith(3).Run;
+        (await stage.KubectlAsync("delete", "pdb", "web")).ShouldSucceed();
+
+        var plan = (await stage.RunPlainAsync("rollback", "demo", "--dry-run")).ShouldSucceed();
+        (await stage.RunAsync("rollback", "demo")).ShouldSucceed();
+
+        plan.Output.ShouldContain($"Kubernetes {Meeting.Patch} -> {Meeting.Old}");
+        plan.Output.ShouldContain($"Run '{bootstrap}' of 'cluster-bootstrap' is cancelled.");
+        (await stage.StatusOfAsync(bootstrap)).ShouldBe("cancelled");
+        await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
+    }
+
+    [Fact]
     public async Task A_rollback_starts_the_kubelet_of_a_worker_that_stops_after_it_got_the_old_version()
     {
         await using var stage = new Stage();
@@ -127,15 +147,18 @@ public sealed class RecoveryTests
         await using var stage = new Stage();
         await stage.BootstrapAsync(workers: 2);
         using var drill = new RepairDrill(stage);
-        using var patch = stage.Start("patch", "demo", "--to", Meeting.Patch);
-        await patch.NextAsync(line => line.Event == "Started" && line["activity"] == "Watch");
+        foreach (var worker in new[] { "demo-worker-2", "demo-worker-1" })
+        {
+            using var patch = stage.Start("patch", "demo", "--to", Meeting.Patch);
+            await patch.NextAsync(line => line.Event == "Started" && line["activity"] == "Watch");
 
-        await drill.PowerOffAsync("demo-worker-2");
+            await drill.PowerOffAsync(worker);
 
-        $"{(await patch.EndAsync()).ShouldExitWith(15).Summary}".ShouldContain("is tried once more");
-        (await drill.CheckTwiceAsync()).ShouldSucceed();
-        await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
-        (await stage.StatusAsync())["patches"].ShouldNotContain("\"rejected\":\"");
+            $"{(await patch.EndAsync()).ShouldExitWith(15).Summary}".ShouldContain("is tried again");
+            (await drill.CheckTwiceAsync()).ShouldSucceed();
+            await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
+            (await stage.StatusAsync())["patches"].ShouldNotContain("\"rejected\":\"");
+        }
     }
 
     [Fact]

@@ -65,10 +65,9 @@ internal sealed class RestoreOperation : Operation
         var backup = await scope.Get<BackupHistory>().FindAsync(scope.Cluster, scope.Input.Text(Backup), token);
         var described = BackupHistory.Describe(backup);
         var known = await scope.KnownAsync();
-        var unreadable = UnreadableAfterRollback(backup.Version, known.Version);
+        var unreadable = UnreadableAfterRollback(scope.Cluster, backup.Version, known.Version);
 
-        var work = await scope.Get<ActiveRuns>().ReadAsync(scope.Cluster, token);
-        var cancels = work.Ask(Id).Cancels.Select(run => $"Run '{run.Id}' of '{run.Workflow}' is cancelled.");
+        var cancels = await scope.Get<ActiveRuns>().CancelledByAsync(Id, scope.Cluster, token);
 
         var loss = $"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.";
         return [loss, .. cancels, .. unreadable, .. Interruptions];
@@ -103,11 +102,12 @@ internal sealed class RestoreOperation : Operation
         return [choice];
     }
 
-    private static string[] UnreadableAfterRollback(string saved, string current)
+    private static string[] UnreadableAfterRollback(string cluster, string saved, string current)
     {
         if (KubernetesVersion.Parse(saved).Minor <= KubernetesVersion.Parse(current).Minor)
             return [];
 
-        return [$"The cluster was rolled back to {current}, which cannot read objects and fields that only {saved} knows."];
+        var warning = $"The cluster was rolled back to {current}, which cannot read objects and fields that only {saved} knows.";
+        return [$"{warning} `masterplan backup {cluster} --list` shows earlier backups."];
     }
 }

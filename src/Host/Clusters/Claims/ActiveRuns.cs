@@ -7,6 +7,7 @@ internal sealed class ActiveRuns(
     IServiceProvider services,
     IWorkflowInstances instances,
     ClusterRegistry registry,
+    ClaimBook claims,
     UsersRuns usersRuns,
     TimeProvider clock)
     : IClusterRuns
@@ -114,6 +115,14 @@ internal sealed class ActiveRuns(
     public Task CancelAsync(string run, CancellationToken cancellationToken) =>
         services.GetRequiredService<IWorkflowRuntime>().CancelAsync(run, cancellationToken);
 
+    /// <summary>A sentence for each run that a start of this workflow would cancel.</summary>
+    public async Task<IReadOnlyList<string>> CancelledByAsync(
+        string workflow, string cluster, CancellationToken cancellationToken)
+    {
+        var work = await ReadAsync(cluster, cancellationToken);
+        return [.. work.Ask(workflow).Cancels.Select(run => $"Run '{run.Id}' of '{run.Workflow}' is cancelled.")];
+    }
+
     public async Task<ClusterWork> ReadAsync(string cluster, CancellationToken cancellationToken)
     {
         var active = await ListAsync(cluster, cancellationToken);
@@ -128,7 +137,7 @@ internal sealed class ActiveRuns(
             return new(new(runs) { HasMasters = false, HasWorkers = false });
 
         var nodes = await registry.NodesAsync(cluster, cancellationToken);
-        var situation = Situation.Of(runs, plan, nodes, clock.GetUtcNow());
+        var situation = Situation.Of(runs, plan, nodes, claims, clock.GetUtcNow());
         var hasBusyNodes = runs.Exists(run => run.BusyNodes.Count > 0);
         return new(situation)
         {

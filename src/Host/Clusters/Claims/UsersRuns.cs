@@ -8,8 +8,7 @@ internal sealed class UsersRuns(IWorkflowInstances instances, DisruptionLock dis
     /// <summary>The unfinished runs that hold the cluster's disruption lock, or have drained one of its nodes.</summary>
     public async Task<IEnumerable<WorkflowInstance>> ListAsync(string cluster, CancellationToken cancellationToken)
     {
-        var drains = claims.Find<List<DrainClaim>>(new(cluster, ClaimKinds.Nodes)) ?? [];
-        var holders = drains.ConvertAll(drain => drain.Run);
+        var holders = DrainClaim.Of(claims, cluster).ConvertAll(drain => drain.Run);
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             holders.Add(DisruptionLock.RunOf(holding.Owner));
         if (holders.Count == 0)

@@ -64,8 +64,8 @@ internal sealed class RecoveryOperation : Operation
             lines.Add($"{condition} cluster returns to backup {BackupHistory.Describe(backup)}, and loses later changes.");
         }
 
-        var work = await scope.Get<ActiveRuns>().ReadAsync(scope.Cluster, scope.CancellationToken);
-        return [.. lines, .. work.Ask(Id).Cancels.Select(run => $"Run '{run.Id}' of '{run.Workflow}' is cancelled.")];
+        var cancels = await scope.Get<ActiveRuns>().CancelledByAsync(Id, scope.Cluster, scope.CancellationToken);
+        return [.. lines, .. cancels];
     }
 
     public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) => Of<RestoreOperation>().GoalOf(scope, plan);

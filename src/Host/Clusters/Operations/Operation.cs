@@ -100,6 +100,9 @@ internal abstract class Operation
         return Task.FromResult<IReadOnlyList<string>>([.. given.Select(input => $"{input.Path}: {scope.Input.Text(input)}")]);
     }
 
+    /// <summary>For its plan. Null if the run keeps the version of Kubernetes.</summary>
+    public virtual Task<string?> VersionChangeAsync(OperationScope scope) => Task.FromResult<string?>(null);
+
     /// <summary>The postcondition: null if it holds, else what a run has left undone. An edited workflow may lack steps.</summary>
     public virtual Task<string?> MissedAsync(OperationScope scope) => Task.FromResult<string?>(null);
 

@@ -3,7 +3,7 @@ using Masterplan.Activities.Lifecycle.Planning;
 
 namespace Masterplan.Host.Clusters.Plans;
 
-/// <summary>Says once what a plan repeats. Deletions and reverts keep a line each, except for evictions.</summary>
+/// <summary>Says once what a plan repeats. Deletions and reverts keep a line each.</summary>
 internal static partial class PlanFolding
 {
     private const int MostNames = 5;
@@ -63,13 +63,13 @@ internal static partial class PlanFolding
         {
             { Action: PlannedStep.Change, What: ['/', ..] } => "files",
             { Action: PlannedStep.Restart } when char.IsLower(row.What[0]) => "restarts",
-            _ when row.What.StartsWith("Evicting pod ", StringComparison.Ordinal) => "evictions",
+            { Action: PlanRow.Evict } => "evictions",
             _ => row.Line,
         }).SelectMany(IEnumerable<PlanRow> (alike) => alike.Key switch
         {
             "files" when alike.Count() > MostFiles => [alike.First() with { What = $"{alike.Count()} files" }],
             "restarts" => [alike.First() with { What = string.Join(", ", alike.Select(row => row.What.Replace("static pod ", ""))) }],
-            "evictions" => [alike.First() with { What = "Evicting its pods" }],
+            "evictions" => [alike.First() with { What = "its pods" }],
             _ => alike,
         });
 

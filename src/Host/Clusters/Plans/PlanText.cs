@@ -87,7 +87,7 @@ internal static partial class PlanText
         if (isVerbose)
         {
             return from steps in subjects
-                   let lines = steps.Select(step => new PlanRow(step.Action, steps.Key, Describe(step)).Line)
+                   let lines = steps.Select(step => new PlanRow(ActionOf(step), steps.Key, Describe(step)).Line)
                    select new PlanSection($"{steps.Key}:", [.. lines]);
         }
 
@@ -105,11 +105,15 @@ internal static partial class PlanText
             .Where(step => step is { Node: not null, Action: PlannedStep.Create, Kind: not "api" })
             .ToList();
         foreach (var step in steps.Except(setUp))
-            yield return new(step.Action, subject, Describe(step));
+            yield return new(ActionOf(step), subject, Describe(step));
 
         if (setUp.Count > 0)
             yield return new(PlannedStep.Create, subject, $"{setUp.Count} files and units of the new machine");
     }
+
+    /// <summary>The JSON calls an eviction a deletion, but a person would fear for data.</summary>
+    private static string ActionOf(PlannedStep step) =>
+        step.What.StartsWith("Evicting pod ", StringComparison.Ordinal) ? PlanRow.Evict : step.Action;
 
     private static string Describe(PlannedStep step)
     {
@@ -135,7 +139,7 @@ internal static partial class PlanText
             return "No change of a resource, node or object was found.";
 
         var counts = Shown(preview)
-            .CountBy(step => step.Action)
+            .CountBy(ActionOf)
             .OrderBy(count => count.Key, StringComparer.Ordinal)
             .Select(count => $"{count.Value} to {count.Key}");
         var nodes = preview.Steps.Select(step => step.Node).OfType<string>().Distinct().Count();
@@ -146,7 +150,7 @@ internal static partial class PlanText
     [GeneratedRegex(@"\A(Applying|Deleting) /apis?/(?:[^/]+/)?v[^/]+/(?:namespaces/(?<space>[^/]+/))?(?<kind>[^/]+)/(?<name>[^/]+)\z")]
     private static partial Regex ObjectPath();
 
-    [GeneratedRegex(@"\A(Creating|Deleting) ")]
+    [GeneratedRegex(@"\A(Creating|Deleting|Evicting(?= pod )) ")]
     private static partial Regex RepeatedVerb();
 }
 
@@ -155,5 +159,7 @@ internal sealed record PlanSection(string Title, IReadOnlyList<string> Lines);
 /// <summary>The subject is a node, the cluster, or a kind of resource.</summary>
 internal sealed record PlanRow(string Action, string Subject, string What)
 {
+    public const string Evict = "evict";
+
     public string Line => $"{Action,-7}  {What}";
 }

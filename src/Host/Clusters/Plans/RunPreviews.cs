@@ -25,13 +25,17 @@ internal sealed class RunPreviews(
         var plan = await scope.PlanAsync();
         var preview = await Preview.OfAsync(services, plan, operation.Footprint, cancellationToken);
         var found = await WalkAsync(operation, scope, preview);
+        var ofSpec = preview.Stored is { } stored ? SpecChanges.Between(stored, preview.Plan.Spec) : [];
+        var losses = await operation.LossesAsync(scope);
+        var cancels = await active.CancelledByAsync(operation.Id, input.Cluster, cancellationToken);
 
         var request = new RunPreview(input.Cluster)
         {
             Workflow = operation.Id,
             Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
-            Changes = preview.Stored is { } stored ? SpecChanges.Between(stored, preview.Plan.Spec) : [],
-            Losses = await operation.LossesAsync(scope),
+            Changes = await operation.VersionChangeAsync(scope) is { } version ? [version, .. ofSpec] : ofSpec,
+            Losses = losses,
+            Warnings = [.. cancels.Except(losses)],
             Obstacles = await ConflictsAsync(operation, scope),
         };
         return request.With(found);

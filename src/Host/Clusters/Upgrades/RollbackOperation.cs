@@ -72,6 +72,12 @@ internal sealed class RollbackOperation : Operation
         return [$"Kubernetes: {newest} -> {target}"];
     }
 
+    public override async Task<string?> VersionChangeAsync(OperationScope scope)
+    {
+        var (newest, target) = await RollbackAsync(scope);
+        return newest == target ? null : $"Kubernetes {newest} -> {target}";
+    }
+
     public override Task<string?> MissedAsync(OperationScope scope)
     {
         var isBack = scope.Get<UpgradeClaims>().Find(scope.Cluster) is { Phase: UpgradePhase.RolledBack };

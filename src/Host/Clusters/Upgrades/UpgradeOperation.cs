@@ -100,6 +100,12 @@ internal sealed class UpgradeOperation : Operation
         return [versions, .. inputs.Skip(1)];
     }
 
+    public override async Task<string?> VersionChangeAsync(OperationScope scope)
+    {
+        var (current, target) = ((await scope.KnownAsync()).Version, scope.Input.Text(Version));
+        return current == target ? null : $"Kubernetes {current} -> {target}";
+    }
+
     public override async Task<string?> MissedAsync(OperationScope scope)
     {
         var version = (await scope.FindAsync())!.Version;
