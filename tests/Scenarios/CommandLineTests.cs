@@ -32,6 +32,7 @@ public sealed class CommandLineTests
         (await stage.RunAsync("run", "pinned", "demo")).ShouldExitWith(2).Errors.ShouldContain("names cluster 'prod'");
         (await stage.RunAsync("run", "Save backup", "demo")).ShouldExitWith(2).Errors.ShouldContain("'Safe backup'");
         (await stage.RunAsync("run", "cluster-teardown", "demo")).ShouldExitWith(2).Errors.ShouldContain("help teardown");
+        (await stage.RunAsync("run", "backup", "demo")).ShouldExitWith(2).Errors.ShouldContain("help backup");
         (await stage.RunAsync("run", "node-remove", "demo")).ShouldExitWith(2);
         (await stage.RunAsync("run", "7c1f", "other")).ShouldExitWith(2).Errors.ShouldContain("No such cluster");
         (await stage.RunAsync("run", "7c1f", "demo", "--input", "count=many", "--input", "Cluster=other")).ShouldExitWith(2)

@@ -38,8 +38,8 @@ internal sealed class SpecBinder(SpecLimits limits)
     private static bool IsForOtherTools(string key) => key == "$schema" || key.StartsWith("x-", StringComparison.Ordinal);
 
     private static string Unknown(string key, IReadOnlyCollection<string> names) => NearestName.Find(key, names) is { } nearest
-        ? $"No such member. Did you mean '{nearest}'?"
-        : $"No such member; known here: {string.Join(", ", names.Order(StringComparer.Ordinal))}.";
+        ? $"No such field. Did you mean '{nearest}'?"
+        : $"No such field; known here: {string.Join(", ", names.Order(StringComparer.Ordinal))}.";
 
     private IEnumerable<(string Name, string Path, SpecNode Node)> Known(SpecNode mapping, string path, IReadOnlyCollection<string> names)
     {

@@ -1,7 +1,8 @@
 namespace Masterplan.Activities.Upgrades;
 
-[Activity("Masterplan", "Upgrades", "Starts the soak's clock, unless it runs already. From now on, this run is in the way of no other run "
-    + "of the cluster.", DisplayName = "Let it soak")]
+[Activity("Masterplan", "Upgrades",
+    "Starts the soak's clock, unless it runs already. Other operations can then start on the cluster.",
+    DisplayName = "Let it soak")]
 public sealed class LetSoak : ClusterActivity, IPreviewed
 {
     [Required]

@@ -54,6 +54,10 @@ internal static class OwnRunEndpoint
         var own = published.Where(workflow => !shipped.Has(workflow.DefinitionId) && !workflow.IsInternal).ToList();
         var named = own.FindAll(workflow => string.Equals(workflow.Name, name, StringComparison.OrdinalIgnoreCase));
         var ids = string.Join(", ", named.Select(workflow => workflow.DefinitionId));
+        var hasOwn = named.Count > 0 || own.Exists(workflow => workflow.DefinitionId == name);
+        if (!hasOwn && Operation.All.Any(one => one.Command == name))
+            throw Refusal($"It has a command of its own. See `masterplan help {name}`.");
+
         var known = string.Join(", ", own.Select(workflow => $"'{workflow.Name ?? workflow.DefinitionId}'"));
         return own.Find(workflow => workflow.DefinitionId == name) ?? named switch
         {

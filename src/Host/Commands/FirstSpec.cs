@@ -48,7 +48,7 @@ internal sealed record FirstSpec(string Name)
     private string Sizes => Preset == Production ? OfProduction : OfTrial;
 
     private static string OfTrial => """
-        # With one master, the API is away whenever it restarts.
+        # With one master, the API is unavailable while it restarts.
         masters: {count: 1, instanceType: standard.small, diskGib: 30}
         workers: {count: 1, instanceType: standard.small, diskGib: 20}
 

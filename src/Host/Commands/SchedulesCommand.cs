@@ -64,7 +64,7 @@ internal static class SchedulesCommand
     private static string Next(ScheduleLine schedule) => schedule switch
     {
         { IsPaused: true } => "paused",
-        { IsServed: false, NextAt: { } next } when next < Surroundings.Current.Clock.GetUtcNow() => "overdue",
+        { IsServed: false, NextAt: { } next } when next < Surroundings.Current.Clock.GetUtcNow() => "needs a server",
         { NextAt: { } next } => Time(next),
         _ => "never",
     };

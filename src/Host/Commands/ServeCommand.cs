@@ -60,6 +60,7 @@ internal static class ServeCommand
             Console.WriteLine($"The calendar is ahead of the machine's clock ({HostClock.Setting}): it begins at {clock.GetUtcNow():u}.");
         Console.WriteLine(
             $"Working the queue of '{folder.Root}' on {await cloud.Endpoint}; clusters and Studio at {urls}. Stop with Ctrl-C.");
+        Console.WriteLine($"Console: {urls}");
         await host.WaitForShutdownAsync(cancellationToken);
         return ExitCodes.Success;
     }

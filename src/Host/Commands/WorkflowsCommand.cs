@@ -49,8 +49,12 @@ internal static class WorkflowsCommand
         var lines = await host.GetAsync<IReadOnlyList<WorkflowLine>>("api/workflows", cancellationToken);
         parsed.Print(lines, () =>
         {
+            var shown = lines
+                .Where(line => line.Edit != WorkflowEdit.None || Operation.Find(line.Workflow) is not null)
+                .ToList();
             Output.PrintTable(["WORKFLOW", "YOUR EDIT", "NEW VERSION"],
-                lines.Select(line => new[] { line.Workflow, line.Edit.ToString().ToLowerInvariant(), line.IsOffered ? "offered" : "" }));
+                shown.Select(line => new[] { line.Workflow, line.Edit.ToString().ToLowerInvariant(), line.IsOffered ? "offered" : "" }));
+            Console.WriteLine($"{lines.Count - shown.Count} phases and checks have no edit. --json lists them too.");
             WriteUpdates(Console.Out, [.. lines.Where(line => line.IsOffered).Select(line => line.Workflow)]);
         });
     }

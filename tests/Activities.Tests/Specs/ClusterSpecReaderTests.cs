@@ -53,7 +53,7 @@ public sealed class ClusterSpecReaderTests
             """
             The spec of cluster 'my_cluster' has 11 faults:
               masters.diskGib: Expected a whole number, found 'much'. (line 4)
-              workers.size: No such member; known here: antiAffinity, autoscale, count, diskGib, extraReplicas, files, instanceType, kernelModules, kubelet, labels, privateNetworks, publicAddress, reserveBySize, skip, sysctls, taints. (line 7)
+              workers.size: No such field; known here: antiAffinity, autoscale, count, diskGib, extraReplicas, files, instanceType, kernelModules, kubelet, labels, privateNetworks, publicAddress, reserveBySize, skip, sysctls, taints. (line 7)
               access: Expected a mapping, found a text. (line 13)
               name: 'my_cluster' is not a valid cluster name: use 1 to 40 lower-case letters, digits and dashes, starting with a letter and not ending with a dash (the cloud refuses '_').
               zone: 'Geneva' is not a zone's name; one is ch-gva-2. (line 1)
@@ -67,9 +67,9 @@ public sealed class ClusterSpecReaderTests
     }
 
     [Theory]
-    [InlineData("colour: red", "colour: No such member; known here: access, addOns, artifacts, backup, charts, etcd, health, helmVersion, images, kubernetes, maintenance, manifests, masters, name, network, operatingSystem, protected, repair, settingsVersion, workerPools, workers, zone.")]
-    [InlineData("mastres: {count: 3}", "mastres: No such member. Did you mean 'masters'?")]
-    [InlineData("network: {mtu: 1400}", "network.mtu: No such member; known here: cniPluginsVersion, flannelCniPluginVersion, flannelVersion, plugin, podCidr, private, vxlanPort.")]
+    [InlineData("colour: red", "colour: No such field; known here: access, addOns, artifacts, backup, charts, etcd, health, helmVersion, images, kubernetes, maintenance, manifests, masters, name, network, operatingSystem, protected, repair, settingsVersion, workerPools, workers, zone.")]
+    [InlineData("mastres: {count: 3}", "mastres: No such field. Did you mean 'masters'?")]
+    [InlineData("network: {mtu: 1400}", "network.mtu: No such field; known here: cniPluginsVersion, flannelCniPluginVersion, flannelVersion, plugin, podCidr, private, vxlanPort.")]
     [InlineData("masters: 3", "masters: Expected a mapping, found a text.")]
     [InlineData("zone: [a, b]", "zone: Expected a single value, found a list.")]
     [InlineData("access: {apiCidrs: 0.0.0.0/0}", "access.apiCidrs: Expected a list of texts, found a text.")]

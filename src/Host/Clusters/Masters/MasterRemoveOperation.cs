@@ -55,7 +55,7 @@ internal sealed class MasterRemoveOperation : Operation
         if (staying.Count != 1)
             return [machines, "The cluster then survives the loss of one master instead of two."];
 
-        var outage = $"The API is away whenever {staying[0]} restarts, also once in this run. "
+        var outage = $"The API is unavailable whenever {staying[0]} restarts, also once in this run. "
             + "If that master is lost, only a backup helps.";
         return [machines, outage];
     }
