@@ -24,7 +24,10 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
 
     public WorkflowInstance Instance => Tree.Instances[0];
 
-    public int StepsDone => Detail.Steps.Count(step => step is { Status: "completed", IsSkipped: false });
+    public int StepsDone => StepsDoneIn(Detail);
+
+    public static int StepsDoneIn(RunDetail run) =>
+        run.Steps.Count(step => step is { Status: "completed", IsSkipped: false });
 
     public IReadOnlyList<(string Name, string Value)> Inputs =>
     [
