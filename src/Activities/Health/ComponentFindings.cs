@@ -1,6 +1,5 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Health;
@@ -12,8 +11,8 @@ internal static class ComponentFindings
     {
         var findings = new List<Finding>();
         var selector = Uri.EscapeDataString($"component in ({StaticPods.ControllerManager},{StaticPods.Scheduler})");
-        var pods = await api.ItemsAsync($"/api/v1/namespaces/kube-system/pods?labelSelector={selector}", scope.CancellationToken);
-        foreach (var pod in pods)
+        var path = $"/api/v1/namespaces/kube-system/pods?labelSelector={selector}";
+        foreach (var pod in await api.ItemsAsync(path, scope.CancellationToken))
         {
             if (HealthProblem.OfStaticPod(pod) is { } problem)
                 findings.Add(OfStaticPod(scope.Cluster, problem, pod));

@@ -1,5 +1,3 @@
-using Masterplan.Activities.Kubernetes;
-
 namespace Masterplan.Activities.Health;
 
 /// <summary>The pods of a Deployment, StatefulSet or DaemonSet.</summary>

@@ -52,7 +52,8 @@ internal static class PlanCommand
         catch (CommandException refused) when (PartsOfApply.Any(name => refused.Message.Contains($"`masterplan {name} ")))
         {
             var apply = $"masterplan apply {parsed.GetValue(CommonOptions.Cluster)} --spec FILE --dry-run";
-            throw new CommandException($"`plan` previews no upgrade or removal. Use `{apply}`.\n{refused.Message}", refused.ExitCode);
+            var hint = $"`plan` previews no upgrade or removal. Use `{apply}`.";
+            throw new CommandException($"{hint}\n{refused.Message}", refused.ExitCode);
         }
     }
 

@@ -55,7 +55,9 @@ internal static class Suggestions
 
         // An unknown option before the cluster's name is taken for that name.
         var arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
-        var verbatim = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Select(token => token.Value);
+        var verbatim = parsed.Tokens
+            .SkipWhile(token => token.Type != TokenType.DoubleDash)
+            .Select(token => token.Value);
         var unknownOptions = arguments
             .Select(token => token.Value)
             .Except(verbatim)

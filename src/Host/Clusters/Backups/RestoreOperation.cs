@@ -107,7 +107,10 @@ internal sealed class RestoreOperation : Operation
         if (KubernetesVersion.Parse(saved).Minor <= KubernetesVersion.Parse(current).Minor)
             return [];
 
-        var warning = $"The cluster was rolled back to {current}, which cannot read objects and fields that only {saved} knows.";
-        return [$"{warning} `masterplan backup {cluster} --list` shows earlier backups."];
+        return
+        [
+            $"The cluster was rolled back to {current}, which cannot read objects and fields that only {saved} knows. "
+                + $"`masterplan backup {cluster} --list` shows earlier backups.",
+        ];
     }
 }

@@ -157,8 +157,10 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
                 .ToList();
 
             // A user's run is not among those of all clusters.
-            if (concerned.Count == 0 && await instances.FindAsync(root, cancellationToken) is { CorrelationId: not null } own)
+            var own = await instances.FindAsync(root, cancellationToken);
+            if (concerned.Count == 0 && own is { CorrelationId: not null })
                 concerned.Add(own);
+
             foreach (var run in concerned)
             {
                 if ((await active.ReadAsync(run.CorrelationId!, cancellationToken)).ObstacleToContinue(run.Id) is { } other)
