@@ -29,7 +29,7 @@ public sealed class ActiveRunsTests
         await registry.AcceptAsync("demo", "masters: { count: 1 }", Token);
         await registry.RememberAsync("demo", "demo-master-1", row => row.ConfiguredAt = DateTimeOffset.UnixEpoch, Token);
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
-        var runs = new ActiveRuns(server.Services, server.Services.GetRequiredService<IWorkflowInstances>(), registry, clock);
+        var runs = ActivatorUtilities.CreateInstance<ActiveRuns>(server.Services, clock);
         var backup = await StartWaitingAsync(server, "etcd-backup");
         var upgrade = await StartWaitingAsync(server, "cluster-upgrade");
 
