@@ -41,7 +41,15 @@ internal sealed class Designer(Window window)
     public async Task OpenAsync(string definition)
     {
         await Page.GotoAsync($"/studio/workflows/definitions/{definition}/edit");
-        await Page.WaitForSelectorAsync("main[data-placed] .x6-node .activity-label");
+        try
+        {
+            await Page.WaitForSelectorAsync("main[data-placed] .x6-node .activity-label");
+        }
+        catch (TimeoutException timeout)
+        {
+            await window.ShootAsync($"not-opened-{definition}");
+            throw new TimeoutException($"Studio did not open. Its errors: {string.Join("; ", window.Errors)}", timeout);
+        }
     }
 
     /// <summary>Navigates within Studio, without reloading the page.</summary>

@@ -16,12 +16,13 @@ internal static class UsersWorkflowEvents
          "node": {"typeName": "String", "expression": {"type": "JavaScript", "value": "getInput('Node')"}}}
         """;
 
-    private const string RebootSteps = """
+    private const string RebootSteps = $$$"""
         {"id": "Reboot", "type": "Elsa.ExecuteWorkflow",
-         "workflowDefinitionId": {"typeName": "String", "expression": {"type": "Literal", "value": "node-reboot"}},
+         "workflowDefinitionId": {"typeName": "String",
+           "expression": {"type": "Literal", "value": "{{{WorkflowIds.NodeReboot}}}"} },
          "waitForCompletion": {"typeName": "Boolean", "expression": {"type": "Literal", "value": true}},
          "input": {"typeName": "Object",
-           "expression": {"type": "JavaScript", "value": "({ Node: getInput('Node'), IsMaster: false })"}}}
+           "expression": {"type": "JavaScript", "value": "({ Node: getInput('Node'), IsMaster: false })"} } }
         """;
 
     private static readonly string[] Rivals = ["maintenance", "upgrade", "budget-blocks", "worker-dies", "cancel"];
