@@ -184,7 +184,7 @@ public sealed class RepairTests
         await drill.PowerOffAsync("demo-master-1");
         var before = (await stage.MutationsAsync()).Count;
         (await drill.CheckTwiceAsync()).ShouldSucceed();
-        (await drill.ExpectAsync("problem", "No API server of cluster 'demo' answers")).ShouldContain("masterplan restore demo");
+        (await drill.ExpectAsync("problem", "No API server of cluster 'demo' answers")).ShouldContain("masterplan recover demo");
         await drill.ExpectNothingMoreAsync();
         (await stage.MutationsAsync()).Count.ShouldBe(before);
     }
