@@ -43,7 +43,7 @@ internal sealed class Designer(Window window)
         await Page.GotoAsync($"/studio/workflows/definitions/{definition}/edit");
         try
         {
-            await Page.WaitForSelectorAsync("main[data-placed] .x6-node .activity-label");
+            await Page.WaitForSelectorAsync("main[data-placed] .x6-node .activity-label", new() { Timeout = 2 * Window.Patience });
         }
         catch (TimeoutException timeout)
         {

@@ -4,6 +4,11 @@ using Microsoft.Playwright;
 
 namespace Masterplan.Browser;
 
+/// <summary>Studio starts in an interpreter. Beside other windows on a busy machine, that takes longer than any wait lasts.</summary>
+[CollectionDefinition(nameof(AfterOtherWindows), DisableParallelization = true)]
+public sealed class AfterOtherWindows;
+
+[Collection(nameof(AfterOtherWindows))]
 public sealed class DesignerTests(Chromium chromium) : BrowserTests
 {
     [Fact]
