@@ -12,6 +12,7 @@ internal static class Arbiter
         Request.Continue resume => Continue(resume, situation),
         Request.BorrowLock borrow => BorrowLock(borrow, situation),
         Request.WorkWithoutLock work => WorkWithoutLock(work, situation),
+        Request.ExpectLock expect => ExpectLock(expect, situation),
         Request.Drain drain => Drain(drain, situation),
         Request.Repair repair => Repair(repair, situation),
         Request.Disrupt disrupt => Disrupt(disrupt, situation),
@@ -66,7 +67,9 @@ internal static class Arbiter
     {
         if (run.Workflow == start.Workflow || run.Footprint.Reach is Reach.Alone or Reach.Final)
             return false;
-        if (run.Footprint.IsRecovery && start.Footprint.Reach != Reach.Alone)
+
+        var mustFinish = run.Footprint.IsRecovery || situation.ControlPlane == run.Id;
+        if (mustFinish && start.Footprint.Reach != Reach.Alone)
             return false;
 
         return GivesWay(run) && (situation.KeptBy(run) & start.Footprint.Takes) != Parts.None;
@@ -130,14 +133,24 @@ internal static class Arbiter
         return isHolderQuiet && needsNothing ? Verdict.Yes : Locked(work.Owner);
     }
 
-    /// <summary>Routine runs start beside a user's run, so the lock must keep them waiting.</summary>
+    /// <summary>A run that has ended lends nothing, so the new run would only suspend.</summary>
+    private static Verdict ExpectLock(Request.ExpectLock expect, Situation situation)
+    {
+        var holder = situation.Find(DisruptionLock.RunOf(expect.Owner));
+        return holder is null || KeepsLock(holder, expect.IsRecovery) ? Locked(expect.Owner) : Verdict.Yes;
+    }
+
     private static bool IsKeptByUser(string owner, string asking, Situation situation)
     {
-        if (situation.Find(DisruptionLock.RunOf(owner)) is not { IsUsers: true } holder)
-            return false;
-
-        return holder.GuardsLock || situation.Find(asking) is not { Footprint.IsRecovery: true };
+        var isRecovery = situation.Find(asking) is { Footprint.IsRecovery: true };
+        return situation.Find(DisruptionLock.RunOf(owner)) is { } holder && KeepsLock(holder, isRecovery);
     }
+
+    /// <summary>
+    /// Routine runs start beside a user's run, so its lock must keep them waiting. It may hold it on purpose while it waits.
+    /// </summary>
+    private static bool KeepsLock(ActiveRun holder, bool isAskedByRecovery) =>
+        holder.IsUsers && (holder.Pace != RunPace.Halted || !isAskedByRecovery);
 
     private static Verdict Locked(string owner) => new($"Run '{owner}' holds the disruption lock");
 

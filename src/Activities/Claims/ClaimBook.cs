@@ -79,6 +79,7 @@ internal static class ClaimKinds
 {
     /// <summary>One list for all drained nodes, so that two runs cannot both take the last free place.</summary>
     public const string Nodes = "nodes";
+    public const string ControlPlane = "control-plane";
     public const string Replicas = "replicas";
     public const string Spares = "spares";
 

@@ -5,7 +5,11 @@ internal sealed record DrainClaim(string Node, string Run, DateTimeOffset Since)
 {
     public bool IsCordoned { get; init; }
 
-    /// <summary>A claim stays in the list until the next drain finds that it has ended.</summary>
+    /// <summary>The claim of a replaced node or an ended run stays in the list until the next drain.</summary>
     public static List<DrainClaim> Of(ClaimBook claims, string cluster) =>
         claims.Find<List<DrainClaim>>(new(cluster, ClaimKinds.Nodes)) ?? [];
+
+    /// <summary>Call it after the cordon is removed. A newer claim of the same node stays.</summary>
+    public void End(ClaimBook claims, string cluster) =>
+        claims.Change<List<DrainClaim>>(new(cluster, ClaimKinds.Nodes), all => [.. (all ?? []).Except([this])]);
 }

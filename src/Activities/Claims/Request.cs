@@ -19,6 +19,9 @@ internal abstract record Request
     /// <summary>May this run work, although another one keeps the disruption lock?</summary>
     public sealed record WorkWithoutLock(string Run, string Owner) : Request;
 
+    /// <summary>Would a run that a schedule starts now get past the owner of the disruption lock?</summary>
+    public sealed record ExpectLock(string Owner, bool IsRecovery) : Request;
+
     /// <summary>May this run drain a node that is in service?</summary>
     public sealed record Drain(string Run, string Node) : Request;
 

@@ -14,6 +14,9 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
     /// <summary>The nodes that drains have taken out of service.</summary>
     public IReadOnlyList<DrainClaim> Drains { get; init; } = [];
 
+    /// <summary>The run that has claimed the control plane.</summary>
+    public string? ControlPlane { get; init; }
+
     public MaintenanceSpec Calendar { get; init; } = new();
 
     public DateTimeOffset Now { get; init; }
@@ -32,6 +35,7 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
             HasMasters = plan.Masters.All(master => built.Contains(master.Name)),
             HasWorkers = plan.Workers.All(worker => built.Contains(worker.Name)),
             Drains = DrainClaim.Of(claims, plan.Name),
+            ControlPlane = ControlPlaneClaim.FindRun(claims, plan.Name),
             Calendar = plan.Spec.Maintenance,
             Now = now,
         };
@@ -45,7 +49,8 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
     {
         var building = HasWorkers ? Parts.None : run.Footprint.KeepsUntilBuilt;
         var drained = HasDrainedWorker(run) ? Parts.Drains : Parts.None;
-        return Parts.Turn | run.Footprint.Keeps | building | drained;
+        var masters = ControlPlane == run.Id ? Parts.MasterList : Parts.None;
+        return Parts.Turn | run.Footprint.Keeps | building | drained | masters;
     }
 
     public bool IsAtMaster(ActiveRun run) => run.BusyNodes.Any(node => Masters.Contains(node.Name));

@@ -1,4 +1,5 @@
 using k8s.Models;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
@@ -12,10 +13,15 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
         if (await api.NodeAsync(name, scope.CancellationToken) is not { } node)
             return Progress.Done;
 
+        var claims = scope.Service<ClaimBook>();
+        var claim = DrainClaim.Of(claims, scope.Cluster).Find(one => one.Node == name && one.IsCordoned);
         await scope.ChangeAsync(
             [Cordon.Removing(name)],
             () => Cordon.RemoveAsync(api, node, scope.CancellationToken),
             isMade => isMade);
+        if (scope.Preview is null)
+            claim?.End(claims, scope.Cluster);
+
         return Progress.Done;
     }
 

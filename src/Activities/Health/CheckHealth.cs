@@ -47,13 +47,12 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
         var watch = context.GetProperty<string>(WatchProperty) is { } json
             ? JsonSerializer.Deserialize<WatchState>(json)!
             : new(scope.Clock.GetUtcNow() + scope.Tempo.ToReal(context.Get(Watch)), Suspicions.None);
-        var api = await FindApiServerAsync(scope);
-        var jobs = new JobChecks(scope, api, $"{watch.Looks}");
+        var reading = new ClusterReading(scope);
+        var jobs = new JobChecks(scope, await reading.FindApiServerAsync(), $"{watch.Looks}");
         if (await jobs.PollAsync(watch.ForJobs) is not { } ofJobs)
             return Wait(scope, watch with { ForJobs = watch.ForJobs + JobPause }, watch.Waiting, JobPause);
 
-        var report = await new HealthSurvey(scope).TakeAsync(api);
-        report = report with { Problems = [.. await new RequestChecks(scope, api).RunAsync(), .. ofJobs, .. report.Problems] };
+        var report = await new HealthSurvey(reading).TakeAsync([.. ofJobs]);
         await jobs.DeleteAsync();
         await RecordedFindings.NoteJobsAsync(scope, ofJobs);
         return await JudgeAsync(scope, watch, report, report.WorseThan(baseline));
@@ -70,19 +69,6 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
         context.Set(Health, "");
         context.Set(IsWorse, false);
         context.Set(Problems, "");
-    }
-
-    private static async Task<KubernetesApi?> FindApiServerAsync(ClusterScope scope)
-    {
-        try
-        {
-            return await scope.FindApiServerAsync();
-        }
-        catch (KubernetesException)
-        {
-            // The cluster has no certificates yet.
-            return null;
-        }
     }
 
     /// <summary>Such a run takes nodes away on purpose. A repair is no excuse: it begins because a node has failed.</summary>

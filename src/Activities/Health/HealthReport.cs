@@ -10,18 +10,6 @@ internal sealed record HealthProblem(string Key, string Text)
     public long? Available { get; init; }
 
     public static HealthProblem Missing(string key, string text) => new(key, text) { IsMissingData = true };
-
-    /// <summary>Null if the pod is ready, or is no static pod.</summary>
-    public static HealthProblem? OfStaticPod(JsonObject pod)
-    {
-        var conditions = pod["status"]?["conditions"] as JsonArray ?? [];
-        var isReady = conditions.Any(one => $"{one?["type"]}" == "Ready" && $"{one?["status"]}" == "True");
-        if (isReady || pod["metadata"]!["annotations"]?["kubernetes.io/config.mirror"] is null)
-            return null;
-
-        var name = $"{pod["metadata"]!["name"]}";
-        return new($"pod/{name}", $"The static pod '{name}' is not ready.");
-    }
 }
 
 /// <summary>One look at a cluster. Workloads has the available pods by key, and is null if they could not be read.</summary>

@@ -25,23 +25,15 @@ internal static class LiveFindings
     /// A cancel between the removal and the return of a manifest leaves a Ready master without its API server.
     /// </summary>
     public static async Task<IEnumerable<Finding>> OfApiServersAsync(
-        ClusterScope scope, IReadOnlyList<string> answering)
+        ClusterReading reading, IReadOnlyList<string> answering)
     {
-        var command = $"bootstrap {scope.Cluster}";
-        var findings = new List<Finding>();
-        foreach (var master in answering)
-        {
-            var api = await scope.ApiServerAsync(master);
-            if (await api.IsReadyAsync(scope.CancellationToken))
-                continue;
-
-            var text = $"'{master}' runs, but its API server is not ready. "
-                + $"`masterplan {command}` restores its files.";
-            var remedy = Remedy.Run(Remedy.Always, command);
-            findings.Add(new($"api/{master}", "An API server is not ready", text, [remedy]));
-        }
-
-        return findings;
+        var command = $"bootstrap {reading.Scope.Cluster}";
+        var remedy = Remedy.Run(Remedy.Always, command);
+        return
+            from master in await reading.UnreadyApiServersAsync(answering)
+            let text = $"'{master}' runs, but its API server is not ready. "
+                + $"`masterplan {command}` restores its files."
+            select new Finding($"api/{master}", "An API server is not ready", text, [remedy]);
     }
 
     public static IEnumerable<Finding> OfNodes(ClusterPlan plan, IEnumerable<V1Node> nodes, UpgradeRecord? upgrade)

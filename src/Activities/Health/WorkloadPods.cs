@@ -3,6 +3,8 @@ namespace Masterplan.Activities.Health;
 /// <summary>The pods of a Deployment, StatefulSet or DaemonSet.</summary>
 internal sealed record WorkloadPods(string Title, long Wanted, long Available, bool IsBeingDeleted)
 {
+    public required JsonObject Workload { get; init; }
+
     public HealthProblem? Problem => Available < Wanted && !IsBeingDeleted
         ? new(Title, $"{Title} has {Available} of {Wanted} pods available.") { Available = Available }
         : null;
@@ -14,7 +16,8 @@ internal sealed record WorkloadPods(string Title, long Wanted, long Available, b
             ? (status?["desiredNumberScheduled"], status?["numberAvailable"])
             : (workload["spec"]?["replicas"], status?["availableReplicas"]);
         var title = ManifestText.Title(kind, $"{metadata["namespace"]}", $"{metadata["name"]}");
-        return new(title, Count(wanted), Count(available), metadata["deletionTimestamp"] is not null);
+        var isBeingDeleted = metadata["deletionTimestamp"] is not null;
+        return new(title, Count(wanted), Count(available), isBeingDeleted) { Workload = workload };
     }
 
     private static long Count(JsonNode? node) =>

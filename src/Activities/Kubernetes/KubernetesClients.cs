@@ -105,6 +105,6 @@ public static class ClusterScopeExtensions
     public static async Task<KubernetesApi> AnyApiServerAsync(this ClusterScope scope) =>
         await scope.FindApiServerAsync() ?? throw new KubernetesException(NoneIsReady(scope), isTransient: true);
 
-    private static string NoneIsReady(ClusterScope scope) =>
+    internal static string NoneIsReady(this ClusterScope scope) =>
         $"None of the {scope.Plan.Masters.Count} API servers of cluster '{scope.Cluster}' is ready.";
 }

@@ -19,6 +19,7 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
             return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
 
         var lowered = await LoweredAsync(scope, masters);
+        ControlPlaneClaim.Take(scope);
 
         await using var node = await scope.OpenAsync(masters.Staying[0]);
         foreach (var cluster in EtcdCluster.All)

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 
@@ -18,6 +19,7 @@ public sealed class StopApiServer : NodeActivity, IPreviewed
         if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
             return needed;
 
+        ControlPlaneClaim.Take(scope);
         var api = scope.Service<IKubernetesClients>().At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort);
         try
         {

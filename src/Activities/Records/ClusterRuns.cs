@@ -47,9 +47,6 @@ public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOn
 
     internal bool IsUsers => Footprint.Reach == Reach.Undeclared;
 
-    /// <summary>A user's workflow may hold the disruption lock on purpose while it waits.</summary>
-    internal bool GuardsLock => IsUsers && Pace != RunPace.Halted;
-
     internal bool IsAt(string node) => BusyNodes.Any(busy => busy.Name == node);
 }
 

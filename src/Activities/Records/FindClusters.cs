@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Records;
 
 public abstract class FindClusters : DurableActivity
@@ -54,8 +56,8 @@ public abstract class FindClusters : DurableActivity
             return false;
         if (!NeedsLock || await context.GetRequiredService<DisruptionLock>().FindAsync(cluster, cancellationToken) is not { } holding)
             return true;
-        // Neither a run that has ended nor a user's run lends its lock, so the new run would suspend.
+
         var active = await runs.ActiveAsync(cluster, cancellationToken);
-        return active.Any(run => run.Id == DisruptionLock.RunOf(holding.Owner) && !run.IsUsers);
+        return Arbiter.Decide(new Request.ExpectLock(holding.Owner, IsRecovery: false), new(active)).IsYes;
     }
 }

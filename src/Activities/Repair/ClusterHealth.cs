@@ -1,8 +1,8 @@
 using k8s.Models;
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records.Claims;
 
 namespace Masterplan.Activities.Repair;
@@ -13,37 +13,13 @@ internal sealed record UnhealthyNode(string Name, string Why, DateTimeOffset? Ch
 /// <summary>The masters and workers that are not Ready, and the number of workers that are.</summary>
 internal sealed record ClusterHealth(IReadOnlyList<UnhealthyNode> Masters, IReadOnlyList<UnhealthyNode> Workers, int ReadyWorkers)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
-
-    /// <summary>One small request, unless the first master does not answer. Null if none does.</summary>
-    public static async Task<bool?> AreAllReadyAsync(ClusterScope scope)
-    {
-        var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
-        foreach (var (_, address) in held.AddressesOf(scope.Plan.Masters))
-        {
-            using var late = new CancellationTokenSource(Patience, scope.Clock);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
-            try
-            {
-                var api = scope.Service<IKubernetesClients>().At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort);
-                var ready = await api.ReadyNodeNamesAsync(either.Token);
-                return scope.Plan.AllNodes.All(node => ready.Contains(node.Name));
-            }
-            catch (Exception exception) when (!scope.CancellationToken.IsCancellationRequested && IsSilence(exception))
-            {
-                // The next master may answer.
-            }
-        }
-
-        return null;
-    }
-
     /// <summary>Nodes that were never configured do not count, unless a repair has left them so.
     /// Neither do those that another run takes away on purpose.</summary>
     public static async Task<ClusterHealth> ReadAsync(ClusterScope scope, RepairRecord record)
     {
-        var registered = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
-        var built = (await NodeSurvey.BuiltAsync(scope)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        var reading = new ClusterReading(scope);
+        var registered = await reading.NodesAsync();
+        var built = (await reading.BuiltAsync()).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         var members = await LostMasters.MembersAsync(scope);
         built.UnionWith(members.Select(row => row.Name));
         var watched = scope.Plan.AllNodes.Where(node => built.Contains(node.Name) || record.HasTouched(node.Name));
@@ -71,9 +47,6 @@ internal sealed record ClusterHealth(IReadOnlyList<UnhealthyNode> Masters, IRead
     }
 
     public UnhealthyNode? Worker(string name) => Workers.FirstOrDefault(worker => worker.Name == name);
-
-    private static bool IsSilence(Exception exception) =>
-        exception is HttpRequestException or IOException or OperationCanceledException or KubernetesException;
 
     /// <summary>A person works on such a node, or cluster-autoscaler is about to remove it.</summary>
     private static bool IsCordonedByOthers(V1Node? node) => node?.IsCordoned() == true && node.GetAnnotation(Cordon.Annotation) is null;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records.Claims;
 
@@ -51,7 +52,7 @@ public sealed class FindClustersToRepair : DurableActivity
     private static async Task<Finding> CheckAsync(ClusterScope scope)
     {
         var known = await scope.RepairsAsync();
-        var areAllReady = await ClusterHealth.AreAllReadyAsync(scope);
+        var areAllReady = await new ClusterReading(scope).AreAllNodesReadyAsync();
         if (areAllReady == true && known.IsCalm())
             return new();
 
@@ -59,16 +60,17 @@ public sealed class FindClustersToRepair : DurableActivity
         if (runs.Any(run => Explains(run, isApiSilent: areAllReady is null)))
             return Finding.Skipped(null);
         var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
-        var holder = runs.FirstOrDefault(run => holding is not null && DisruptionLock.IsOf(run.Id, holding.Owner));
-        if (holding is not null && holder is null)
+        if (holding is not null && !runs.Any(run => DisruptionLock.IsOf(run.Id, holding.Owner)))
             return Finding.Skipped($"Cluster '{scope.Cluster}' was skipped: run '{holding.Owner}' holds its disruption lock.");
         if (await LostMasters.MembersAsync(scope) is [])
             return Finding.Skipped(null);
 
         var health = areAllReady is null ? null : await ClusterHealth.ReadAsync(scope, known);
         var finding = await JudgeAsync(scope, known.Current?.Run, health);
+        var getsLock = holding is null
+            || Arbiter.Decide(new Request.ExpectLock(holding.Owner, IsRecovery: true), new(runs)).IsYes;
         var mayStart = finding.IsDue
-            && holder is not { GuardsLock: true }
+            && getsLock
             && await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.WorkerRepair, scope.Cluster, scope.CancellationToken);
         return finding with { IsDue = mayStart };
     }

@@ -185,6 +185,35 @@ public sealed class ArbiterTests
     }
 
     [Theory]
+    [InlineData("cluster-upgrade", RunPace.Halted, false, true)]
+    [InlineData("a user's workflow", RunPace.Halted, false, false)]
+    [InlineData("a user's workflow", RunPace.Halted, true, true)]
+    [InlineData("a user's workflow", RunPace.Waiting, true, false)]
+    public void A_schedule_starts_only_a_run_that_gets_the_lock(string holder, RunPace pace, bool isRecovery, bool starts)
+    {
+        var request = new Request.ExpectLock("1", isRecovery);
+
+        Arbiter.Decide(request, Of(Run("1", holder, pace, []))).IsYes.ShouldBe(starts);
+        Arbiter.Decide(request, Of()).IsYes.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData("certificate-renewal", 0)]
+    [InlineData("master-replace", 0)]
+    [InlineData("cluster-rollback", 1)]
+    public void A_halted_removal_of_masters_blocks_only_after_it_has_claimed_them(string starting, int cancels)
+    {
+        var before = Of(Run("1", "master-remove", RunPace.Halted, []));
+        var after = new ClusterWork(before with { ControlPlane = "1" });
+
+        var verdict = new ClusterWork(before).Ask(starting);
+
+        (verdict.IsYes, verdict.Cancels.Count).ShouldBe((true, cancels));
+        after.Obstacle(starting).ShouldNotBeNull();
+        after.Ask("cluster-restore").Cancels.ShouldHaveSingleItem();
+    }
+
+    [Theory]
     [InlineData("worker-2", "worker-1", 1, false)]
     [InlineData("worker-2", "worker-1", 2, true)]
     [InlineData("worker-1", "worker-1", 1, true)]

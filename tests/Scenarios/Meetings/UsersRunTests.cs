@@ -87,6 +87,16 @@ public sealed class UsersRunTests
         await stage.ShouldHaveVersionsAsync(Meeting.Old, Meeting.Old);
     }
 
+    [Fact]
+    public async Task A_run_that_has_returned_its_node_holds_nothing()
+    {
+        await using var stage = await StageAsync(Drain, Uncordon, Pause);
+
+        var run = await LeavePausingAsync(stage, "demo-worker-1");
+
+        (await stage.RunPlainAsync("status", "demo")).ShouldSucceed().Output.ShouldNotContain(run);
+    }
+
     private static string[] Swap(string node) => ["run", "swap", "demo", "--input", $"Node={node}"];
 
     private static Task<Stage> StageAsync(params string[] steps) => StageAsync(masters: 1, steps);

@@ -15,7 +15,7 @@ internal static class PatchEvidence
         if (upgrade.Phase == UpgradePhase.Upgraded)
             return null;
 
-        var health = await new HealthSurvey(scope).TakeAllAsync();
+        var health = await new HealthSurvey(new(scope)).TakeAsync();
         return health.WorseThan(baseline).Count == 0 ? "The cluster is healthy with it." : null;
     }
 

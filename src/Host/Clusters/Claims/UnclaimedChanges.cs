@@ -9,6 +9,7 @@ internal sealed class UnclaimedChanges(
     IServiceProvider services,
     IWorkflowInstances instances,
     ClusterRegistry registry,
+    ClaimBook claims,
     ILogger<UnclaimedChanges> log)
     : IUnclaimedChanges
 {
@@ -23,6 +24,7 @@ internal sealed class UnclaimedChanges(
         if (!IsOwedBy(ending.DefinitionId))
             return;
 
+        ControlPlaneClaim.Release(claims, cluster, ending.Id);
         try
         {
             var plan = await registry.PlanAsync(cluster, cancellationToken);

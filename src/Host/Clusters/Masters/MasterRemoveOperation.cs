@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 [assembly: Operation(typeof(MasterRemoveOperation))]
 
 namespace Masterplan.Host.Clusters.Masters;
@@ -26,6 +28,10 @@ internal sealed class MasterRemoveOperation : Operation
     public override IReadOnlyList<OperationInput> Inputs => [Masters];
 
     public override Consent Consent => Consent.Losses;
+
+    /// <summary>It claims the list of masters only when it stops the first of them.</summary>
+    public override Footprint Footprint =>
+        Footprint.Routine with { Keeps = Parts.WorkerCount | Parts.WorkerList | Parts.Drains };
 
     public override string BackupReason => "before a removal of masters";
 

@@ -1,5 +1,6 @@
 using k8s;
 using k8s.Models;
+using Masterplan.Activities.Health;
 
 namespace Masterplan.Host.Clusters.Nodes;
 
@@ -22,7 +23,7 @@ internal sealed record NodeDetail(V1Node? Node, IReadOnlyList<NodePod> Pods, IRe
             var api = await new ClusterScope(services, "", plan, either.Token).AnyApiServerAsync();
             return await ReadAsync(api, name, either.Token);
         }
-        catch (Exception exception) when (ClusterObservations.IsNoAnswer(exception) && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (ClusterReading.IsNoAnswer(exception) && !cancellationToken.IsCancellationRequested)
         {
             return Unreachable;
         }

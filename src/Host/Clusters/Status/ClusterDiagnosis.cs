@@ -25,26 +25,26 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
     }
 
     /// <summary>The user's checks have their own timeout. The rest is left out when the scope's time ends.</summary>
-    public async Task<Diagnosis> ReadAsync(
-        ClusterScope hurried, Task<KubernetesApi?> finding, CancellationToken cancellationToken)
+    public async Task<Diagnosis> ReadAsync(ClusterReading reading, CancellationToken cancellationToken)
     {
-        var built = await NodeSurvey.BuiltAsync(hurried);
+        var hurried = reading.Scope;
+        var built = await reading.BuiltAsync();
         var canAsk = hurried.FindService<INodeConnector>() is not null;
         var masters = built
             .Where(node => canAsk && node.Role == NodeRole.Master)
             .Select(node => node.Name)
             .ToList();
-        var reading = Task.WhenAll(masters.Select(master => MasterGauges.ReadAsync(hurried, master)));
+        var gauging = Task.WhenAll(masters.Select(master => MasterGauges.ReadAsync(hurried, master)));
 
-        var api = await finding;
+        var api = await ClusterObservations.TryAsync(reading.FindApiServerAsync);
         var patient = new ClusterScope(services, "", hurried.Plan, cancellationToken);
         var ofWebhooks = await TryAsync(api, ready => LiveFindings.OfWebhooksAsync(ready, hurried.CancellationToken));
         List<Finding> findings = [.. ofWebhooks];
 
-        var gauges = (await reading).OfType<MasterGauges>().ToList();
+        var gauges = (await gauging).OfType<MasterGauges>().ToList();
         var answering = gauges.ConvertAll(master => master.Name);
         findings.AddRange(gauges.SelectMany(master => master.Findings()));
-        findings.AddRange(await TryAsync(api, _ => LiveFindings.OfApiServersAsync(hurried, answering)));
+        findings.AddRange(await TryAsync(api, _ => LiveFindings.OfApiServersAsync(reading, answering)));
         if (built.Count > 0)
             findings.AddRange(await LiveFindings.OfChecksAsync(patient, api));
 
@@ -52,7 +52,7 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
         {
             KeptVolumes = [.. await TryAsync(api, ready => KeptVolume.ListAsync(hurried, ready))],
             OldCredentials = await OldCredentialsAsync(hurried, api),
-            OfComponents = [.. await TryAsync(api, ready => ComponentFindings.ReadAsync(hurried, ready))],
+            OfComponents = [.. await TryAsync(api, _ => ComponentFindings.OfAsync(reading))],
         };
         _last[hurried.Cluster] = diagnosis;
         return diagnosis;
@@ -65,14 +65,10 @@ internal sealed class ClusterDiagnosis(IServiceProvider services, TimeProvider c
 
     private static async Task<IEnumerable<T>> TryAsync<T>(KubernetesApi? api, Func<KubernetesApi, Task<IEnumerable<T>>> look)
     {
-        try
-        {
-            return api is null ? [] : await look(api);
-        }
-        catch (Exception exception) when (ClusterObservations.IsNoAnswer(exception) || exception is ExoscaleException)
-        {
+        if (api is null)
             return [];
-        }
+
+        return await ClusterObservations.TryAsync(() => look(api)) ?? [];
     }
 }
 

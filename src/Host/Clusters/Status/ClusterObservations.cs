@@ -4,19 +4,11 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Undeletion;
-using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Host.Clusters.Status;
 
-/// <summary>Leaves out what does not answer in time. A process without a cloud has neither connectors nor clouds.</summary>
-internal sealed class ClusterObservations(
-    ClusterSecrets secrets,
-    IKubernetesClients kubernetes,
-    IEnumerable<INodeConnector> connectors,
-    IEnumerable<IClouds> clouds,
-    TimeProvider clock,
-    IServiceProvider services,
-    ClusterDiagnosis diagnoses)
+/// <summary>The reading behind a status. It leaves out the parts that do not answer in time.</summary>
+internal sealed class ClusterObservations(TimeProvider clock, IServiceProvider services, ClusterDiagnosis diagnoses)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
@@ -26,20 +18,20 @@ internal sealed class ClusterObservations(
     {
         using var late = new CancellationTokenSource(Patience, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
-        var hurried = new ClusterScope(services, "", plan, either.Token);
+        var reading = new ClusterReading(new(services, "", plan, either.Token));
 
-        var etcd = Task.WhenAll(EtcdCluster.All.Select(cluster => EtcdAsync(plan, cluster, held, either.Token)));
-        var listing = TryAsync(() => InstancesAsync(plan, either.Token));
-        var finding = TryAsync(() => kubernetes.FindReadyAsync(plan, held, either.Token));
-        var diagnosing = TryAsync<Diagnosis>(async () =>
+        // A process without a cloud can ask neither nodes nor Exoscale.
+        var etcdClusters = services.GetService<INodeConnector>() is null ? [] : EtcdCluster.All;
+        var etcd = Task.WhenAll(etcdClusters.Select(cluster => EtcdAsync(reading, cluster)));
+        var listing = services.GetService<IClouds>() is null ? null : TryAsync(reading.InstancesAsync);
+        var diagnosing = TryAsync(async () =>
         {
             var recent = isFresh ? null : diagnoses.FindRecent(plan.Name);
-            return recent ?? await diagnoses.ReadAsync(hurried, finding, cancellationToken);
+            return recent ?? await diagnoses.ReadAsync(reading, cancellationToken);
         });
 
-        var api = await finding;
-        var nodes = await NodesAsync(api, either.Token);
-        var instances = await listing;
+        var nodes = await TryAsync(reading.NodesAsync);
+        var instances = listing is null ? null : await listing;
         var diagnosis = await diagnosing ?? Diagnosis.None;
         var views = (await etcd).OfType<EtcdView>().ToList();
         var byName = (nodes ?? []).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
@@ -49,7 +41,7 @@ internal sealed class ClusterObservations(
             .Except(views.Select(view => view.AskedMaster))
             .Where(master => byName.GetValueOrDefault(master)?.IsReady() != true);
         var absent = instances is null ? [] : AbsentMachines.Of(plan, held, instances);
-        var server = nodes is null ? null : api!.Server;
+        var server = nodes is null ? null : (await reading.ApiServerAsync()).Server;
         var areAllReady = plan.AllNodes.All(node => byName.GetValueOrDefault(node.Name)?.IsReady() == true);
         return new(server, byName, views)
         {
@@ -62,91 +54,35 @@ internal sealed class ClusterObservations(
     }
 
     /// <summary>Null without an answer. The next look may get one.</summary>
-    private static async Task<T?> TryAsync<T>(Func<Task<T?>> ask) where T : class
+    public static async Task<T?> TryAsync<T>(Func<Task<T>> ask) where T : class?
     {
         try
         {
             return await ask();
         }
-        catch (Exception exception) when (IsNoAnswer(exception) || exception is ExoscaleException)
+        catch (Exception exception) when (ClusterReading.IsNoAnswer(exception) || exception is ExoscaleException)
         {
             return null;
         }
     }
 
-    private static async Task<IReadOnlyList<V1Node>?> NodesAsync(KubernetesApi? api, CancellationToken cancellationToken)
+    private static async Task<EtcdView?> EtcdAsync(ClusterReading reading, EtcdCluster cluster)
     {
-        if (api is null)
+        if (await TryAsync(() => reading.EtcdAsync(cluster)) is not { Health: var health } seen)
             return null;
-
-        return await TryAsync<IReadOnlyList<V1Node>>(async () => await api.NodesAsync(cancellationToken));
-    }
-
-    private async Task<IReadOnlyList<Instance>?> InstancesAsync(ClusterPlan plan, CancellationToken cancellationToken)
-    {
-        if (clouds.FirstOrDefault() is not { } cloud)
-            return null;
-
-        return await cloud.Zone(plan.Spec.Zone).Instances.ListAsync(cancellationToken: cancellationToken);
-    }
-
-    private async Task<EtcdView?> EtcdAsync(
-        ClusterPlan plan, EtcdCluster cluster, IReadOnlyList<LedgerEntry> held, CancellationToken cancellationToken)
-    {
-        EtcdView? best = null;
-        foreach (var (name, address) in held.AddressesOf(plan.Masters))
-        {
-            try
-            {
-                foreach (var connector in connectors)
-                {
-                    var key = secrets.SshKey(plan.Name);
-                    await using var node = await connector.OpenAsync(new(plan.Name, name, address, key), cancellationToken);
-                    var etcd = new EtcdCtl(node, cluster, held.MasterAddresses(plan));
-                    var seen = await etcd.ObserveAsync(cancellationToken);
-
-                    var view = View(cluster, seen, plan.Masters.Count);
-                    var summary = view.Summary.Replace(" NAME`", $" {plan.Name}`", StringComparison.Ordinal);
-                    view = view with { Summary = summary, AskedMaster = name };
-                    if (view.HasQuorum)
-                        return view;
-
-                    best ??= view;
-                }
-            }
-            catch (Exception exception) when (IsNoAnswer(exception))
-            {
-                // Another master may answer.
-            }
-        }
-
-        return best;
-    }
-
-    private static EtcdView View(EtcdCluster cluster, EtcdObservation seen, int masters)
-    {
-        var health = EtcdVerdict.Judge(seen, masters);
-
-        // Without a quorum, etcd lists no members, so even a living one has no status.
-        var isUnlisted = masters > 1 && seen.Members.All(member => member.Status is null);
-        var summary = isUnlisted
-            ? $"0 of {masters} members are healthy; without a quorum, none can be asked"
-            : health.Summary;
 
         var members = seen.Members.Select(member => new EtcdView.Member(
             member.Name,
             IsLeader: member.Name == health.Leader,
             Answers: member.Status is not null,
             Version: member.Status?.Version ?? ""));
-        return new(cluster.Id, health.HasQuorum, summary, [.. members])
+        return new(cluster.Id, health.HasQuorum, health.Summary, [.. members])
         {
             IsNearlyFull = health.IsNearlyFull,
             AllHealthy = health.AllHealthy,
+            AskedMaster = seen.AskedMaster,
         };
     }
-
-    public static bool IsNoAnswer(Exception exception) =>
-        exception is MasterplanException or OperationCanceledException || Transience.IsTransient(exception);
 }
 
 /// <summary>The id is <c>infra</c> or <c>kubernetes</c>.</summary>
