@@ -50,6 +50,8 @@ public sealed class BadInputOnClusterTests
         await RefusedAsync(stage, "No such cluster", "worker-add", "other", "--workers", "3");
         await RefusedAsync(stage, "No such cluster", "worker-remove", "other", "--workers", "1");
         await RefusedAsync(stage, "No such cluster", "backup", "other");
+        await RefusedAsync(stage, "Did you mean 'demo'?", "backup", "dmeo");
+        await RefusedAsync(stage, "Did you mean 'demo'?", "status", "dmeo");
         await RefusedAsync(stage, "No such cluster", "restore", "other");
         await RefusedAsync(stage, "masterplan backup demo", "restore", "demo");
         await RefusedAsync(stage, "No such cluster", "teardown", "other");

@@ -91,7 +91,7 @@ public sealed class ServerTests
         var remote = await stage.ServeAsync(Token);
         (await remote.RunAsync("bootstrap", "demo", "--spec", stage.Spec(masters: 2, workers: -1))).ShouldExitWith(2).Errors.ShouldContain("masters.count");
         (await remote.RunAsync("plan", "Demo_1")).ShouldExitWith(2);
-        (await remote.RunAsync("maintenance", "other", "--unlock", "0123456789abcdef")).ShouldExitWith(2).Errors.ShouldContain("No cluster is called 'other'");
+        (await remote.RunAsync("maintenance", "other", "--unlock", "0123456789abcdef")).ShouldExitWith(2).Errors.ShouldContain("No such cluster");
         (await remote.RunAsync("worker-add", "other", "--workers", "3")).ShouldExitWith(2).Errors.ShouldContain("No such cluster");
         (await remote.RunAsync("runs", "show", "abcdef")).ShouldExitWith(12);
         (await remote.RunAsync("bootstrap", "demo", "--speed", "10", "--data", "/nowhere")).ShouldExitWith(2).Errors.ShouldContain("2 faults");

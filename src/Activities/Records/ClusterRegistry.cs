@@ -10,11 +10,19 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 
     internal RecordWriter Writer { get; init; } = new(databases);
 
+    internal async Task<ConfigurationException> UnknownAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var known = await ListAsync(cancellationToken);
+        var advice = NearestName.Find(cluster, known.Select(row => row.Name)) is { } meant
+            ? $"Did you mean '{meant}'?"
+            : "`masterplan status` lists those that are.";
+        return new($"Cluster '{cluster}'", "", $"No such cluster is known here. {advice}");
+    }
+
     public async Task<ClusterPlan> PlanAsync(string cluster, CancellationToken cancellationToken = default)
     {
         var row = await FindAsync(cluster, cancellationToken)
-            ?? throw new ConfigurationException($"Cluster '{cluster}'", "",
-                "No such cluster is known here. `masterplan status` lists those that are.");
+            ?? throw await UnknownAsync(cluster, cancellationToken);
         if (_plans.TryGetValue(cluster, out var cached) && Source(cached.Row) == Source(row))
             return cached.Plan;
         var plan = new ClusterPlan(row.ReadSpec().Spec) { CreatedAt = row.CreatedAt };

@@ -110,4 +110,8 @@ internal sealed record AuditEntry
 
     /// <summary><c>done</c>, or <c>refused</c> or <c>failed</c> with the answer's status.</summary>
     public required string Outcome { get; init; }
+
+    /// <summary>The log records the request, not the end of its run.</summary>
+    [JsonIgnore]
+    public string OutcomeText => this is { Outcome: "done", Run: not null } ? "accepted" : Outcome;
 }

@@ -68,7 +68,10 @@ internal static class ClusterEndpoints
         var (http, name) = (context.HttpContext, context.HttpContext.GetRouteValue("name")!.ToString()!);
         http.Concerns(name);
         var cluster = await http.RequestServices.GetRequiredService<ClusterRegistry>().FindAsync(name, http.RequestAborted);
-        return cluster is null ? Unknown(name) : await next(context);
+        if (cluster is null)
+            return await UnknownAsync(http.RequestServices, name, http.RequestAborted);
+
+        return await next(context);
     }
 
     /// <summary>In plain SQL, because many commands ask for it, and the first query of EF Core is slow.</summary>
@@ -139,7 +142,7 @@ internal static class ClusterEndpoints
     {
         var isFresh = fresh == "true";
         if (await watch.FindAsync(name, cancellationToken, isFresh) is not { } status)
-            return Unknown(name);
+            return await UnknownAsync(services, name, cancellationToken);
         return Results.Ok(status with
         {
             Runs = await ShownRunsAsync(status, services, cancellationToken),
@@ -292,8 +295,11 @@ internal static class ClusterEndpoints
         return Results.Text(secrets.SshKey(name).PrivateKey, Pem);
     }
 
-    private static IResult Unknown(string name) => Problems.Of(StatusCodes.Status404NotFound,
-        $"No cluster is called '{name}'. `masterplan status` lists all.", exitCode: ExitCodes.BadInput);
+    private static async Task<IResult> UnknownAsync(IServiceProvider services, string name, CancellationToken token)
+    {
+        var unknown = await services.GetRequiredService<ClusterRegistry>().UnknownAsync(name, token);
+        return Problems.Of(StatusCodes.Status404NotFound, unknown.Message, exitCode: ExitCodes.BadInput);
+    }
 }
 
 internal sealed record FetchRequest(

@@ -46,17 +46,15 @@ internal static class OwnRunEndpoint
 
     private static async Task<WorkflowDefinition> FindAsync(IServiceProvider services, string name, CancellationToken token)
     {
-        if (Operation.Find(name) is { } operation)
-            throw Refusal($"It has a command of its own. See `masterplan help {operation.Command}`.");
-
         var shipped = services.GetRequiredService<ShippedWorkflows>();
         var published = await services.GetRequiredService<IWorkflowDefinitions>().ListAsync(VersionOptions.Published, token);
         var own = published.Where(workflow => !shipped.Has(workflow.DefinitionId) && !workflow.IsInternal).ToList();
         var named = own.FindAll(workflow => string.Equals(workflow.Name, name, StringComparison.OrdinalIgnoreCase));
         var ids = string.Join(", ", named.Select(workflow => workflow.DefinitionId));
         var hasOwn = named.Count > 0 || own.Exists(workflow => workflow.DefinitionId == name);
-        if (!hasOwn && Operation.All.Any(one => one.Command == name))
-            throw Refusal($"It has a command of its own. See `masterplan help {name}`.");
+        var operation = Operation.Find(name) ?? Operation.All.FirstOrDefault(one => !hasOwn && one.Command == name);
+        if (operation is not null)
+            throw Refusal($"It has a command of its own. See `masterplan help {operation.Command}`.");
 
         var known = string.Join(", ", own.Select(workflow => $"'{workflow.Name ?? workflow.DefinitionId}'"));
         return own.Find(workflow => workflow.DefinitionId == name) ?? named switch

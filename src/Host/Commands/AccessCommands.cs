@@ -120,7 +120,14 @@ internal static class AuditCommand
     }
 
     private static string[] Row(AuditEntry entry) =>
-        [$"{entry.At:yyyy-MM-dd HH:mm:ss}", entry.Who, entry.Detail ?? entry.What, entry.Cluster ?? "", entry.Run ?? "", entry.Outcome];
+    [
+        $"{entry.At:yyyy-MM-dd HH:mm:ss}",
+        entry.Who,
+        entry.Detail ?? entry.What,
+        entry.Cluster ?? "",
+        entry.Run ?? "",
+        entry.OutcomeText,
+    ];
 }
 
 internal static class RegistryCommands

@@ -52,14 +52,18 @@ internal static class SchedulesCommand
             return;
         }
 
-        Output.PrintTable(["SCHEDULE", "NAME", "WHEN", "LAST RESULT", "NEXT"],
-            schedules.Select(schedule => new[] { schedule.Id, schedule.Title, schedule.When, Last(schedule), Next(schedule) }));
+        Output.PrintTable(["SCHEDULE", "WHEN", "LAST RESULT", "NEXT"], schedules.Select(Row));
         Console.WriteLine("Shipped schedules act on a cluster only when its spec says that work is due.");
         if (schedules.Any(schedule => !schedule.IsServed))
             Console.WriteLine("Schedules start runs only while `masterplan serve` is running.");
     }
 
-    private static string Last(ScheduleLine schedule) => schedule.Last is { } run ? $"{run.StatusText}, {Time(run.StartedAt)}" : "none";
+    private static string[] Row(ScheduleLine schedule) =>
+        [NameOf(schedule), schedule.When, schedule.Last?.StatusText ?? "none", Next(schedule)];
+
+    /// <summary>The id of a user's workflow is a random number. The subcommands take its name too.</summary>
+    private static string NameOf(ScheduleLine schedule) =>
+        RunLine.MayIdle.Contains(schedule.Id.Split(':')[0]) ? schedule.Id : schedule.Title;
 
     private static string Next(ScheduleLine schedule) => schedule switch
     {
@@ -69,7 +73,7 @@ internal static class SchedulesCommand
         _ => "never",
     };
 
-    private static string Time(DateTimeOffset time) => $"{time.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
+    private static string Time(DateTimeOffset time) => $"{time.UtcDateTime:MM-dd HH:mm} UTC";
 
     private static string PathOf(ParseResult parsed, string action) =>
         $"api/schedules/{Uri.EscapeDataString(parsed.GetValue(Name)!)}/{action}";

@@ -26,16 +26,34 @@ public sealed class PlanTextTests
             Change: workerPools[web]: added (count: 2, publicAddress: false)
             Change: workerPools[db].labels[empty]: (none) -> ""
             w-1, w-2, w-3, w-4, w-5 and 6 more:
-              change   Cordoning node (each)
+              cordon   node (each)
               evict    its pods
               change   3 files
             w-12:
-              change   Cordoning node 'w-12'
+              cordon   node 'w-12'
               evict    its pods
               change   3 files
               revert   /etc/hosts
             Repeated lines are folded; --verbose shows all.
             """);
+
+    [Fact]
+    public void A_cordon_that_the_run_removes_again_is_one_line()
+    {
+        var plan = Plan with { Steps = [.. StepsOf("w-1"), new("w-1", "change", "api", "Uncordoning node 'w-1'")] };
+
+        var lines = PlanText.Lines(plan, isVerbose: false).Where(line => line.Contains("ordon", StringComparison.Ordinal));
+
+        lines.ShouldBe(["  cordon   the node during these changes"]);
+    }
+
+    [Theory]
+    [InlineData("create", "api", "Labelling node 'w'", "label    node 'w'")]
+    [InlineData("revert", "api", "Labelling node 'w'", "revert   Labelling node 'w'")]
+    [InlineData("delete", "api", "Removing member 'w' from infra-etcd", "remove   member 'w' from infra-etcd")]
+    [InlineData("delete", "file", "w: /etc/hosts removed", "delete   /etc/hosts")]
+    public void A_line_has_one_verb(string action, string kind, string what, string line) =>
+        PlanRow.Of(new("w", action, kind, what), "w").Line.ShouldBe(line);
 
     [Fact]
     public void A_verbose_plan_has_every_step_and_change()

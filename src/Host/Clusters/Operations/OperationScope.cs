@@ -28,8 +28,7 @@ internal sealed class OperationScope(IServiceProvider services, RunInput input, 
     /// <summary>A run for a cluster without a usable spec would suspend, and block the bootstrap that repairs it.</summary>
     public async Task<ClusterRow> KnownAsync()
     {
-        var row = await FindAsync() ?? throw new ConfigurationException($"Cluster '{Cluster}'", "",
-            "No such cluster is known in this data folder. `masterplan status` lists those that are.");
+        var row = await FindAsync() ?? throw await Registry.UnknownAsync(Cluster, CancellationToken);
         _ = row.ReadSpec().Spec;
         return row;
     }

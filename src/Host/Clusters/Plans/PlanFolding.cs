@@ -34,7 +34,7 @@ internal static partial class PlanFolding
     /// <summary>Nodes with the same steps share a section.</summary>
     public static IEnumerable<PlanSection> Nodes(IEnumerable<IGrouping<string, PlanRow>> subjects) =>
         from rows in subjects
-        let lines = Fold(rows).Select(row => row.Line).ToList()
+        let lines = Fold(WithOneCordon([.. rows])).Select(row => row.Line).ToList()
         let general = lines.ConvertAll(line => line.Replace($" '{rows.Key}'", " (each)", StringComparison.Ordinal))
         group (rows.Key, lines, general) by string.Join('\n', general) into alike
         let first = alike.First()
@@ -57,6 +57,18 @@ internal static partial class PlanFolding
     }
 
     private static string VerbOf(Match change) => change.Groups["added"].Success ? "added" : "removed";
+
+    /// <summary>A cordon that the same run removes again needs one line.</summary>
+    private static List<PlanRow> WithOneCordon(List<PlanRow> rows)
+    {
+        var cordon = rows.Find(row => row.Verb == PlanRow.Cordon);
+        var uncordon = rows.Find(row => row.Verb == PlanRow.Uncordon);
+        if (cordon is null || uncordon is null)
+            return rows;
+
+        var others = rows.Where(row => row != cordon && row != uncordon);
+        return [cordon with { What = "the node during these changes" }, .. others];
+    }
 
     private static IEnumerable<PlanRow> Fold(IEnumerable<PlanRow> rows) =>
         rows.GroupBy(row => row switch

@@ -1,10 +1,9 @@
-using System.Text.RegularExpressions;
 using Masterplan.Activities.Lifecycle.Planning;
 
 namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>A plan in words, for the terminal and the browser: a summary, the losses, then the changes by node.</summary>
-internal static partial class PlanText
+internal static class PlanText
 {
     public static bool Differs(RunPreview preview) =>
         preview.Changes.Count + preview.Create.Count + preview.Steps.Count + preview.Drift.Count > 0;
@@ -87,7 +86,7 @@ internal static partial class PlanText
         if (isVerbose)
         {
             return from steps in subjects
-                   let lines = steps.Select(step => new PlanRow(ActionOf(step), steps.Key, Describe(step)).Line)
+                   let lines = steps.Select(step => PlanRow.Of(step, steps.Key).Line)
                    select new PlanSection($"{steps.Key}:", [.. lines]);
         }
 
@@ -105,30 +104,10 @@ internal static partial class PlanText
             .Where(step => step is { Node: not null, Action: PlannedStep.Create, Kind: not "api" })
             .ToList();
         foreach (var step in steps.Except(setUp))
-            yield return new(ActionOf(step), subject, Describe(step));
+            yield return PlanRow.Of(step, subject);
 
         if (setUp.Count > 0)
             yield return new(PlannedStep.Create, subject, $"{setUp.Count} files and units of the new machine");
-    }
-
-    /// <summary>The JSON calls an eviction a deletion, but a person would fear for data.</summary>
-    private static string ActionOf(PlannedStep step) =>
-        step.What.StartsWith("Evicting pod ", StringComparison.Ordinal) ? PlanRow.Evict : step.Action;
-
-    private static string Describe(PlannedStep step)
-    {
-        var what = step.What;
-        if (what.StartsWith($"{step.Node}: ", StringComparison.Ordinal))
-            what = what[(step.Node!.Length + 2)..];
-
-        what = ObjectPath().Replace(what, "${kind} ${space}${name}");
-        if (step.Action is PlannedStep.Create or PlannedStep.Delete)
-            what = RepeatedVerb().Replace(what, "");
-        if (step.Fields.Count == 0)
-            return what;
-
-        var fields = string.Join(", ", step.Fields);
-        return $"{what} ({fields})";
     }
 
     private static string Summary(RunPreview preview)
@@ -139,27 +118,13 @@ internal static partial class PlanText
             return "No change of a resource, node or object was found.";
 
         var counts = Shown(preview)
-            .CountBy(ActionOf)
+            .CountBy(step => PlanRow.Of(step, subject: "").Action)
             .OrderBy(count => count.Key, StringComparer.Ordinal)
             .Select(count => $"{count.Value} to {count.Key}");
         var nodes = preview.Steps.Select(step => step.Node).OfType<string>().Distinct().Count();
         var where = nodes > 0 ? $", on {Plural.Of(nodes, "node")}" : "";
         return $"In all: {string.Join(", ", counts)}{where}.";
     }
-
-    [GeneratedRegex(@"\A(Applying|Deleting) /apis?/(?:[^/]+/)?v[^/]+/(?:namespaces/(?<space>[^/]+/))?(?<kind>[^/]+)/(?<name>[^/]+)\z")]
-    private static partial Regex ObjectPath();
-
-    [GeneratedRegex(@"\A(Creating|Deleting|Evicting(?= pod )) ")]
-    private static partial Regex RepeatedVerb();
 }
 
 internal sealed record PlanSection(string Title, IReadOnlyList<string> Lines);
-
-/// <summary>The subject is a node, the cluster, or a kind of resource.</summary>
-internal sealed record PlanRow(string Action, string Subject, string What)
-{
-    public const string Evict = "evict";
-
-    public string Line => $"{Action,-7}  {What}";
-}

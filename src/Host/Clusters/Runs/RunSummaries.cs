@@ -15,7 +15,7 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
             count, 0, await ChainAsync(run, cancellationToken), [.. detail.Open])
         {
             Cloud = (await clouds.CompleteAsync(detail.Run, cancellationToken)).Cloud,
-            Version = run.DefinitionId == WorkflowIds.Patch
+            Version = run.DefinitionId is WorkflowIds.Patch or WorkflowIds.Upgrade or WorkflowIds.Rollback
                 ? (await services.GetRequiredService<ClusterRegistry>().FindAsync(run.CorrelationId ?? "", cancellationToken))?.Version
                 : null,
             Blocked = detail.Blocked,

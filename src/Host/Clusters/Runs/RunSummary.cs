@@ -11,7 +11,7 @@ internal sealed record RunSummary(
     /// <summary><c>rehearsal</c> or <c>exoscale</c>.</summary>
     public string? Cloud { get; init; }
 
-    /// <summary>For a patch: the cluster's Kubernetes version now.</summary>
+    /// <summary>After a patch, upgrade or rollback: the cluster's Kubernetes version now.</summary>
     public string? Version { get; init; }
 
     public WebhookState? Webhook { get; init; }
@@ -68,6 +68,8 @@ internal sealed record RunSummary(
     private string Kubectl =>
         $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" get nodes";
 
+    private string NextCommand => Definition == WorkflowIds.Bootstrap ? Kubectl : $"./masterplan status {Cluster}{There}";
+
     [JsonIgnore]
     public string Next => OfOperation ?? Status switch
     {
@@ -76,8 +78,9 @@ internal sealed record RunSummary(
             $"It checked all clusters, and none needed a run. See its steps with: ./masterplan runs show {Run}{There}",
         "succeeded" when Cluster.Length == 0 || Operation.Find(Definition) is null =>
             $"See what it did with: ./masterplan runs show {Run}{There}",
-        "succeeded" when Changes == 0 => $"Nothing had to change. Next: {Kubectl}",
-        "succeeded" => $"Next: {Kubectl}",
+        "succeeded" when Changes == 0 => $"Nothing had to change. Next: {NextCommand}",
+        "succeeded" when Version is not null => $"The cluster runs {Version}. Next: {NextCommand}",
+        "succeeded" => $"Next: {NextCommand}",
         "suspended" when Blocked is not null => $"{RunDetail.CancelAdvice(Run)}{There}",
         "suspended" when Incidents.Count == 0 => $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
         "suspended" when IncidentRemedy.NeedsCancel(Incidents) =>
