@@ -41,8 +41,10 @@ public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
 
         if (!hasAllMasters)
         {
+            var isHeld = scope.Plan.Masters.Any(master => busy.Contains(master.Name));
+            var remedy = isHeld ? "Let that run end or cancel it" : "Bring the skipped master back or replace it";
             var warning = "No master was renewed, because a restart is safe only with all of them. "
-                + "Bring the skipped master back or replace it, then renew again.";
+                + $"{remedy}, then renew again.";
             SkippedNodes.Report(scope, scope.Plan.Masters.Select(master => master.Name), warning);
         }
 

@@ -12,4 +12,8 @@ internal sealed record Finding(string Key, string Title, string Text, IReadOnlyL
     /// <summary>No run causes it on purpose, so its alert does not wait for the end of a run.</summary>
     [System.Text.Json.Serialization.JsonIgnore]
     public bool IsIndependentOfRuns { get; init; }
+
+    /// <summary>The cluster refuses work already.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public bool IsGrave { get; init; }
 }

@@ -33,6 +33,8 @@ internal sealed record MasterGauges(string Name, long? FreeBytes, TimeSpan? Cloc
         }
     }
 
+    public static string DiskKey(string master) => $"disk/{master}";
+
     public IEnumerable<Finding> Findings()
     {
         if (FreeBytes < LeastFree)
@@ -40,7 +42,7 @@ internal sealed record MasterGauges(string Name, long? FreeBytes, TimeSpan? Cloc
             var text = $"'{Name}' has {FreeBytes >> 20} MiB free in /var/lib, and etcd stops when that disk is full. "
                 + "Make room there, or raise masters.diskGib.";
             var remedy = Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.");
-            yield return new($"disk/{Name}", "A master's disk is nearly full", text, [remedy]) { IsIndependentOfRuns = true };
+            yield return new(DiskKey(Name), "A master's disk is nearly full", text, [remedy]) { IsIndependentOfRuns = true };
         }
 
         if (ClockOffset is { } offset && offset.Duration() > MostOffset)

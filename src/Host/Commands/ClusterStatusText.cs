@@ -37,14 +37,12 @@ internal static class ClusterStatusText
         Console.WriteLine(Heading(status));
         foreach (var finding in status.Findings)
             Console.WriteLine(Printable.Line($"Attention: {finding.Text}"));
-        foreach (var etcd in status.Etcd.Where(etcd => etcd.IsNearlyFull))
-            Console.WriteLine($"Attention: {etcd.Id}-etcd: {etcd.Summary}.");
         foreach (var machine in status.UnknownMachines)
             Console.WriteLine($"Attention: {machine}");
         WriteRuns(status);
         Output.PrintTable(["NODE", "ROLE", "ADDRESS", "KUBELET", "STATE", "OS"], status.Nodes.Select(node => Row(node, status)));
         WriteChoices(status);
-        foreach (var etcd in status.Etcd.Where(etcd => !etcd.IsNearlyFull))
+        foreach (var etcd in status.Etcd.Where(etcd => !EtcdFindings.Explain(etcd, status.Findings)))
             Console.WriteLine($"{etcd.Id}-etcd: {etcd.Summary}.");
         if (status.Etcd.Count == 0 && status.ApiServer is not null)
             Console.WriteLine("etcd: unknown, because no master could be asked over SSH.");

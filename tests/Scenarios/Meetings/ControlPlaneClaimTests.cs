@@ -6,13 +6,15 @@ namespace Masterplan.Scenarios.Meetings;
 public sealed class ControlPlaneClaimTests
 {
     [Fact]
-    public async Task Certificates_are_renewed_until_the_first_master_has_stopped()
+    public async Task Workers_are_renewed_until_the_first_master_has_stopped()
     {
         await using var stage = new Stage();
         var removal = await SuspendAtAsync(stage, "demo-master-2");
 
-        (await stage.RunAsync("certificates", "demo", "--renew", "--all")).ShouldSucceed();
+        var renewal = (await stage.RunAsync("certificates", "demo", "--renew", "--all")).ShouldSucceed();
 
+        (await stage.ChangesAsync(renewal.Run)).ShouldContain(change => change.StartsWith("file: demo-worker-1"));
+        renewal.Output.ShouldContain("Let that run end or cancel it");
         (await stage.KubectlAsync("delete", "pdb", "web")).ShouldSucceed();
         (await stage.RunAsync("runs", "retry", removal)).ShouldSucceed();
         (await stage.StatusAsync())["health"].ShouldBe("healthy");

@@ -151,6 +151,41 @@ public sealed class FindingTests
         await drill.ExpectAsync("problem", "A master's disk is nearly full in cluster 'demo'");
     }
 
+    [Theory]
+    [InlineData(1, "etcd/infra/demo-master-1", "An etcd member is down")]
+    [InlineData(2, "etcd/infra/quorum", "etcd has no quorum")]
+    public async Task Stopped_etcd_members_are_notified_and_their_remedy_starts_them(int stopped, string key, string title)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        using var drill = new RepairDrill(stage);
+        await drill.ListenAsync();
+        for (var number = 1; number <= stopped; number++)
+            await (await stage.MachineAsync($"demo-master-{number}")).Units.Stop("infra-etcd");
+
+        (await stage.RunAsync("schedules", "run", "problem-check:Clusters")).ShouldSucceed();
+
+        (await drill.ExpectAsync("problem", $"{title} in cluster 'demo'")).ShouldContain("bootstrap demo");
+        (await KeysAsync(stage)).ShouldBe([key]);
+        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+        (await stage.StatusAsync())["health"].ShouldBe("healthy");
+    }
+
+    [Fact]
+    public async Task A_full_etcd_is_notified_with_its_remedy()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        using var drill = new RepairDrill(stage);
+        await drill.ListenAsync();
+        (await stage.RunAsync("bootstrap", "demo", "--faults", "etcd-full")).ShouldExitWith(3);
+
+        (await stage.RunAsync("schedules", "run", "problem-check:Clusters")).ShouldSucceed();
+
+        (await drill.ExpectAsync("problem", "etcd does not accept changes in cluster 'demo'")).ShouldContain("compact demo");
+        (await KeysAsync(stage)).ShouldBe(["etcd/kubernetes/space"]);
+    }
+
     private static async Task<List<string>> KeysAsync(Stage stage) =>
         [.. (await stage.StatusAsync()).Json.GetProperty("findings").EnumerateArray().Select(finding => $"{finding.GetProperty("key")}")];
 }

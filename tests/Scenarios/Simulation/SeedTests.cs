@@ -127,6 +127,18 @@ public sealed class SeedTests
     [Fact]
     public Task Status_shows_a_scheduler_that_does_not_start() => PlayAsync(Script.Of(masters: 1, "scheduler-fails"));
 
+    [Fact]
+    public Task A_stopped_etcd_member_is_reported_beside_a_dead_master() =>
+        PlayAsync(Script.Of(masters: 3, "backup; etcd-stops master-dies#3@1"));
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("backup; etcd-stops")]
+    [InlineData("backup; etcd-stops upgrade@1")]
+    [InlineData("backup; etcd-stops master-replace#1@1")]
+    public Task A_stopped_etcd_member_is_reported_and_its_remedy_helps(string episodes) =>
+        PlayAsync(Script.Of(masters: 3, episodes));
+
     internal static async Task PlayAsync(History history)
     {
         var outcome = await Simulating.PlayAsync(history);

@@ -45,10 +45,10 @@ internal static class IncidentRemedy
     private static readonly Advice NodeOrService = new($"{SilentNode.Text} {Services.Text}", [.. SilentNode.Ways, .. Services.Ways]);
 
     private static readonly Advice Members = new(
-        $"`masterplan status {Name}` shows the etcd members. Start a stopped master, and restart one that hangs. "
-        + $"For a lost one, run `masterplan master-replace {Name} MASTER`, or `masterplan recover {Name}` "
+        $"`masterplan status {Name}` shows the etcd members. Start a stopped master or member, and restart one that hangs. "
+        + $"For a lost master, run `masterplan master-replace {Name} MASTER`, or `masterplan recover {Name}` "
         + $"if most are lost. If two of five are, delete their instances first. If etcd is full, run `masterplan compact {Name}`.",
-        Remedy.StartMachine, Remedy.RestartMachine, Remedy.DeleteLostMasters, Compact, ReplaceMaster,
+        Remedy.StartMachine, Remedy.RestartMachine, Remedy.RepairUnit, Remedy.DeleteLostMasters, Compact, ReplaceMaster,
         Remedy.Run(Remedy.MostMastersLost, $"recover {Name}"));
 
     private static readonly Advice Api = new(

@@ -105,11 +105,18 @@ internal sealed class ClusterStatusReader(
         var scope = new ClusterScope(services, "", plan, cancellationToken);
         var members = await LostMasters.MembersAsync(scope);
         var unreplaced = members.Where(row => row.ConfiguredAt is null).Select(row => row.Name).ToList();
+        var configured = members.Select(row => row.Name).Except(unreplaced).ToList();
+
+        // A defragmentation holds the lock, and each member is silent during its turn.
+        var isLocked = await disruptionLock.FindAsync(plan.Name, cancellationToken) is not null;
+        var isDefragmenting = isLocked && work.Runs.Any(run => run is { Footprint.Reach: Reach.Harmless, IsQuiet: false });
         List<Finding> findings =
         [
             .. MachineFindings.OfOutage(plan, members.ConvertAll(row => row.Name), look.Outage, work.Runs),
             .. MachineFindings.Unreplaced(plan.Name, unreplaced, work.Runs),
             .. look.Findings,
+            .. EtcdFindings.OfSpace(plan.Name, look.Etcd),
+            .. isDefragmenting ? [] : EtcdFindings.OfMembers(plan.Name, look, configured, work.Runs),
             .. AuthorityFindings.Of(plan.Name, secrets.AuthoritiesExpire(plan.Name), clock.GetUtcNow()),
             .. MachineFindings.Surplus(plan, held),
             .. LiveFindings.OfNodes(plan, look.Nodes.Values, upgrades.Find(plan.Name)),

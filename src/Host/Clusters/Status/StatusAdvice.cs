@@ -52,9 +52,6 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
     private static IEnumerable<StatusAdvice> OfCluster(ClusterStatus status, ClusterWork work)
     {
         var name = status.Cluster;
-        if (status.Etcd.FirstOrDefault(etcd => etcd.IsNearlyFull) is { } full)
-            yield return Always($"{full.Id}-etcd: {full.Summary}.", $"compact {name}");
-
         if (status is { DisruptionLock: { } holding, Runs: [] })
         {
             var holder = holding.Owner.Split('/')[0];

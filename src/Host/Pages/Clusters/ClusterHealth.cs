@@ -82,15 +82,15 @@ internal static class ClusterHealth
         foreach (var finding in cluster.Findings)
         {
             var commands = finding.Remedies.SelectMany(remedy => remedy.Commands).Select(words => string.Join(' ', words));
-            yield return Found(Status.Warn(finding.Title), finding.Text, commands);
+            var title = finding.IsGrave ? Status.Bad(finding.Title) : Status.Warn(finding.Title);
+            yield return Found(title, finding.Text, commands);
         }
-        foreach (var etcd in cluster.Etcd)
+
+        foreach (var etcd in cluster.Etcd.Where(etcd => !EtcdFindings.Explain(etcd, cluster.Findings)))
         {
             var summary = $"{etcd.Id}-etcd: {etcd.Summary}";
             if (!etcd.HasQuorum)
                 yield return Found(Status.Bad("etcd does not accept changes"), summary);
-            else if (etcd.IsNearlyFull)
-                yield return Found(Status.Warn("etcd is nearly full"), summary, $"compact {cluster.Cluster}");
             else if (!etcd.AllHealthy)
                 yield return Found(Status.Warn("etcd members are unhealthy"), summary);
         }

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Simulation.Checks;
@@ -95,6 +96,11 @@ internal sealed class Operator(Scene scene, Pacer pacer)
     private static bool HasFailedUnit(NodeState node) =>
         node.IsUp && node.Machine.Units.Get("kubelet").ActiveState == "inactive" && node.IsRegistered;
 
+    private bool HasStoppedEtcd(NodeState node) =>
+        node.IsReady
+        && scene.IsMaster(node)
+        && node.Machine.Units.Get(NodeUnits.InfraEtcd).ActiveState == "inactive";
+
     private bool HasUnwantedVersion()
     {
         var running = scene.World.Nodes().SelectMany(node => new[] { node.Kubelet, node.ApiServer });
@@ -107,7 +113,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         Remedy.Always => true,
         Remedy.MachineStopped => Nodes(node => node.IsStopped).Any(),
         Remedy.MachineHangs => Nodes(Hangs).Any(),
-        Remedy.UnitFailed => Nodes(HasFailedUnit).Any(),
+        Remedy.UnitFailed => Nodes(HasFailedUnit).Any() || Nodes(HasStoppedEtcd).Any(),
         Remedy.DiskFull => Nodes(node => node.Machine.IsDiskFull).Any(),
         Remedy.WorkerLost => Lost(scene.Plan.Workers).Count > 0,
         Remedy.MasterLost => Lost(scene.Plan.Masters).Count > 0 && !HasLostMostMasters(),
@@ -147,6 +153,8 @@ internal sealed class Operator(Scene scene, Pacer pacer)
             case Remedy.UnitFailed:
                 foreach (var node in Nodes(HasFailedUnit))
                     await node.Machine.Units.Start("kubelet", CancellationToken.None);
+                foreach (var node in Nodes(HasStoppedEtcd))
+                    await node.Machine.Units.Start(NodeUnits.InfraEtcd, CancellationToken.None);
                 break;
             case Remedy.DiskFull:
                 foreach (var node in scene.World.Nodes())

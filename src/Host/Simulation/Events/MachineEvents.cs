@@ -35,6 +35,9 @@ internal static class MachineEvents
     /// <summary>It only leads episodes.</summary>
     public static EventKind SchedulerFails { get; } = new("scheduler-fails", BreakScheduler) { Steps = 1 };
 
+    /// <summary>It only leads episodes.</summary>
+    public static EventKind EtcdStops { get; } = new("etcd-stops", StopEtcdAsync) { Steps = 1 };
+
     public static bool HasBrokenScheduler(NodeState node) =>
         node.Machine.Disk.ReadText(SchedulerManifest)?.Contains(UnknownFlag, StringComparison.Ordinal) == true;
 
@@ -77,6 +80,16 @@ internal static class MachineEvents
             master.Machine.Disk.WriteText(SchedulerManifest, manifest);
             scene.Story.Add("end", "The person corrects the scheduler's flag.");
         }
+    }
+
+    private static async Task<string?> StopEtcdAsync(Scene scene, Random random)
+    {
+        if (scene.Plan.Masters.Count == 1 || Victim(scene, random, NodeRole.Master) is not { } master)
+            return null;
+
+        scene.Injuries.Add(master);
+        await master.Machine.Units.Stop(NodeUnits.InfraEtcd);
+        return $"A person stops infra-etcd on '{master.Name}', and forgets it.";
     }
 
     private static string? ReleaseUpdate(Scene scene, Random random) =>
