@@ -162,6 +162,9 @@ internal sealed class ClusterReading(ClusterScope scope)
 /// <summary>One etcd cluster, as the asked master sees it.</summary>
 internal sealed record EtcdReading(string AskedMaster, IReadOnlyList<EtcdMember> Members, EtcdHealth Health)
 {
+    /// <summary>A member's data differs from that of the others, so etcd refuses all changes.</summary>
+    public bool IsCorrupt { get; private init; }
+
     public static EtcdReading Of(ClusterPlan plan, string master, EtcdObservation seen)
     {
         var masters = plan.Masters.Count;
@@ -173,7 +176,10 @@ internal sealed record EtcdReading(string AskedMaster, IReadOnlyList<EtcdMember>
             ? $"0 of {masters} members are healthy; without a quorum, none can be asked"
             : health.Summary.Replace(" NAME`", $" {plan.Name}`", StringComparison.Ordinal);
 
-        return new(master, seen.Members, health with { Summary = summary });
+        return new(master, seen.Members, health with { Summary = summary })
+        {
+            IsCorrupt = seen.Alarms.Any(alarm => alarm.Contains("alarm:CORRUPT", StringComparison.Ordinal)),
+        };
     }
 }
 

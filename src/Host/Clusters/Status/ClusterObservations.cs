@@ -81,6 +81,7 @@ internal sealed class ClusterObservations(TimeProvider clock, IServiceProvider s
             IsNearlyFull = health.IsNearlyFull,
             AllHealthy = health.AllHealthy,
             AskedMaster = seen.AskedMaster,
+            IsCorrupt = seen.IsCorrupt,
         };
     }
 }
@@ -95,6 +96,9 @@ internal sealed record EtcdView(string Id, bool HasQuorum, string Summary, IRead
 
     [JsonIgnore]
     public string AskedMaster { get; init; } = "";
+
+    [JsonIgnore]
+    public bool IsCorrupt { get; init; }
 
     internal sealed record Member(string Name, bool IsLeader, bool Answers, string Version);
 }

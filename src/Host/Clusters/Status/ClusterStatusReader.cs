@@ -115,7 +115,7 @@ internal sealed class ClusterStatusReader(
             .. MachineFindings.OfOutage(plan, members.ConvertAll(row => row.Name), look.Outage, work.Runs),
             .. MachineFindings.Unreplaced(plan.Name, unreplaced, work.Runs),
             .. look.Findings,
-            .. EtcdFindings.OfSpace(plan.Name, look.Etcd),
+            .. EtcdFindings.OfData(plan.Name, look.Etcd),
             .. isDefragmenting ? [] : EtcdFindings.OfMembers(plan.Name, look, configured, work.Runs),
             .. AuthorityFindings.Of(plan.Name, secrets.AuthoritiesExpire(plan.Name), clock.GetUtcNow()),
             .. MachineFindings.Surplus(plan, held),

@@ -11,8 +11,16 @@ internal static class EtcdFindings
     public static bool Explain(EtcdView etcd, IEnumerable<Finding> findings) =>
         findings.Any(finding => finding.Key.StartsWith(KeyOf(etcd, ""), StringComparison.Ordinal));
 
-    public static IEnumerable<Finding> OfSpace(string cluster, IEnumerable<EtcdView> views) =>
-        views.Where(etcd => etcd.IsNearlyFull).Select(etcd => Full(cluster, etcd));
+    public static IEnumerable<Finding> OfData(string cluster, IEnumerable<EtcdView> views)
+    {
+        foreach (var etcd in views)
+        {
+            if (etcd.IsCorrupt)
+                yield return Corrupt(cluster, etcd);
+            else if (etcd.IsNearlyFull)
+                yield return Full(cluster, etcd);
+        }
+    }
 
     /// <summary>The masters are those that were configured. Others have no member yet.</summary>
     public static IEnumerable<Finding> OfMembers(
@@ -53,6 +61,18 @@ internal static class EtcdFindings
         Reach.Disruptive => run.Pace != RunPace.Halted,
         _ => false,
     };
+
+    private static Finding Corrupt(string cluster, EtcdView etcd)
+    {
+        var command = $"restore {cluster}";
+        var text = $"{etcd.Id}-etcd: {etcd.Summary}. "
+            + $"`masterplan {command}` returns to the newest backup, and loses later changes.";
+        return new(KeyOf(etcd, "damage"), "etcd's data is damaged", text, [Remedy.Run(Remedy.Always, command)])
+        {
+            IsIndependentOfRuns = true,
+            IsGrave = true,
+        };
+    }
 
     private static Finding Full(string cluster, EtcdView etcd)
     {
