@@ -32,6 +32,15 @@ public sealed class IncidentRemedyTests
     }
 
     [Theory]
+    [InlineData("etcd is full (database space exceeded).")]
+    [InlineData("kubernetes-etcd: 0 of 3 members are healthy; it is full (NOSPACE)")]
+    public void A_full_etcd_gets_its_remedy_and_no_guesses(string message)
+    {
+        var incident = new Incident("", "", "", "", "", "", "Masterplan.WaitForEtcdQuorum", "", message, "NotInTimeException", null, default);
+        IncidentRemedy.Of(incident, "demo").ShouldBe("Return etcd's unused space with `masterplan compact demo`.");
+    }
+
+    [Theory]
     [Trait("Length", "long")]
     [InlineData("demo-worker-1", "/opt/bin/kubelet", "Last errors of kubelet.service on 'demo-worker-1'")]
     [InlineData("demo-master-1", "/var/lib/etcd/member/snap/db", "Last errors of kubernetes-etcd on 'demo-master-1'")]

@@ -16,7 +16,7 @@ internal sealed class DrillOperation : ReportingOperation
     public override string Switch => "--verify";
 
     public override string Summary =>
-        "Restore a backup into a throw-away etcd and API server, and read every object; take none.";
+        "Restore a backup into a throw-away etcd and API server, and read every object.";
 
     public override string Label => "Verify a backup";
 

@@ -238,7 +238,8 @@ internal static class IncidentRemedy
     private static Advice Find(Incident incident)
     {
         var advice = OfKind(incident);
-        var isFull = incident.Message.Contains(Activities.Kubernetes.KubernetesApi.NoSpace, StringComparison.Ordinal);
+        var isFull = incident.Message.Contains(Activities.Kubernetes.KubernetesApi.NoSpace, StringComparison.Ordinal)
+            || Defragmentation.IsNoSpace(incident.Message);
         return isFull ? new($"Return etcd's unused space with `masterplan compact {Name}`.", [.. advice.Ways.Union([Compact])]) : advice;
     }
 

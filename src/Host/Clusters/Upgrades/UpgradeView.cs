@@ -72,7 +72,7 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
             UpgradePhase.Soaking => StateOfSoak($"{build}", now),
             UpgradePhase.Upgrading => $"The cluster is between {From} and {To}, on its way up.",
             UpgradePhase.RollingBack => $"The cluster is between {To} and {From}, on its way back.",
-            UpgradePhase.Upgraded => $"From {From} to {To}, completed at {At(Since)}.",
+            UpgradePhase.Upgraded => $"From {From} to {To}, completed {At(Since)}.",
             _ => $"Rolled back from {To} to {From} ({At(Since)}).",
         };
     }
