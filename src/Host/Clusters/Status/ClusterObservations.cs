@@ -1,5 +1,4 @@
 using k8s.Models;
-using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
