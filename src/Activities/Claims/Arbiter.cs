@@ -147,7 +147,8 @@ internal static class Arbiter
     }
 
     /// <summary>
-    /// Routine runs start beside a user's run, so its lock must keep them waiting. It may hold it on purpose while it waits.
+    /// Routine runs start beside a user's run, so its lock must keep them waiting.
+    /// It may hold the lock on purpose while it waits.
     /// </summary>
     private static bool KeepsLock(ActiveRun holder, bool isAskedByRecovery) =>
         holder.IsUsers && (holder.Pace != RunPace.Halted || !isAskedByRecovery);

@@ -42,7 +42,10 @@ internal sealed record MasterGauges(string Name, long? FreeBytes, TimeSpan? Cloc
             var text = $"'{Name}' has {FreeBytes >> 20} MiB free in /var/lib, and etcd stops when that disk is full. "
                 + "Make room there, or raise masters.diskGib.";
             var remedy = Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.");
-            yield return new(DiskKey(Name), "A master's disk is nearly full", text, [remedy]) { IsIndependentOfRuns = true };
+            yield return new(DiskKey(Name), "A master's disk is nearly full", text, [remedy])
+            {
+                IsIndependentOfRuns = true,
+            };
         }
 
         if (ClockOffset is { } offset && offset.Duration() > MostOffset)

@@ -68,7 +68,8 @@ internal sealed record RunSummary(
     private string Kubectl =>
         $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" get nodes";
 
-    private string NextCommand => Definition == WorkflowIds.Bootstrap ? Kubectl : $"./masterplan status {Cluster}{There}";
+    private string NextCommand =>
+        Definition == WorkflowIds.Bootstrap ? Kubectl : $"./masterplan status {Cluster}{There}";
 
     [JsonIgnore]
     public string Next => OfOperation ?? Status switch

@@ -106,10 +106,7 @@ internal sealed class ClusterStatusReader(
         var members = await LostMasters.MembersAsync(scope);
         var unreplaced = members.Where(row => row.ConfiguredAt is null).Select(row => row.Name).ToList();
         var configured = members.Select(row => row.Name).Except(unreplaced).ToList();
-
-        // A defragmentation holds the lock, and each member is silent during its turn.
-        var isLocked = await disruptionLock.FindAsync(plan.Name, cancellationToken) is not null;
-        var isDefragmenting = isLocked && work.Runs.Any(run => run is { Footprint.Reach: Reach.Harmless, IsQuiet: false });
+        var isDefragmenting = await IsDefragmentingAsync(plan.Name, work, cancellationToken);
         List<Finding> findings =
         [
             .. MachineFindings.OfOutage(plan, members.ConvertAll(row => row.Name), look.Outage, work.Runs),
@@ -123,6 +120,13 @@ internal sealed class ClusterStatusReader(
             .. await RecordedFindings.ReadAsync(scope),
         ];
         return findings.ConvertAll(finding => BlockedRemedies.Clear(finding, work));
+    }
+
+    /// <summary>A harmless run takes the lock only for that. Each member is silent during its turn.</summary>
+    private async Task<bool> IsDefragmentingAsync(string cluster, ClusterWork work, CancellationToken cancellationToken)
+    {
+        var holding = await disruptionLock.FindAsync(cluster, cancellationToken);
+        return holding is not null && work.Situation.Find(holding.Owner) is { Footprint.Reach: Reach.Harmless };
     }
 
     private async Task<BackupView> BackupAsync(ClusterPlan plan, ClusterRow row, CancellationToken cancellationToken)

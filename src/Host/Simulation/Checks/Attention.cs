@@ -49,12 +49,14 @@ internal sealed class Attention(Scene scene)
     {
         var recent = scene.Internet.Inbox.Where(notice => notice.At >= since && notice.Kind == "problem");
         return recent.Concat(scene.Internet.OpenProblems)
-            .Where(notice => notice.Cause!.StartsWith("repair/", StringComparison.Ordinal) || IsOfEtcd(notice.Cause))
+            .Where(notice => IsOfNodes(notice.Cause!))
             .Any(notice => notice.Cause == $"repair/{scene.Name}/api"
                 || $"{notice.Subject} {notice.Message}".Contains(node, StringComparison.Ordinal));
     }
 
-    private bool IsOfEtcd(string cause) => cause.Contains($"/{scene.Name}/etcd/", StringComparison.Ordinal);
+    private bool IsOfNodes(string cause) =>
+        cause.StartsWith("repair/", StringComparison.Ordinal)
+        || cause.StartsWith($"found/{scene.Name}/etcd/", StringComparison.Ordinal);
 
     private void BreakCare(string node, DateTimeOffset since)
     {
