@@ -55,7 +55,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         ClusterScope scope, INode node)
     {
         var desired = await scope.ConfigurationAsync(node.Name);
-        var facts = await node.InspectAsync([.. desired.Paths, SettingsInventory.Path], scope.CancellationToken);
+        string[] paths = [.. desired.Paths, SettingsInventory.Path, SettingsFiles.BaseSysctls];
+        var facts = await node.InspectAsync(paths, scope.CancellationToken);
         var found = facts.ToDictionary();
         CheckSharedKeys(scope, node.Name, desired, found);
 
@@ -67,10 +68,28 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
             desired = await scope.ConfigurationAsync(node.Name);
         }
 
+        var isInService = (await scope.NodeAsync(node.Name)).ConfiguredAt is not null && !scope.IsAssumed(node.Name);
         foreach (var mark in await NodeBinaries.UpdateAsync(scope, node, desired))
             found[mark.Path] = mark.Fact;
 
-        return (desired, NodeChanges.Compare(desired, found));
+        var changes = NodeChanges.Compare(desired, found);
+        if (isInService)
+        {
+            await RestoreFirstBootAsync(scope, node, found);
+            await LiveSysctls.RestoreAsync(scope, node, desired, changes);
+        }
+
+        return (desired, changes);
+    }
+
+    /// <summary>Ignition runs only once, so no reboot brings its files back.</summary>
+    private static async Task RestoreFirstBootAsync(ClusterScope scope, INode node, Dictionary<string, FileFact> found)
+    {
+        var sysctls = TextFile.Readable(SettingsFiles.BaseSysctls, SettingsFiles.BaseSysctlsText);
+        if (found.GetValueOrDefault(sysctls.Path)?.Sha256 != sysctls.Fact.Sha256)
+            await scope.UploadAsync(node, [sysctls]);
+
+        await NodeBinaries.RestoreMissingAsync(scope, node);
     }
 
     /// <summary>On a node in service, a new manifest restarts its pod.</summary>

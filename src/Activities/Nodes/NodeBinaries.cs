@@ -22,6 +22,27 @@ internal static class NodeBinaries
         return marks;
     }
 
+    /// <summary>Brings back the kubelet and the programs of the pod network.</summary>
+    public static async Task RestoreMissingAsync(ClusterScope scope, INode node)
+    {
+        var listing = new NodeCommand("find", "-H", NodePaths.Binaries, NodePaths.CniBinaries, "-maxdepth", "1");
+        var present = (await node.RunAsync(listing, scope.CancellationToken)).Output.Split('\n');
+
+        if (NodeArtifacts.CniPlugins.Any(plugin => !present.Contains($"{NodePaths.CniBinaries}/{plugin}")))
+        {
+            await node.MustRunAsync(scope.CancellationToken, "mkdir", "-p", NodePaths.CniBinaries);
+            await InstallAsync(scope, node, MachineChange.CniPlugins);
+        }
+
+        foreach (var url in NodeArtifacts.Urls(scope.Plan.Spec, await scope.VersionAsync(node.Name)))
+        {
+            var path = NodeArtifacts.Path(url);
+            var isArchive = Path.GetDirectoryName(path) == NodePaths.Downloads;
+            if (!isArchive && !present.Contains(path))
+                await FetchAsync(scope, node, url);
+        }
+    }
+
     /// <summary>Returns the unit that runs the binary, if any.</summary>
     private static async Task<string?> InstallAsync(ClusterScope scope, INode node, MachineChange change)
     {

@@ -44,7 +44,7 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
 
         foreach (var name in inventory.Sysctls.Keys.Except(desired.Settings.Sysctls.Keys).ToList())
         {
-            await RestoreAsync(scope, node, name, inventory.Sysctls[name]);
+            await RestoreAsync(scope, node, name, inventory.Sysctls[name], desired.Settings);
             inventory.Sysctls.Remove(name);
         }
 
@@ -98,21 +98,14 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
     public static Change Restoration(string node, string sysctl) =>
         new(ChangeKind.File, $"{node}: sysctl {sysctl} restored");
 
-    /// <summary>A sysctl has no earlier value if it came with a module of the same change.</summary>
-    private static async Task RestoreAsync(ClusterScope scope, INode node, string name, string? value)
+    /// <summary>A sysctl has no earlier value if its module or interface came later.</summary>
+    private static async Task RestoreAsync(ClusterScope scope, INode node, string name, string? value, NodeSettings staying)
     {
-        if (value is null)
-            return;
-
-        await scope.ChangeAsync([Restoration(node.Name, name)], async () =>
-        {
-            var result = await node.RunAsync(new("sysctl", "-q", "-w", $"{name}={value}"), scope.CancellationToken);
-            if (result.Succeeded)
-                return;
-
-            var error = result.Error.Trim();
-            scope.Warn($"The sysctl {name} of node '{node.Name}' keeps its value until a reboot: {error}");
-        });
+        Change[] changes = [Restoration(node.Name, name)];
+        if (LiveSysctls.IsForwardingOfInterface(name))
+            await scope.ChangeAsync(changes, () => LiveSysctls.ResumeForwardingAsync(scope, node, staying));
+        else if (value is not null)
+            await scope.ChangeAsync(changes, () => LiveSysctls.SetAsync(scope, node, name, value));
     }
 
     private Task WriteAsync(INode node, CancellationToken cancellationToken)

@@ -120,6 +120,8 @@ public sealed class SimulatedMachine : IDisposable
     {
         World.Network.Join(this);
         Commands.Transients.Sweep();
+        // The machines of earlier releases booted without their sysctls.
+        new KernelCommands(this).Boot();
         if (State.Phase == MachineState.Phases.Booting)
             _booting = Boot(BootTime() - World.Pace.ToSimulated(World.Now - State.BootBegan), _power.Token);
         else if (State.Phase == MachineState.Phases.Up)
@@ -239,6 +241,7 @@ public sealed class SimulatedMachine : IDisposable
         flatcar.Boot(flatcar.AfterReboot);
         Disk.Delete("/run");
         Disk.MakeFolder("/run");
+        new KernelCommands(this).Boot();
         Commands.Transients.Sweep();
         Disk.WriteText("/run/systemd/resolve/resolv.conf", "nameserver 127.0.0.53\n");
         State.Change(s =>

@@ -24,7 +24,9 @@ internal static class TunedFields
         var others = (live["metadata"]!["managedFields"] as JsonArray ?? [])
             .Where(entry => (string?)entry?["manager"] != KubernetesApi.FieldManager)
             .Select(entry => entry?["fieldsV1"]?["f:spec"]).OfType<JsonObject>().ToList();
-        if (others.Exists(spec => spec.ContainsKey("f:replicas")) && desired["spec"] is JsonObject wanted)
+        // An add-on without replicas is broken, not tuned. The spec switches add-ons off.
+        var isStopped = $"{live["spec"]?["replicas"]}" == "0";
+        if (!isStopped && others.Exists(spec => spec.ContainsKey("f:replicas")) && desired["spec"] is JsonObject wanted)
             Copy(live["spec"], wanted, "replicas");
         foreach (var container in ContainersOf(desired).Where(container => others.Exists(spec => SetsResources(spec, container))))
             Copy(ContainersOf(live).FirstOrDefault(other => $"{other["name"]}" == $"{container["name"]}"), container, "resources");

@@ -7,6 +7,19 @@ internal static class SettingsFiles
     public const string UnitPath = $"{NodePaths.Units}/{Unit}";
     public const string Sysctls = "/etc/sysctl.d/95-masterplan.conf";
 
+    /// <summary>Every node gets this file at its first boot.</summary>
+    public const string BaseSysctls = "/etc/sysctl.d/90-kubernetes.conf";
+
+    public const string BaseSysctlsText = """
+        net.ipv4.ip_forward=1
+        net.bridge.bridge-nf-call-iptables=1
+        vm.overcommit_memory=1
+        vm.panic_on_oom=0
+        kernel.panic=10
+        kernel.panic_on_oops=1
+
+        """;
+
     private const string AdmissionPlugins = "enable-admission-plugins";
 
     public static IEnumerable<NodeFile> Render(NodeSettings settings)

@@ -48,9 +48,7 @@ public static class IgnitionConfig
         Text("/etc/hostname", ConfigText.Word(node.Name, "/etc/hostname") + "\n"),
         Text(PinOperatingSystem.Path, PinOperatingSystem.Configuration(plan.Spec.OperatingSystem.Pinned)),
         Text("/etc/modules-load.d/kubernetes.conf", "overlay\nbr_netfilter\n"),
-        Text("/etc/sysctl.d/90-kubernetes.conf",
-            "net.ipv4.ip_forward=1\nnet.bridge.bridge-nf-call-iptables=1\nvm.overcommit_memory=1\nvm.panic_on_oom=0\n"
-                + "kernel.panic=10\nkernel.panic_on_oops=1\n"),
+        Text(SettingsFiles.BaseSysctls, SettingsFiles.BaseSysctlsText),
         Text("/etc/systemd/logind.conf.d/90-kubelet.conf", "[Login]\nInhibitDelayMaxSec=60\n"),
         .. checksums is null ? [] : NodeArtifacts.Urls(plan.Spec, version, node.Role)
             .Select(url => Remote(NodeArtifacts.Path(url), NodeArtifacts.Download(plan.Spec, url), checksums[url])),

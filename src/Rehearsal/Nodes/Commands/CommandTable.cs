@@ -68,6 +68,8 @@ public sealed class CommandTable
                 return Ok(string.Join('\n', _machine.Audit.Lines()));
             if (argv is ["sh", "-c", _, "pod-logs", var pod, var since, var count])
                 return Ok(string.Concat(LogOfPod(pod, DateTimeOffset.Parse($"{since}Z")).TakeLast(int.Parse(count))));
+            if (argv is ["find", .. var sysctls, "-type", "f", "-writable", "-exec", "grep", "-H", "^", "{}", "+"])
+                return new KernelCommands(_machine).Grep(sysctls);
             if (argv is ["cat", "/proc/meminfo"])
                 return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
             if (_programs.TryGetValue(name, out var program))
