@@ -228,6 +228,8 @@ addOns:
   networkPolicies: true
   # Services of type LoadBalancer get a managed elastic IP each, while Masterplan's server runs.
   loadBalancers: true
+  # An idle pod on every node, from which Masterplan tests the pod network, Services and DNS.
+  trafficProbe: true
   # Host and port at which pods reach Masterplan's server, as in masterplan.example.org:8443. It installs
   # cluster-autoscaler for the pools that have limits (autoscale).
   autoscaler: ""

@@ -47,7 +47,7 @@ internal static class KubeadmBench
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, $$"""
             kubernetes: {version: {{parsed.GetRequiredValue(Version)}} }
-            addOns: {coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false}
+            addOns: {coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false, trafficProbe: false}
             """);
         try
         {

@@ -29,6 +29,7 @@ try
         "kube-scheduler" => LedStandIn.RunAsync(new Masterplan.Rehearsal.Kubernetes.Components.SchedulerOptions(start), start, stop.Token),
         "kube-proxy" => KubeProxyStandIn.RunAsync(start, stop.Token),
         "nginx-ingress" => IngressStandIn.RunAsync(start, stop.Token),
+        "coredns" => CoreDnsStandIn.RunAsync(start, stop.Token),
         "crictl" => CrictlStandIn.RunAsync(start.Arguments),
         _ => throw new RefusalException($"There is no stand-in for '{start.Program}'."),
     });

@@ -39,6 +39,10 @@ public sealed record AddOnsSpec
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public bool LoadBalancers { get; init; } = true;
 
+    [Description("An idle pod on every node, from which Masterplan tests the pod network, Services and DNS.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    public bool TrafficProbe { get; init; } = true;
+
     [Description("Host and port at which pods reach Masterplan's server, as in masterplan.example.org:8443. It installs cluster-autoscaler "
         + "for the pools that have limits (autoscale).")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]

@@ -75,10 +75,13 @@ public static class FaultNames
     public const string NarrowPolicy = "narrow-policy";
     public const string ClockSkew = "clock-skew";
     public const string WrongAddress = "wrong-address";
+    public const string LostRoutes = "lost-routes";
+    public const string DnsTypo = "dns-typo";
 
     public static IReadOnlyList<string> All { get; } =
     [
         Api5xx, Api429, LostResponse, OperationFailure, SlowBoot, DeadNode, ConnectionReset, EtcdPortBusy, SlowApiServer, PdbBlocks,
         Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot, EtcdFull, NarrowPolicy, ClockSkew, WrongAddress,
+        LostRoutes, DnsTypo,
     ];
 }

@@ -1,6 +1,7 @@
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Disks;
 using Masterplan.Rehearsal.Nodes.Pods;
+using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsal.Nodes.Units;
 
 namespace Masterplan.Rehearsal.Nodes;
@@ -24,6 +25,7 @@ public sealed class SimulatedMachine : IDisposable
         State = MachineState.Load(Path.Combine(_folder, "machine.jsonl"));
         Artifacts = new Artifacts(Disk);
         Ports = new PortTable(world.Network.Changed);
+        Network = new NetworkStack(this);
         Units = new UnitManager(this);
         Containers = new ContainerRuntime(this);
         Commands = new CommandTable(this);
@@ -53,6 +55,8 @@ public sealed class SimulatedMachine : IDisposable
     public Artifacts Artifacts { get; }
 
     public PortTable Ports { get; }
+
+    public NetworkStack Network { get; }
 
     public UnitManager Units { get; }
 

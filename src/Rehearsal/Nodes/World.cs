@@ -26,6 +26,9 @@ public sealed class World
 
     public Network Network { get; }
 
+    /// <summary>Of the kubelet, as v1.36.6, or of Flatcar. Pods on a node with such a version reach no other node.</summary>
+    public HashSet<string> VersionsThatCutOffPods { get; } = new(StringComparer.Ordinal);
+
     public DateTimeOffset Now => Pace.Clock.GetUtcNow();
 
     public Task Impose(string subject, string step, TimeSpan simulated, CancellationToken cancellationToken)

@@ -73,7 +73,7 @@ public sealed class StoredSpecsTests : IAsyncLifetime
         adopted["changes"]!.ToJsonString().ShouldContain("etcd.version");
         adopted["steps"]!.ToJsonString().ShouldContain("infra-etcd.service");
         adopted["newerDefaults"]!.AsArray().Select(newer => $"{newer!["field"]}")
-            .ShouldBe(["addOns.volumes", "addOns.networkPolicies", "addOns.loadBalancers", "maintenance.extraReplicas", "repair.enabled"]);
+            .ShouldBe(["addOns.volumes", "addOns.networkPolicies", "addOns.loadBalancers", "addOns.trafficProbe", "maintenance.extraReplicas", "repair.enabled"]);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ internal static class StandIns
 
     /// <summary>What container images hold, and crictl: the nodes see them in <c>/opt/images</c>.</summary>
     private static readonly string[] InImages =
-        ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "nginx-ingress", "crictl"];
+        ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "nginx-ingress", "coredns", "crictl"];
 
     /// <summary>Every program that a stand-in plays.</summary>
     public static IReadOnlyList<string> Names => ["kubelet", "flanneld", .. InImages];

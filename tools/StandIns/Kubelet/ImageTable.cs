@@ -4,22 +4,22 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.StandIns.Kubelet;
 
 /// <summary>
-/// What pods run, as no image can be had: the command that they name, our stand-in for the ingress controller, and for all others a process
+/// What pods run, as no image can be had: the command that they name, our stand-ins for ingress and DNS, and for all others a process
 /// that waits.
 /// </summary>
 internal static class ImageTable
 {
-    private const string IngressController = "nginx-ingress";
+    private static readonly string[] Played = ["nginx-ingress", "coredns"];
 
     /// <summary>Whether something answers the pod's probes: it names its command, or its image is one that we play.</summary>
-    public static bool Serves(JsonObject pod) => Container(pod).Texts("command").Any() || IsIngress(pod);
+    public static bool Serves(JsonObject pod) => Container(pod).Texts("command").Any() || StandInOf(pod).Count > 0;
 
     public static IReadOnlyList<string> Command(JsonObject pod)
     {
         var variables = Environment(pod);
         var given = Container(pod).Texts("command").ToList() is { Count: > 0 } command
             ? command
-            : IsIngress(pod) ? [IngressController] : [];
+            : StandInOf(pod);
         return given.Count == 0
             ? ["sleep", "infinity"]
             : [.. given, .. Container(pod).Texts("args").Select(argument => variables.Aggregate(
@@ -39,6 +39,6 @@ internal static class ImageTable
 
     private static JsonObject Container(JsonObject pod) => pod.Items("spec", "containers").First();
 
-    private static bool IsIngress(JsonObject pod) =>
-        Container(pod).Text("image")?.Contains($"/{IngressController}:", StringComparison.Ordinal) == true;
+    private static List<string> StandInOf(JsonObject pod) =>
+        [.. Played.Where(name => Container(pod).Text("image")?.Contains($"/{name}:", StringComparison.Ordinal) == true)];
 }

@@ -63,6 +63,7 @@ internal static class KubeProxyStandIn
                 where served.Text("name") == (port.Text("name") ?? "")
                 from endpoint in slice.Items("endpoints")
                 where endpoint.Flag("conditions", "ready")
+                where service.Text("spec", "internalTrafficPolicy") != "Local" || endpoint.Text("nodeName") == Environment.MachineName
                 from pod in endpoint.Texts("addresses")
                 select $"{pod} . {served.Number("port")}")
             .Order(StringComparer.Ordinal).ToList();

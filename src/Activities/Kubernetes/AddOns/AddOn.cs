@@ -16,7 +16,7 @@ internal abstract record AddOn(string Name, string Title) : IAddOn, ICertificate
     public virtual IReadOnlyList<string> Ports => [];
 
     /// <summary>The manifest names each image by its field, as in {{images.coreDns}}.</summary>
-    public IReadOnlyList<string> Images => Template.Images;
+    public virtual IReadOnlyList<string> Images => Template.Images;
 
     protected virtual IReadOnlyList<AddOnSecret> Secrets => [];
 

@@ -16,6 +16,6 @@ public sealed record ClusterArtifacts(IReadOnlyList<string> Binaries, IReadOnlyL
         return new(
             [.. NodeArtifacts.Urls(plan.Spec, version), .. helm, .. GatewayDefinitions.Urls(plan.Spec)],
             [.. Components.Select(name => Nodes.Files.Images.Component(name, version)), Nodes.Files.Images.Etcd(plan.Spec),
-                plan.Spec.Images.Haproxy, plan.Spec.Images.Pause, .. addOns.Distinct()]);
+                plan.Spec.Images.Haproxy, plan.Spec.Images.Pause, .. addOns.Except([plan.Spec.Images.Pause])]);
     }
 }

@@ -38,7 +38,10 @@ internal static class VitalWrites
     }
 
     public static bool SelectsObject(JsonObject webhook, IDictionary<string, string>? labels) =>
-        Selects(webhook["objectSelector"], JsonSerializer.SerializeToNode(labels) as JsonObject ?? []);
+        SelectsLabels(webhook["objectSelector"], labels);
+
+    public static bool SelectsLabels(JsonNode? selector, IDictionary<string, string>? labels) =>
+        Selects(selector, JsonSerializer.SerializeToNode(labels) as JsonObject ?? []);
 
     private static Write[] OfBackend(string home) =>
     [

@@ -18,6 +18,8 @@ internal sealed class CareChecks(ClusterScope scope)
         var lines = new List<DoctorLine>();
         foreach (var batch in scope.Plan.AllNodes.Chunk(NodesAtOnce))
             lines.AddRange(await Task.WhenAll(batch.Select(node => TryAsync(scope, node.Name, NodeAsync))));
+        if (!scope.Plan.Spec.AddOns.TrafficProbe)
+            lines.Add(Warning("traffic", "Without the probe's pods, only some paths are tested.", "Set addOns.trafficProbe: true."));
         if (scope.Plan.Spec.AddOns.IngressElasticIp)
             lines.Add(await TryAsync(scope, "ingress", IngressAsync));
         lines.Add(await TryAsync(scope, "health", HealthAsync));

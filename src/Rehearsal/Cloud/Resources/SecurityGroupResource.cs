@@ -180,6 +180,19 @@ internal sealed class SecurityPolicy(CloudState state, IEnumerable<IFirewall> fi
         }
     }
 
+    internal bool Admits(Guid from, Guid to, string protocol, int port)
+    {
+        lock (state.Gate)
+        {
+            if (state.Instances.Find(from) is not { } source || state.Instances.Find(to) is not { } target)
+                return false;
+
+            return target.SecurityGroups.SelectMany(id => state.SecurityGroups.Find(id)?.Rules ?? [])
+                .Where(rule => rule.FlowDirection == "ingress" && rule.Protocol == protocol)
+                .Any(rule => rule.StartPort <= port && port <= rule.EndPort && source.SecurityGroups.Contains(rule.GroupId ?? default));
+        }
+    }
+
     private IEnumerable<AllowedTraffic> Allowed(InstanceRecord instance) =>
         from id in instance.SecurityGroups
         let @group = state.SecurityGroups.Find(id)

@@ -17,6 +17,7 @@ public static class AdmissionWebhooks
         var operation = request.Verb switch
         {
             "create" => "CREATE",
+            "patch" when request.Resource == "pods" && cluster.Objects.Find("pods", request.Scope, request.Name) is null => "CREATE",
             "update" or "patch" => "UPDATE",
             "delete" or "deletecollection" => "DELETE",
             _ => null,

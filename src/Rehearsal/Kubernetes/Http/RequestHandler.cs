@@ -28,7 +28,8 @@ public sealed class RequestHandler(ApiServer server)
                 await ServePath(context, path);
             else if (!server.HasStorage)
                 throw new ApiException(500, "InternalError", "etcdserver: request timed out");
-            else if (info.Verb is "create" or "update" or "patch" && server.IsStorageFull())
+            else if (info.Verb is "create" or "update" or "patch" && server.IsStorageFull()
+                && !context.Request.Query.ContainsKey("dryRun"))
                 throw new ApiException(500, "InternalError", EtcdSpace.Exceeded);
             else if (server.CallsWebhooks && AdmissionWebhooks.Failing(server.Cluster, access) is { } webhook)
                 throw new ApiException(500, "InternalError",

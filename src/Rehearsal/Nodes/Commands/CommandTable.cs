@@ -1,4 +1,5 @@
 using Masterplan.Rehearsal.Nodes.Pods;
+using Masterplan.Rehearsal.Nodes.Traffic;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
@@ -64,6 +65,12 @@ public sealed class CommandTable
                 _ = new KubeletOptions(StartOf("kubelet", argv[1..], ofKubelet));
             if (argv is ["cp", var source, var target] && source.EndsWith(SnapshotFiles.Database, StringComparison.Ordinal))
                 return SnapshotFiles.Copy(_machine, source, target);
+            if (argv is ["bash", "-s", "traffic-probe", _, var sandbox, _, var dnsName, .. var tests])
+                return new ProbeCommand(_machine, sandbox, dnsName).Run(tests);
+            if (_machine.Network.Run(argv) is { } ofNetwork)
+                return ofNetwork;
+            if (argv is ["pkill", "-KILL", "-x", var killed])
+                return (await Task.WhenAll(_machine.Containers.Pods.Select(one => one.Kill(killed)))).Contains(true) ? Ok() : Fail(1, "");
             if (argv is ["awk", _, "/var/log/kubernetes/audit/audit.log"])
                 return Ok(string.Join('\n', _machine.Audit.Lines()));
             if (argv is ["sh", "-c", _, "pod-logs", var pod, var since, var count])

@@ -54,7 +54,10 @@ public static class FlanneldProgram
     {
         if (keys.Get($"{prefix}/config") is not { } key)
             return $"100: Key not found ({prefix}/config)";
-        if (JsonNode.Parse(Encoding.UTF8.GetString(key.Value)).Text("Network")?.Split('/') is not [var network, _])
+        var config = JsonNode.Parse(Encoding.UTF8.GetString(key.Value));
+        if (config.Number("Backend", "Port") is { } port)
+            context.Machine.Network.VxlanPort = (int)port;
+        if (config.Text("Network")?.Split('/') is not [var network, _])
             return "Network field in config is missing";
         var octets = network.Split('.');
         var address = flags["public-ip"] ?? context.Machine.Address;

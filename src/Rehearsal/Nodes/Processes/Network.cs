@@ -6,6 +6,9 @@ public sealed class Network
 
     public Signal Changed { get; } = new();
 
+    /// <summary>Whether security groups let the first instance reach the second, with this protocol and port.</summary>
+    internal Func<Guid, Guid, string, int, bool> Admits { get; set; } = (_, _, _, _) => true;
+
     public void Join(SimulatedMachine machine)
     {
         foreach (var address in machine.Addresses)

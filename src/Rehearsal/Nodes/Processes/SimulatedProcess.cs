@@ -11,6 +11,9 @@ public sealed class SimulatedProcess(ProcessContext context, CancellationToken p
 
     public static SimulatedProcess Start(ProcessContext context, CancellationToken power)
     {
+        if (!context.IsRestored)
+            context.Machine.Network.NoteStart(context.Program);
+
         var process = new SimulatedProcess(context, power);
         process.Exit = Task.Run(process.Run, CancellationToken.None);
         return process;

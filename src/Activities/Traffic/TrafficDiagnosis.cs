@@ -1,0 +1,162 @@
+using static Masterplan.Activities.Health.TrafficParts;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>Names the node and the part from the pattern of failing paths. A mere consequence of a fault gets no condition.</summary>
+internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)
+{
+    private readonly TrafficFaults _describe = new(plan, reading);
+    private readonly List<Condition> _faults = [];
+    private readonly List<TrafficPath> _failing = [.. reading.Paths.Where(path => path.Result == TrafficPath.Fails)];
+    private readonly List<TrafficPath> _working = [.. reading.Paths.Where(path => path.Result == TrafficPath.Works)];
+
+    public static IEnumerable<Condition> Of(ClusterPlan plan, TrafficReading reading) => new TrafficDiagnosis(plan, reading).Judge();
+
+    private List<Condition> Judge()
+    {
+        JudgeNetwork();
+        JudgeServices();
+        _faults.AddRange(Failing(Cni).Select(_describe.NoSandbox));
+        _faults.AddRange(Failing(Admission).Select(TrafficFaults.NoAdmission));
+
+        var seen = Unknowns().Concat(Holding()).Where(one => reading.Focus is null || one.Node == reading.Focus);
+        return [.. _faults.Concat(seen).DistinctBy(condition => condition.Key)];
+    }
+
+    /// <summary>A node's own evidence counts before the pattern, because a path fails at both of its ends.</summary>
+    private void JudgeNetwork()
+    {
+        var open = _failing.FindAll(path => PartOf(path) is NodeToNode or PodNetwork or Mtu);
+        var all = open.ToList();
+        foreach (var node in reading.Nodes.Keys.Order(StringComparer.Ordinal))
+        {
+            if (_describe.FromEvidence(node, all.FindAll(path => path.Touches(node))) is not { } fault)
+                continue;
+
+            _faults.Add(fault);
+            open.RemoveAll(path => path.Touches(node));
+        }
+
+        while (Suspect(open) is { } node)
+        {
+            _faults.Add(_describe.CutOff(node, open.FindAll(path => path.Touches(node))));
+            open.RemoveAll(path => path.Touches(node));
+        }
+
+        if (open.Count > 0)
+            _faults.Add(_describe.CutOff(node: null, open));
+    }
+
+    /// <summary>The only node that all failures have in common, or else a node that reaches nobody while its peer does.</summary>
+    private string? Suspect(List<TrafficPath> open)
+    {
+        var ends = open.SelectMany(path => new[] { path.From, path.To }).Distinct();
+        if (ends.Where(node => open.TrueForAll(path => path.Touches(node))).ToList() is [var common])
+            return common;
+
+        var connected = _working.SelectMany(path => new[] { (path.From, PartOf(path)), (path.To, PartOf(path)) }).ToHashSet();
+        foreach (var path in open)
+        {
+            var isSourceConnected = connected.Contains((path.From, PartOf(path)));
+            if (isSourceConnected != connected.Contains((path.To, PartOf(path))))
+                return isSourceConnected ? path.To : path.From;
+        }
+
+        return null;
+    }
+
+    private void JudgeServices()
+    {
+        var network = _faults.FindAll(fault => fault.Part != Mtu);
+        var cutOff = network.Select(fault => fault.Node).ToHashSet();
+        Blame(KubeProxy, path => reading.Nodes.GetValueOrDefault(path.From)?.LacksKubeProxy == true
+            || !network.Exists(fault => Explains(fault, path)));
+
+        var servers = _failing.FindAll(path => path.Kind == PathKinds.DnsServer && !cutOff.Contains(path.From));
+        if (servers.Count > 0)
+            _faults.Add(_describe.DnsServers(servers));
+
+        // The backends of the remaining paths may be on any node.
+        if (network.Count > 0)
+            return;
+
+        var withoutServices = Failing(KubeProxy).Select(path => path.From).ToHashSet();
+        if (!_faults.Exists(fault => fault.Part == Mtu))
+            Blame(Api, HasServices);
+        if (servers.Count == 0)
+            Blame(Dns, HasServices);
+        Blame(Ingress, HasServices);
+
+        bool HasServices(TrafficPath path) => !withoutServices.Contains(path.From);
+    }
+
+    /// <summary>The Service of the API servers needs no pod network, but may lead to any master.</summary>
+    private bool Explains(Condition fault, TrafficPath service)
+    {
+        if (fault.Part == PodNetwork)
+            return fault.Node == service.From && service.Kind == PathKinds.NewEndpoint;
+        return fault.Node == service.From || plan.Workers.All(worker => worker.Name != fault.Node);
+    }
+
+    /// <summary>A path that works from no node is a fault of the cluster, unless a node has evidence of its own.</summary>
+    private void Blame(string part, Func<TrafficPath, bool> counts)
+    {
+        foreach (var path in Failing(part).Where(counts))
+        {
+            var isLocal = part == KubeProxy
+                || reading.Nodes.GetValueOrDefault(path.From)?.DroppingRules.Count > 0
+                || _working.Exists(other => other.Kind == path.Kind);
+            _faults.Add(_describe.NoService(isLocal ? path.From : null, path));
+        }
+    }
+
+    private IEnumerable<TrafficPath> Failing(string part) => _failing.Where(path => PartOf(path) == part);
+
+    private IEnumerable<Condition> Unknowns() =>
+        from path in reading.Paths
+        where path.IsUnknown
+        let subject = SubjectOf(path)
+        select subject.Unknown(subject.Node is null ? path.Detail : $"Traffic from '{path.From}' was not tested. {path.Detail}");
+
+    private IEnumerable<Condition> Holding()
+    {
+        var proofs = _working.FindAll(path => path.Kind != PathKinds.DnsServer);
+        var ofCluster = proofs.Select(PartOf).Except([KubeProxy, Cni]).Select(part => Subject(part, node: null));
+        var tables = reading.Nodes.Where(node => node.Value.MostConnections > 0 && !node.Value.IsConntrackFull())
+            .Select(node => Subject(Conntrack, node.Key))
+            .OrderBy(subject => subject.Key, StringComparer.Ordinal);
+        return proofs.Select(SubjectOf).Concat(ofCluster).Concat(tables).Select(subject => subject.Holds());
+    }
+}
+
+internal static class TrafficParts
+{
+    public const string NodeToNode = "node-network";
+    public const string PodNetwork = "pod-network";
+    public const string Mtu = "mtu";
+    public const string KubeProxy = "kube-proxy";
+    public const string Dns = "dns";
+    public const string Api = "api";
+    public const string Ingress = "ingress";
+    public const string Conntrack = "conntrack";
+    public const string Admission = "admission";
+    public const string Cni = "cni";
+
+    public static string PartOf(TrafficPath path) => path.Kind switch
+    {
+        PathKinds.Node => NodeToNode,
+        PathKinds.Pod or PathKinds.Webhook => PodNetwork,
+        PathKinds.FullSize => Mtu,
+        PathKinds.Service or PathKinds.NewEndpoint => KubeProxy,
+        PathKinds.Dns or PathKinds.DnsServer => Dns,
+        PathKinds.Api => Api,
+        PathKinds.Ingress => Ingress,
+        PathKinds.NewPod => Cni,
+        _ => Admission,
+    };
+
+    public static Condition Subject(string part, string? node) =>
+        new(node is null ? $"traffic/{part}" : $"traffic/{part}/{node}", part, node);
+
+    public static Condition SubjectOf(TrafficPath path) => Subject(PartOf(path), path.From.Length > 0 ? path.From : null);
+}

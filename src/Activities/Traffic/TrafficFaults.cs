@@ -1,0 +1,219 @@
+using Masterplan.Activities.Notifications;
+using static Masterplan.Activities.Health.TrafficParts;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>The cause and the remedies of each fault that traffic shows.</summary>
+internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
+{
+    /// <summary>The case of a remedy that applies if the earlier ones have not helped.</summary>
+    public const string StillFails = "still-fails";
+
+    private const int MostNames = 4;
+
+    private readonly int _usualMtu = Usual(reading, node => node.Mtu);
+    private readonly int _usualRoutes = Usual(reading, node => node.Routes);
+
+    private string Bootstrap => $"bootstrap {plan.Name}";
+
+    public static Condition NoAdmission(TrafficPath path)
+    {
+        const string Work = "Repair or delete the admission webhook or policy that refuses pods.";
+        return SubjectOf(path)
+            .Fails("New pods are refused", $"The admission of a new pod in '{path.To}' fails: {path.Detail.TrimEnd('.')}.")
+            .Advise(Work, Remedy.Work(Remedy.WebhookDown, Work));
+    }
+
+    /// <summary>Null if the node's own state explains nothing. The paths are its failing ones to and from other nodes.</summary>
+    public Condition? FromEvidence(string node, List<TrafficPath> paths)
+    {
+        var facts = reading.Nodes[node];
+        if (facts.NotForwarding.Count > 0 && (plan.Spec.Network.IsFlannel() || paths.Count > 0))
+            return NoForwarding(node, facts.NotForwarding);
+        if (facts.IsConntrackFull())
+            return FullConntrack(node, facts);
+        if (paths.Count == 0)
+            return null;
+
+        var fault = Between(node, paths);
+        if (facts.IsSilent)
+            return IsReached(node) ? null : Silent(fault);
+        if (facts.DroppingRules.Count > 0)
+            return Firewall(fault, facts.DroppingRules);
+        if (fault.Part == PodNetwork && plan.Spec.Network.IsFlannel() && facts.Routes < Math.Max(1, _usualRoutes))
+            return Try(Because(fault, "The node lacks routes of flanneld."), RestartNetwork(node));
+        if (facts.Mtu >= _usualMtu || !paths.Exists(path => path.Kind == PathKinds.FullSize && IsOnlyOfSize(path)))
+            return null;
+
+        var small = Between(node, paths.FindAll(path => path.Kind == PathKinds.FullSize));
+        var cause = $"The MTU of its interface {facts.Link} is {facts.Mtu}, and that of other nodes is {_usualMtu}.";
+        return Try(Because(small, cause), On(node, $"ip link set {facts.Link} mtu {_usualMtu}"));
+
+        bool IsOnlyOfSize(TrafficPath large) =>
+            !paths.Exists(path => path.Kind == PathKinds.Pod && path.From == large.From && path.To == large.To);
+    }
+
+    /// <summary>Without a node, the pattern fits no single one.</summary>
+    public Condition CutOff(string? node, List<TrafficPath> paths)
+    {
+        var fault = Between(node, paths);
+        var filtered = Because(fault, "A security group or a firewall may drop the packets.");
+        if (node is null)
+            return Try(filtered, Bootstrap);
+        if (fault.Part == NodeToNode)
+            return Try(filtered, Bootstrap, Reboot(node));
+
+        // The nodes of a role share their security group.
+        var peers = plan.FindNode(node)?.Role == NodeRole.Master ? plan.Masters : plan.Workers;
+        return peers.Any(peer => IsReached(peer.Name, PathKinds.Pod))
+            ? Try(fault, RestartNetwork(node), Bootstrap, Reboot(node))
+            : Try(filtered, Bootstrap, RestartNetwork(node));
+    }
+
+    /// <summary>Without a node, the path fails everywhere.</summary>
+    public Condition NoService(string? node, TrafficPath path)
+    {
+        var (title, symptom) = path.Kind switch
+        {
+            PathKinds.Service => ("Services do not answer", "The rules of kube-proxy do not lead to Services"),
+            PathKinds.NewEndpoint => ("Services miss new pods", "The rules of kube-proxy do not lead to a new pod"),
+            PathKinds.Api => ("Pods do not reach the API", "Pods do not reach the Kubernetes API"),
+            PathKinds.Dns => ("DNS fails", "The DNS Service of CoreDNS does not resolve names"),
+            _ => ("Ingress fails", "The ingress controller does not answer at port 80"),
+        };
+        var place = node is null ? "any node" : $"'{node}'";
+        var fault = Subject(PartOf(path), node).Fails(title, $"{symptom} on {place}: {path.Detail}.");
+        if (node is null)
+            return Try(fault, Bootstrap);
+
+        var facts = reading.Nodes.GetValueOrDefault(node) ?? new();
+        if (facts.DroppingRules.Count > 0)
+            return Firewall(fault, facts.DroppingRules);
+        if (facts.LacksKubeProxy)
+            return Try(Because(fault, "kube-proxy does not run there."), Bootstrap);
+
+        // The kubelet starts it again, and it then writes all its rules.
+        var restartProxy = On(node, "pkill -KILL -x kube-proxy");
+        return fault.Part switch
+        {
+            Api => Try(fault, RestartNetwork(node), Bootstrap),
+            Ingress => Try(fault, Bootstrap, On(node, "pkill -KILL -x haproxy"), restartProxy),
+            _ => Try(fault, restartProxy, Bootstrap),
+        };
+    }
+
+    public Condition DnsServers(List<TrafficPath> paths)
+    {
+        var name = $"kubernetes.default.svc.{plan.Spec.Kubernetes.ClusterDomain}";
+        var pods = Names(paths.Select(path => $"'{path.To}'"));
+        var fault = Subject(Dns, node: null).Fails("DNS fails", $"CoreDNS does not resolve {name} in {pods}: {paths[0].Detail}.");
+        if (reading.Paths.Any(path => path is { Kind: PathKinds.DnsServer, Result: TrafficPath.Works }))
+            return Try(fault, On(paths[0].From, "pkill -KILL -x coredns"), Bootstrap);
+
+        return Try(Because(fault, "Its Corefile may be wrong. CoreDNS loads a corrected one within two minutes."), Bootstrap);
+    }
+
+    public Condition NoSandbox(TrafficPath path)
+    {
+        var cause = $"The CNI plugins on '{path.From}' give new pods no network: {path.Detail}.";
+        return Try(SubjectOf(path).Fails("New pods do not start", cause), Bootstrap, RestartNetwork(path.From));
+    }
+
+    /// <summary>The median.</summary>
+    private static int Usual(TrafficReading reading, Func<NodeNetwork, int> value)
+    {
+        var values = reading.Nodes.Values.Where(node => !node.IsSilent).Select(value).Order().ToList();
+        return values.ElementAtOrDefault(values.Count / 2);
+    }
+
+    /// <summary>The lowest layer that fails names the part.</summary>
+    private static Condition Between(string? node, List<TrafficPath> paths)
+    {
+        var part = new[] { NodeToNode, PodNetwork, Mtu }.First(paths.Select(PartOf).Contains);
+        var (title, symptom) = part switch
+        {
+            NodeToNode => ("Nodes do not reach each other", "The node network fails"),
+            PodNetwork => ("Pods are cut off", "The pod network fails"),
+            _ => ("Large packets are lost", "Packets of the full MTU are lost"),
+        };
+        var others = paths.SelectMany(path => new[] { path.From, path.To }).Except([node]).ToList();
+        var ends = (node, others.Count) switch
+        {
+            (null, _) => Names(others.Select(name => $"'{name}'")),
+            (_, 1) => $"'{node}' and one other node",
+            _ => $"'{node}' and {others.Count} other nodes",
+        };
+        return Subject(part, node).Fails(title, $"{symptom} between {ends}.");
+    }
+
+    private static Condition Silent(Condition fault) => Because(fault, "The node does not answer over SSH either.")
+        .Advise("Check its instance in Exoscale's portal, and start it if it is stopped.", Remedy.StartMachine);
+
+    private static string Names(IEnumerable<string> names)
+    {
+        var all = names.Order(StringComparer.Ordinal).ToList();
+        var first = string.Join(", ", all.Take(MostNames));
+        return all.Count > MostNames ? $"{first} and {all.Count - MostNames} more" : first;
+    }
+
+    private static Condition Because(Condition fault, string evidence) => fault with { Cause = $"{fault.Cause} {evidence}" };
+
+    private static Condition Try(Condition fault, string first, params string?[] fallbacks)
+    {
+        var later = fallbacks.OfType<string>().ToList();
+        var advice = $"Run `masterplan {first}`.";
+        if (later.Count > 0)
+            advice += " If that does not help, try " + string.Join(", then ", later.Select(command => $"`masterplan {command}`")) + ".";
+
+        return fault.Advise(advice, [Remedy.Run(Remedy.Always, first), .. later.Select(command => Remedy.Run(StillFails, command))]);
+    }
+
+    private Condition NoForwarding(string node, IReadOnlyList<string> links)
+    {
+        // ip_forward sets all interfaces. In the name of a sysctl, a slash stands for a dot.
+        List<string> names = links.Contains("all")
+            ? ["net.ipv4.ip_forward"]
+            : [.. links.Select(link => $"net.ipv4.conf.{link.Replace('.', '/')}.forwarding")];
+        var cause = $"The pod network fails on '{node}', because forwarding is off in the sysctl {Names(names)}.";
+        var assignments = string.Join(' ', names.Select(name => $"{name}=1"));
+        var fault = Try(Subject(PodNetwork, node).Fails("Pods are cut off", cause), On(node, $"sysctl -q -w {assignments}"));
+
+        var isInSpec = plan.FindNode(node)?.Pool.Sysctls.Keys.Intersect(names).Any() == true;
+        return isInSpec ? fault with { Advice = $"{fault.Advice} Then remove the sysctl from the spec, and apply it." } : fault;
+    }
+
+    private Condition FullConntrack(string node, NodeNetwork facts)
+    {
+        const long KubeProxysLeast = 131072;
+        var cause = $"The conntrack table of '{node}' has {facts.Connections} of {facts.MostConnections} entries. "
+            + "A full table drops new connections. The flag conntrack-min of kube-proxy sets its size.";
+        var size = Math.Max(KubeProxysLeast, 2L * facts.MostConnections);
+        var fault = Subject(Conntrack, node).Fails("A conntrack table is full", cause);
+        return Try(fault, On(node, $"sysctl -q -w net.netfilter.nf_conntrack_max={size}"));
+    }
+
+    private Condition Firewall(Condition fault, IReadOnlyList<string> rules)
+    {
+        var explained = Because(fault, "Rules of iptables on this node drop packets.");
+        var quoted = Names(rules.Select(rule => $"'{rule}'"));
+
+        // The text comes from the node, and must not reach a shell unless it is plain.
+        if (!rules.All(rule => rule.All(letter => char.IsAsciiLetterOrDigit(letter) || " -_.,:/".Contains(letter))))
+            return explained.Advise($"Delete {quoted}.", Remedy.Work(Remedy.Always, "Delete the node's rules that drop the packets."));
+
+        var commands = rules.Select(rule => rule.Split(' ', 2)).Select(rule => On(fault.Node!, $"iptables -t {rule[0]} -D {rule[^1]}"));
+        var listed = string.Join(" and ", commands.Select(command => $"`masterplan {command}`"));
+        return explained.Advise($"Run {listed}.", Remedy.Run(Remedy.Always, commands));
+    }
+
+    private bool IsReached(string node, string kind = PathKinds.Node) =>
+        reading.Paths.Any(path => path.Kind == kind && path.Result == TrafficPath.Works && path.Touches(node));
+
+    private string On(string node, string command) => $"ssh {plan.Name} {node} -- sudo {command}";
+
+    private string RestartNetwork(string node) =>
+        On(node, plan.Spec.Network.IsFlannel() ? "systemctl restart flanneld" : "pkill -KILL -x cilium-agent");
+
+    /// <summary>Null for a master, whose reboot could cost the quorum.</summary>
+    private string? Reboot(string node) => plan.FindNode(node)?.Role == NodeRole.Worker ? On(node, "systemctl reboot") : null;
+}

@@ -1,0 +1,189 @@
+using System.Collections.Concurrent;
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Admission;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>Sends test traffic with one command on each node, and changes nothing.</summary>
+internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, TrafficTargets targets)
+{
+    private const int NodesAtOnce = 32;
+
+    /// <summary>Failing tests take four seconds.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(12);
+
+    private static readonly string Script = ReadScript();
+
+    private readonly ConcurrentDictionary<string, Answer> _answers = new(StringComparer.Ordinal);
+
+    private bool HasFailures => _answers.Values.Any(answer => answer.Paths.Any(one => one.Path.Result == TrafficPath.Fails));
+
+    /// <summary>Throws if the API server does not answer. The caller must not hold a connection to a node.</summary>
+    public static async Task<TrafficReading> RunAsync(
+        ClusterScope scope, KubernetesApi api, IReadOnlyList<V1Node> nodes, string? focus = null)
+    {
+        var tested = nodes.Where(node => focus is null || node.Name() == focus).ToList();
+        if (focus is not null && tested.Count == 0)
+            return new([ProbePods.PathOf(focus).Unknown("The node is not Ready.")]) { Focus = focus };
+
+        var targets = await TrafficTargets.ReadAsync(scope, api, nodes);
+        var probe = new TrafficProbe(scope, api, targets);
+        var starts = ProbePods.ReadAsync(scope, api, tested, targets.Probes);
+        await Task.WhenAll(starts, focus is null ? probe.SendAsync(targets.Nodes.SelectMany(targets.TestsOf)) : probe.FocusAsync(focus));
+
+        // The backend of a webhook may be waiting for the drained node.
+        var ofPods = (await starts).Where(path => focus is null || path.Kind != PathKinds.Admission);
+        return new([.. await probe.PathsAsync(nodes), .. ofPods])
+        {
+            Nodes = probe._answers.ToDictionary(answer => answer.Key, answer => answer.Value.Network),
+            Focus = focus,
+        };
+    }
+
+    private static string ReadScript()
+    {
+        using var reader = new StreamReader(typeof(TrafficProbe).Assembly.GetManifestResourceStream("Traffic/probe.sh")!);
+        return reader.ReadToEnd();
+    }
+
+    /// <summary>Only after a failure do other nodes run all their tests, to show whose fault it is.</summary>
+    private async Task FocusAsync(string focus)
+    {
+        var own = TestsOf(focus).ToList();
+        if (targets.PodOn(focus) is { } pod && targets.Probes.Contains(pod) && await ProbePods.ServiceAsync(scope, api) is { } address)
+            own.Add(new(focus, TrafficProbeAddOn.Id, PathKinds.NewEndpoint, address, pod));
+
+        var inbound = targets.NextTo(focus).SelectMany(TestsOf).Where(test => test.To == focus);
+        await SendAsync(own.Concat(inbound));
+        if (!HasFailures)
+            return;
+
+        var others = own.Select(test => test.To).Intersect(targets.Nodes).Concat(targets.Backends).Except([focus]);
+        await SendAsync(own.Concat(others.SelectMany(TestsOf)));
+
+        // An add-on may have no pod until the drained node takes pods again.
+        IEnumerable<TrafficTest> TestsOf(string node) => targets.TestsOf(node).Where(targets.HasBackend);
+    }
+
+    private async Task SendAsync(IEnumerable<TrafficTest> tests)
+    {
+        using var turns = new SemaphoreSlim(NodesAtOnce);
+        await Task.WhenAll(tests.GroupBy(test => test.From).Select(async ofNode =>
+        {
+            await turns.WaitAsync(scope.CancellationToken);
+            try
+            {
+                _answers[ofNode.Key] = await AskAsync(ofNode.Key, [.. ofNode]);
+            }
+            finally
+            {
+                turns.Release();
+            }
+        }));
+    }
+
+    private async Task<Answer> AskAsync(string name, List<TrafficTest> tests)
+    {
+        var pod = targets.PodOn(name);
+        string[] command =
+        [
+            "bash", "-s", TrafficProbeAddOn.Id, targets.AddressOf(name), pod?.Uid() ?? "", pod?.Status.PodIP ?? "",
+            $"kubernetes.default.svc.{scope.Plan.Spec.Kubernetes.ClusterDomain}", .. tests.Select(test => test.Argument),
+        ];
+
+        using var late = new CancellationTokenSource(Patience, scope.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
+        try
+        {
+            var limited = scope.Preview is { } preview
+                ? new ClusterScope(context: null, preview, either.Token)
+                : new ClusterScope(scope.Service<IServiceProvider>(), scope.Run, scope.Plan, either.Token);
+            await using var node = await limited.OpenAsync(name);
+            var result = await node.RunAsync(new(command, Script), either.Token);
+            return new(tests, result.Output);
+        }
+        catch (Exception exception) when (exception is MasterplanException or OperationCanceledException)
+        {
+            scope.CancellationToken.ThrowIfCancellationRequested();
+            return new(tests, output: null);
+        }
+    }
+
+    /// <summary>A failure does not count if one of its pods has ended meanwhile, or if a policy may be its cause.</summary>
+    private async Task<IEnumerable<TrafficPath>> PathsAsync(IReadOnlyList<V1Node> nodes)
+    {
+        var results = _answers.OrderBy(answer => answer.Key, StringComparer.Ordinal).SelectMany(answer => answer.Value.Paths);
+        if (!HasFailures)
+            return results.Select(result => result.Path);
+
+        var remaining = (await TrafficTargets.ReadAsync(scope, api, nodes)).Pods.Select(pod => pod.Uid()).ToHashSet();
+        var guarded = await GuardedPodsAsync();
+        return results.Select(result => Excuse(result.Path, [.. result.Test.Pods.OfType<V1Pod>()]));
+
+        TrafficPath Excuse(TrafficPath path, List<V1Pod> pods)
+        {
+            if (path.Result != TrafficPath.Fails)
+                return path;
+            if (pods.Find(pod => !remaining.Contains(pod.Uid())) is { } ended)
+                return path.Skipped($"The pod '{ended.Name()}' ended during the test.");
+
+            // No policy keeps a node from its own pods.
+            if (path.Kind is not (PathKinds.DnsServer or PathKinds.NewEndpoint) && pods.Find(guarded.Contains) is { } selected)
+                return path.Skipped($"A network policy applies to the pod '{selected.Name()}'.");
+            return path;
+        }
+    }
+
+    private async Task<HashSet<V1Pod>> GuardedPodsAsync()
+    {
+        var (spec, token) = (scope.Plan.Spec, scope.CancellationToken);
+        var isCilium = !spec.Network.IsFlannel();
+        if (isCilium && await ExistsAsync("ciliumclusterwidenetworkpolicies"))
+            return [.. targets.Pods];
+
+        var guarded = new HashSet<V1Pod>();
+        foreach (var pods in targets.Pods.GroupBy(pod => pod.Namespace()))
+        {
+            if (isCilium && await ExistsAsync($"namespaces/{pods.Key}/ciliumnetworkpolicies"))
+                guarded.UnionWith(pods);
+            foreach (var policy in await api.ItemsAsync($"/apis/networking.k8s.io/v1/namespaces/{pods.Key}/networkpolicies", token))
+                guarded.UnionWith(pods.Where(pod => VitalWrites.SelectsLabels(policy["spec"]?["podSelector"], pod.Metadata.Labels)));
+        }
+
+        return guarded;
+
+        async Task<bool> ExistsAsync(string kind) => (await api.ItemsAsync($"/apis/cilium.io/v2/{kind}?limit=1", token)).Count > 0;
+    }
+
+    /// <summary>The output is null if the node did not answer.</summary>
+    private sealed class Answer(List<TrafficTest> tests, string? output)
+    {
+        private readonly ILookup<string, string> _lines = (output ?? "").Split('\n')
+            .Select(line => line.Trim().Split(' ', 2))
+            .ToLookup(words => words[0], words => words[^1]);
+
+        public NodeNetwork Network => NodeNetwork.Of(_lines) with { IsSilent = output is null };
+
+        public IEnumerable<(TrafficTest Test, TrafficPath Path)> Paths => tests.Select(test => (test, PathOf(test)));
+
+        private TrafficPath PathOf(TrafficTest test)
+        {
+            var path = new TrafficPath(test.From, test.To, test.Kind, TrafficPath.Works);
+            if (output is null)
+                return path.Unknown("The node does not answer over SSH.");
+            if (test.Kind == PathKinds.Api && !_lines.Contains("pod"))
+                return path.Unknown("The pod that should send it does not run.");
+
+            return _lines[test.Argument].FirstOrDefault()?.Split(' ', 2) switch
+            {
+                null => path.Unknown("The test gave no result."),
+                ["0", ..] => path,
+                ["127", var error] => path.Unknown($"The node lacks a program: {error}."),
+                [_, var error] => path.Failed(error.Split(": ")[^1]),
+                _ => path.Failed("no answer"),
+            };
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>The result of one round of test traffic.</summary>
+internal sealed record TrafficReading(IReadOnlyList<TrafficPath> Paths)
+{
+    /// <summary>By name, the nodes that were asked.</summary>
+    public IReadOnlyDictionary<string, NodeNetwork> Nodes { get; init; } = ImmutableDictionary<string, NodeNetwork>.Empty;
+
+    /// <summary>If set, the other nodes were asked only for comparison.</summary>
+    public string? Focus { get; init; }
+}
+
+/// <param name="From">A node. Empty for the admission of a pod.</param>
+/// <param name="To">A node, a pod or a Service.</param>
+/// <param name="Kind">One of <see cref="PathKinds"/>.</param>
+/// <param name="Result">Works, fails, or not tested.</param>
+/// <param name="Detail">The error, or why the path was not tested.</param>
+internal sealed record TrafficPath(string From, string To, string Kind, string Result, string Detail = "")
+{
+    public const string Works = "works";
+    public const string Fails = "fails";
+    public const string NotTested = "not tested";
+
+    /// <summary>The path was not tested, although nothing excuses that.</summary>
+    public bool IsUnknown { get; init; }
+
+    public bool Touches(string node) => From == node || To == node;
+
+    public TrafficPath Skipped(string reason) => this with { Result = NotTested, Detail = reason };
+
+    public TrafficPath Unknown(string reason) => Skipped(reason) with { IsUnknown = true };
+
+    public TrafficPath Failed(string error) => this with { Result = Fails, Detail = error };
+}
+
+/// <summary>probe.sh has the test of each kind that sends traffic.</summary>
+internal static class PathKinds
+{
+    public const string Node = "node";
+    public const string Pod = "pod";
+    public const string FullSize = "full-size";
+    public const string Webhook = "webhook";
+    public const string Service = "service";
+    public const string NewEndpoint = "new-endpoint";
+    public const string Api = "api";
+    public const string Dns = "dns";
+    public const string DnsServer = "dns-server";
+    public const string Ingress = "ingress";
+    public const string NewPod = "new-pod";
+    public const string Admission = "admission";
+}
+
+/// <summary>The facts about a node that explain failing traffic.</summary>
+internal sealed record NodeNetwork
+{
+    public bool IsSilent { get; init; }
+
+    /// <summary>The interface that leads to the other nodes.</summary>
+    public string Link { get; init; } = "";
+
+    public int Mtu { get; init; }
+
+    /// <summary>The number of flannel's routes to other nodes.</summary>
+    public int Routes { get; init; }
+
+    public int Connections { get; init; }
+
+    public int MostConnections { get; init; }
+
+    public bool LacksKubeProxy { get; init; }
+
+    /// <summary>The folders below net/ipv4/conf in which forwarding is off.</summary>
+    public IReadOnlyList<string> NotForwarding { get; init; } = [];
+
+    /// <summary>The iptables rules that dropped packets during failing tests, as in "raw PREROUTING -j DROP".</summary>
+    public IReadOnlyList<string> DroppingRules { get; init; } = [];
+
+    public static NodeNetwork Of(ILookup<string, string> lines)
+    {
+        return new()
+        {
+            Link = lines["link"].FirstOrDefault(""),
+            Mtu = Number("mtu"),
+            Routes = Number("routes"),
+            Connections = Number("connections"),
+            MostConnections = Number("most-connections"),
+            LacksKubeProxy = lines.Contains("kube-proxy"),
+            NotForwarding = [.. lines["no-forwarding"]],
+            DroppingRules = [.. lines["drops"]],
+        };
+
+        int Number(string key) => int.TryParse(lines[key].FirstOrDefault(), out var number) ? number : 0;
+    }
+
+    public bool IsConntrackFull() => MostConnections > 0 && Connections >= 0.95 * MostConnections;
+}

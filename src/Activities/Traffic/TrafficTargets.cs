@@ -1,0 +1,126 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>The nodes and pods that test traffic can use, and the tests of each node.</summary>
+internal sealed class TrafficTargets
+{
+    /// <summary>To each side of the ring. Up to seven nodes, this covers all pairs.</summary>
+    private const int Neighbours = 3;
+
+    private readonly ClusterPlan _plan;
+    private readonly Dictionary<string, V1Node> _nodes;
+    private readonly Dictionary<string, V1Pod> _pods;
+    private readonly List<V1Pod> _dns;
+    private readonly List<V1Pod> _ingress;
+    private readonly List<string> _ring;
+    private readonly List<string> _ringOfPods;
+
+    public TrafficTargets(
+        ClusterPlan plan, IEnumerable<V1Node> nodes, IReadOnlyList<V1Pod> probes, IEnumerable<V1Pod> dns, IEnumerable<V1Pod> ingress)
+    {
+        _plan = plan;
+        _nodes = nodes.ToDictionary(node => node.Name());
+        _dns = [.. dns.Where(IsUsable)];
+        _ingress = [.. ingress.Where(IsUsable)];
+        _pods = probes.Where(IsUsable).Concat(_dns).Concat(_ingress)
+            .Where(pod => pod.Spec.HostNetwork != true)
+            .DistinctBy(pod => pod.Spec.NodeName)
+            .ToDictionary(pod => pod.Spec.NodeName);
+        _ring = [.. _nodes.Keys.Order(StringComparer.Ordinal)];
+        _ringOfPods = _ring.FindAll(_pods.ContainsKey);
+        Probes = probes;
+
+        bool IsUsable(V1Pod pod) => ProbePods.Runs(pod) && _nodes.ContainsKey(pod.Spec.NodeName);
+    }
+
+    public IReadOnlyList<V1Pod> Probes { get; }
+
+    public IEnumerable<string> Nodes => _ring;
+
+    public IEnumerable<V1Pod> Pods => _pods.Values.Union(_dns);
+
+    /// <summary>A few of the nodes on which DNS and ingress depend.</summary>
+    public IEnumerable<string> Backends => _dns.Take(2).Concat(_ingress.Take(2)).Select(pod => pod.Spec.NodeName);
+
+    public static async Task<TrafficTargets> ReadAsync(ClusterScope scope, KubernetesApi api, IEnumerable<V1Node> nodes)
+    {
+        var addOns = scope.Plan.Spec.AddOns;
+        var controller = addOns.Ingress == IngressRules.Traefik ? TraefikAddOn.Namespace : "nginx-ingress";
+        var pods = await Task.WhenAll(
+            ListAsync(addOns.TrafficProbe, ProbePods.Path),
+            ListAsync(addOns.CoreDns, "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns"),
+            ListAsync(addOns.Ingress != IngressRules.None,
+                $"/api/v1/namespaces/{controller}/pods?labelSelector=app in (traefik,nginx-ingress)"));
+        return new(scope.Plan, nodes, pods[0], pods[1], pods[2]);
+
+        async Task<IReadOnlyList<V1Pod>> ListAsync(bool isWanted, string path) =>
+            isWanted ? await api.PodsAtAsync(path, scope.CancellationToken) : [];
+    }
+
+    public string AddressOf(string node) =>
+        _nodes[node].Status?.Addresses?.FirstOrDefault(address => address.Type == "InternalIP")?.Address ?? "";
+
+    /// <summary>The probe's pod, or else one of another add-on. Without any, the node's own network sends all traffic.</summary>
+    public V1Pod? PodOn(string node) => _pods.GetValueOrDefault(node);
+
+    public IEnumerable<string> NextTo(string node) => Around(_ring, node, 1);
+
+    public bool HasBackend(TrafficTest test) => test.Kind switch
+    {
+        PathKinds.Dns => _dns.Count > 0,
+        PathKinds.Ingress => _ingress.Count > 0,
+        _ => true,
+    };
+
+    public IEnumerable<TrafficTest> TestsOf(string node)
+    {
+        var spec = _plan.Spec;
+        var own = PodOn(node);
+        foreach (var other in NextTo(node))
+            yield return new(node, other, PathKinds.Node, AddressOf(other));
+        foreach (var other in Around(_ringOfPods, node, Neighbours))
+            yield return ToPod(other, PathKinds.Pod, own);
+        foreach (var other in Around(_ringOfPods, node, 1))
+            yield return ToPod(other, PathKinds.FullSize, own);
+
+        var api = ServiceNetwork.ApiServerAddress(spec.Kubernetes.ServiceCidr);
+        yield return new(node, "kubernetes", PathKinds.Service, api);
+        if (own is not null)
+            yield return new(node, "kubernetes", PathKinds.Api, api, own);
+
+        if (spec.AddOns.CoreDns)
+            yield return new(node, "kube-dns", PathKinds.Dns, ServiceNetwork.DnsAddress(spec.Kubernetes.ServiceCidr), [own, .. _dns]);
+        foreach (var server in _dns.Where(pod => pod.Spec.NodeName == node))
+            yield return new(node, server.Name(), PathKinds.DnsServer, server.Status.PodIP, server);
+
+        if (IsWorker(node) && spec.AddOns.Ingress != IngressRules.None)
+            yield return new(node, spec.AddOns.Ingress, PathKinds.Ingress, AddressOf(node));
+        if (!IsWorker(node) && _ringOfPods.Find(IsWorker) is { } worker)
+            yield return ToPod(worker, PathKinds.Webhook, source: null);
+
+        TrafficTest ToPod(string other, string kind, V1Pod? source) =>
+            new(node, other, kind, _pods[other].Status.PodIP, source, _pods[other]);
+    }
+
+    /// <summary>The node itself need not be in the ring.</summary>
+    private static IEnumerable<string> Around(List<string> ring, string node, int reach)
+    {
+        var place = ring.BinarySearch(node, StringComparer.Ordinal);
+        var (before, after) = place < 0 ? (~place - 1, ~place) : (place - 1, place + 1);
+        return Enumerable.Range(0, Math.Min(reach, ring.Count))
+            .SelectMany(step => new[] { after + step, before - step + ring.Count })
+            .Select(index => ring[index % ring.Count])
+            .Except([node]);
+    }
+
+    private bool IsWorker(string node) => _plan.Masters.All(master => master.Name != node);
+}
+
+/// <summary>The pods are those that send or receive the test's traffic.</summary>
+internal sealed record TrafficTest(string From, string To, string Kind, string Address, params V1Pod?[] Pods)
+{
+    public string Argument => $"{Kind},{Address},{To}";
+}

@@ -1,0 +1,87 @@
+using Masterplan.Rehearsal.Nodes.Commands;
+using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
+
+namespace Masterplan.Rehearsal.Nodes.Traffic;
+
+/// <summary>A reboot clears each of them.</summary>
+public enum NetworkFault
+{
+    LostRoutes,
+    DroppedVxlan,
+    SmallMtu,
+    LostServiceRules,
+}
+
+/// <summary>One machine's part of the data plane. Unlike on a real node, routes and rules end with the program that wrote them.</summary>
+public sealed class NetworkStack(SimulatedMachine machine)
+{
+    internal const int UsualMtu = 1500;
+
+    private static readonly string[] Links = ["all", "eth0", "flannel.1", "cni0"];
+
+    /// <summary>False while packets of any size between its pods and other nodes are lost.</summary>
+    public bool CarriesPods => HasTunnel && !NotForwarding.Any();
+
+    /// <summary>The cluster that its kubelet joined last.</summary>
+    internal ApiCluster? Cluster { get; set; }
+
+    internal int VxlanPort { get; set; } = 8472;
+
+    internal bool HasRoutes => !Has(NetworkFault.LostRoutes) && (machine.Units.IsActive("flanneld.service") || Runs("cilium-agent"));
+
+    internal bool HasTunnel => machine.IsUp && HasRoutes && !Has(NetworkFault.DroppedVxlan) && !HasBrokenVersion;
+
+    internal bool HasServiceRules => Runs("kube-proxy") && !Has(NetworkFault.LostServiceRules);
+
+    internal IEnumerable<string> NotForwarding => Links.Where(link =>
+        new KernelCommands(machine).ValueOf($"net.ipv4.conf.{link.Replace('.', '/')}.forwarding") == "0");
+
+    private bool HasBrokenVersion => machine.World.VersionsThatCutOffPods.Any(version =>
+        version == new FlatcarUpdates(machine.Disk).Running || version == $"v{machine.Artifacts.VersionOf("/opt/bin/kubelet")}");
+
+    public bool Has(NetworkFault fault) => machine.Disk.IsFile(FileOf(fault));
+
+    public void Set(NetworkFault fault, bool isOn = true)
+    {
+        if (isOn)
+            machine.Disk.WriteText(FileOf(fault), "");
+        else if (Has(fault))
+            machine.Disk.Delete(FileOf(fault));
+    }
+
+    internal bool Runs(string container) =>
+        machine.Containers.Pods.Any(pod => pod.Containers.Any(one => one.Name == container && one.State == "running"));
+
+    /// <summary>A program writes its routes or rules at its start.</summary>
+    internal void NoteStart(string program)
+    {
+        if (program is "flanneld" or "cilium-agent")
+            Set(NetworkFault.LostRoutes, isOn: false);
+        if (program is "kube-proxy")
+            Set(NetworkFault.LostServiceRules, isOn: false);
+    }
+
+    /// <summary>The commands that cause or clear a fault. Null for all others.</summary>
+    internal CommandResult? Run(string[] argv)
+    {
+        switch (argv)
+        {
+            case ["ip", "link", "del" or "delete", "flannel.1"]:
+                Set(NetworkFault.LostRoutes);
+                return Ok();
+            case ["ip", "link", "set", "eth0", "mtu", var size] when int.TryParse(size, out var mtu):
+                Set(NetworkFault.SmallMtu, mtu < UsualMtu);
+                return Ok();
+            case ["iptables", "-t", "raw", "-I" or "-A" or "-D", "PREROUTING", .., var port, "-j", "DROP"] when port == $"{VxlanPort}":
+                Set(NetworkFault.DroppedVxlan, !argv.Contains("-D"));
+                return Ok();
+            case ["nft", "delete", "table", "ip", "kube-proxy"]:
+                Set(NetworkFault.LostServiceRules);
+                return Ok();
+            default:
+                return null;
+        }
+    }
+
+    private static string FileOf(NetworkFault fault) => $"/run/network-faults/{fault}";
+}

@@ -1,0 +1,109 @@
+using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
+
+namespace Masterplan.Rehearsal.Nodes.Traffic;
+
+/// <summary>Answers the script of the traffic probe. A Service fails if any of its backends does.</summary>
+internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, string dnsName)
+{
+    private NetworkStack Stack => machine.Network;
+
+    private Registry? Objects => Stack.Cluster?.Objects;
+
+    private bool IsInPod => machine.Containers.Find(podUid) is not null;
+
+    private bool CanSend => !IsInPod || !Stack.NotForwarding.Any();
+
+    private JsonObject? DnsSettings => Objects?.Find("configmaps", "kube-system", "coredns");
+
+    public CommandResult Run(IEnumerable<string> tests)
+    {
+        Strike();
+        var results = tests.Select(test => Passes(test.Split(',')) ? $"{test} 0" : $"{test} 1");
+        return Ok(string.Join('\n', Facts().Concat(results)));
+    }
+
+    private IEnumerable<string> Facts()
+    {
+        yield return "link eth0";
+        yield return Stack.Has(NetworkFault.SmallMtu) ? "mtu 1300" : $"mtu {NetworkStack.UsualMtu}";
+        yield return Stack.HasRoutes ? "routes 1" : "routes 0";
+        yield return "connections 500\nmost-connections 131072";
+        if (IsInPod)
+            yield return $"pod {podUid}";
+        if (!Stack.Runs("kube-proxy"))
+            yield return "kube-proxy stopped";
+        if (Stack.Has(NetworkFault.DroppedVxlan))
+            yield return $"drops raw PREROUTING -p udp -m udp --dport {Stack.VxlanPort} -j DROP";
+        foreach (var link in Stack.NotForwarding)
+            yield return $"no-forwarding {link}";
+    }
+
+    private bool Passes(string[] test) => test switch
+    {
+        ["node", var address, _] => machine.World.Network.At(address) is { IsUp: true } other && Admits(machine, other, "tcp", 10250),
+        ["pod", _, var node] => CanSend && ReachesPodsOn(node),
+        ["full-size", _, var node] => CanSend && ReachesPodsOn(node) && HaveFullMtu(machine, MachineOf(node)!),
+        ["webhook", _, var node] => ReachesPodsOn(node),
+        ["service" or "new-endpoint", ..] => Stack.HasServiceRules,
+        ["api", ..] => CanSend && Stack.HasServiceRules,
+        ["dns", ..] => CanSend && ReachesService("kube-system", "kube-dns") && Resolves(),
+        ["dns-server", ..] => Stack.Runs("coredns") && Resolves(),
+        ["ingress", ..] => Stack.Runs("haproxy") && (Stack.Runs("traefik") || ReachesService("nginx-ingress", "nginx-ingress")),
+        _ => throw new ArgumentException($"a simulated node does not know the test '{test[0]}'"),
+    };
+
+    private static bool HaveFullMtu(params SimulatedMachine[] ends) => !ends.Any(end => end.Network.Has(NetworkFault.SmallMtu));
+
+    private bool ReachesPodsOn(string? node)
+    {
+        if (node == machine.Name)
+            return true;
+
+        var ofCilium = Objects?.Find("configmaps", "kube-system", "cilium-config").Text("data", "tunnel-port");
+        var port = ofCilium is null ? Stack.VxlanPort : int.Parse(ofCilium);
+        return MachineOf(node) is { Network.CarriesPods: true } other && Stack.HasTunnel
+            && Admits(machine, other, "udp", port) && Admits(other, machine, "udp", port);
+    }
+
+    private bool ReachesService(string scope, string name)
+    {
+        if (!Stack.HasServiceRules || Objects?.Find("services", scope, name) is not { } service)
+            return false;
+
+        var backends = Objects.Find("endpointslices", scope, service.Name()).Items("endpoints")
+            .Where(endpoint => endpoint.Flag("conditions", "ready"))
+            .ToList();
+        return backends.Count > 0 && backends.TrueForAll(endpoint => ReachesPodsOn(endpoint.Text("nodeName")));
+    }
+
+    private bool Resolves() =>
+        DnsSettings.Text("data", "Corefile")?.Contains($"kubernetes {dnsName.Split(".svc.", 2)[1]} ", StringComparison.Ordinal) == true;
+
+    /// <summary>Security groups do not apply in a private network.</summary>
+    private bool Admits(SimulatedMachine from, SimulatedMachine to, string protocol, int port) =>
+        AddressOf(to.Name) != to.Address || to.Hardware.PrivateAddresses.Contains(to.Address)
+        || machine.World.Network.Admits(from.Id, to.Id, protocol, port);
+
+    private string AddressOf(string? node) => Objects?.Find("nodes", "", node ?? "").Items("status", "addresses")
+        .FirstOrDefault(address => address.Text("type") == "InternalIP").Text("address") ?? "";
+
+    private SimulatedMachine? MachineOf(string? node) => machine.World.Network.At(AddressOf(node));
+
+    /// <summary>Each fault strikes once when it is switched on, so that its remedy helps.</summary>
+    private void Strike()
+    {
+        var faults = machine.World.Faults;
+        if (faults.IsOn(FaultNames.LostRoutes))
+        {
+            var last = MachineOf(Objects?.List("nodes").Select(node => node.Name()).Max(StringComparer.Ordinal));
+            if (last is not null && faults.Strikes(FaultNames.LostRoutes, "", chance: 1, atMost: 1))
+                last.Network.Set(NetworkFault.LostRoutes);
+        }
+
+        if (DnsSettings is { } settings && faults.Strikes(FaultNames.DnsTypo, "", chance: 1, atMost: 1))
+        {
+            var wrong = settings.Text("data", "Corefile")?.Replace("kubernetes ", "kubernetes x", StringComparison.Ordinal);
+            Objects!.Change("configmaps", settings, value => value.Make("data")["Corefile"] = wrong);
+        }
+    }
+}
