@@ -61,7 +61,7 @@ public sealed class Bucket : IDisposable
 
     public Task<byte[]> ReadAsync(string name, CancellationToken cancellationToken) => AskAsync(async token =>
     {
-        using var response = await _client.GetObjectAsync(_address.Name, _address.Folder + name, token);
+        using var response = await _client.GetObjectAsync(_address.Name, KeyOf(name), token);
         using var content = new MemoryStream();
         await response.ResponseStream.CopyToAsync(content, token);
         return content.ToArray();
@@ -72,7 +72,7 @@ public sealed class Bucket : IDisposable
         var request = new PutObjectRequest
         {
             BucketName = _address.Name,
-            Key = _address.Folder + name,
+            Key = KeyOf(name),
             InputStream = new MemoryStream(content),
             UseChunkEncoding = false,
         };
@@ -80,13 +80,17 @@ public sealed class Bucket : IDisposable
     }, cancellationToken);
 
     public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
-        AskAsync(token => _client.DeleteObjectAsync(_address.Name, _address.Folder + name, token), cancellationToken);
+        AskAsync(token => _client.DeleteObjectAsync(_address.Name, KeyOf(name), token), cancellationToken);
 
     public void Dispose()
     {
         _client.Dispose();
         _connection.Dispose();
     }
+
+    /// <summary>A request without a key would mean the bucket itself.</summary>
+    private string KeyOf(string name) =>
+        EmptyInputs.LacksName(name) ? throw EmptyInputs.Refusal($"{_address.Name}/{_address.Folder}{name}") : _address.Folder + name;
 
     public override string ToString() => _address.ToString();
 

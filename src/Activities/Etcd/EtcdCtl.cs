@@ -119,6 +119,11 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
     private async Task<string> MustRunAsync(string[] arguments, CancellationToken cancellationToken, string? input = null,
         TimeSpan? limit = null)
     {
+        // With --prefix, an empty key means all keys. Only a value may be empty.
+        var names = arguments is ["put", var key, _] ? [key] : arguments;
+        if (names.Any(string.IsNullOrWhiteSpace))
+            throw EmptyInputs.Refusal($"etcdctl {arguments[0]}");
+
         var result = await RunAsync(arguments, cancellationToken, input, limit);
         return result.Succeeded ? result.Output : throw Failure(arguments, result);
     }

@@ -60,8 +60,9 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         await GetAsync($"/api/v1/nodes/{name}", cancellationToken) is { } json
             ? KubernetesJson.Deserialize<V1Node>(json.ToJsonString()) : null;
 
+    /// <summary>An empty name would select all pods that wait for a node.</summary>
     public async Task<IReadOnlyList<V1Pod>> PodsOnAsync(string node, CancellationToken cancellationToken = default) =>
-        [.. (await ReadAsync<V1PodList>($"/api/v1/pods?fieldSelector=spec.nodeName%3D{node}", cancellationToken)).Items];
+        string.IsNullOrWhiteSpace(node) ? [] : await PodsAtAsync($"/api/v1/pods?fieldSelector=spec.nodeName%3D{node}", cancellationToken);
 
     internal async Task<IReadOnlyList<V1Pod>> PodsOfAsync(JsonObject deployment, CancellationToken cancellationToken) =>
         [.. (await ReadAsync<V1PodList>(PodsPath(deployment), cancellationToken)).Items];

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 
@@ -42,7 +43,8 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
                 RemoteCertificateValidationCallback = (_, presented, _, errors) => Trusts(trusted, presented, errors),
             },
         };
-        var http = AnswerDeadline.Client("The API server", handler);
+        var connection = new EmptyNameGuard(Surroundings.Current.Transport(handler));
+        var http = AnswerDeadline.Client("The API server", connection, Surroundings.Current.Clock);
         http.BaseAddress = new(server);
         return new(server, http);
     }
@@ -50,6 +52,25 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
     private static bool Trusts(X509Certificate2Collection authorities, X509Certificate? presented, SslPolicyErrors errors) =>
         presented is not null && !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
             && authorities.Any(authority => CertificateTrust.IsOf(authority, presented));
+}
+
+/// <summary>An API server takes /api/v1/nodes/ for all nodes. Here, an object without a name is not found, and cannot change.</summary>
+internal sealed class EmptyNameGuard(HttpMessageHandler connection) : DelegatingHandler(connection)
+{
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var path = Uri.UnescapeDataString(request.RequestUri!.AbsolutePath);
+
+        // The rest of a proxied path belongs to the application.
+        var isProxied = path.Split('/') is ["", "api", "v1", "namespaces", not "", _, not "", "proxy", ..];
+        if (isProxied || !EmptyInputs.LacksName(path[1..]))
+            return base.SendAsync(request, cancellationToken);
+
+        if (request.Method == HttpMethod.Get)
+            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.NotFound));
+
+        throw EmptyInputs.Refusal($"{request.Method} {path}");
+    }
 }
 
 public interface IKubernetesClients
@@ -84,7 +105,7 @@ public static class ClusterScopeExtensions
             return;
 
         await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting Node object '{name}'")],
-            () => api.DeleteAsync($"/api/v1/nodes/{name}", token), isMade => isMade);
+            () => api.DeleteAsync($"/api/v1/nodes/{Uri.EscapeDataString(name)}", token), isMade => isMade);
     }
 
     public static async Task<KubernetesApi?> FindApiServerAsync(this ClusterScope scope)

@@ -24,6 +24,12 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
             return;
         }
 
+        if (EmptyInputs.FaultOf(context) is { } empty)
+        {
+            GiveUp(step, empty);
+            return;
+        }
+
         var subject = SubjectOf(context, title);
         await TryAsync(subject, () => previewed.PreviewAsync(new(context, preview, cancellationToken)));
     }

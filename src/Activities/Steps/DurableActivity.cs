@@ -65,6 +65,9 @@ public abstract partial class DurableActivity : Activity
     private async ValueTask ContinueAsync(ActivityExecutionContext context)
     {
         KeepInputs(context);
+        if (EmptyInputs.FaultOf(context) is { } empty)
+            throw new ConfigurationException("The step", "", empty);
+
         var clock = context.GetRequiredService<TimeProvider>();
         var state = Read(context) ?? new AttemptState(TimeSpan.Zero, 0, 0, "");
         var began = clock.GetTimestamp();

@@ -124,6 +124,10 @@ public sealed class ExoscaleRequests : IDisposable
 
     private async Task<RestResponse> ExecuteAsync(RestRequest request, CancellationToken cancellationToken)
     {
+        // Without its name, the path of a resource is that of the collection.
+        if (Uri.UnescapeDataString(request.Resource).Split('/').Any(part => part.Trim() is "" or "." or ".."))
+            throw new ExoscaleException(ExoscaleErrorKind.Refused, $"A name in '{request.Resource}' is empty, so no request was sent.");
+
         var response = await _client.ExecuteAsync(request, cancellationToken);
         if (response.ErrorException is { } error)
         {

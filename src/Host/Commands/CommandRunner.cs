@@ -22,6 +22,7 @@ internal static class CommandRunner
         Console.CancelKeyPress += interrupt;
         try
         {
+            EmptyValues.Refuse(parsed.RootCommandResult);
             UseAccount(parsed);
             return await parsed.InvokeAsync(
                 new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = TimeSpan.FromSeconds(10) },

@@ -99,7 +99,7 @@ internal sealed class HostClient : IAsyncDisposable
 
     public async Task<HttpResponseMessage> StreamAsync(string path, string? lastEventId, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
+        using var request = new HttpRequestMessage(HttpMethod.Get, Named(path));
         request.Headers.Accept.Add(new("text/event-stream"));
         if (lastEventId is not null)
             request.Headers.Add("Last-Event-ID", lastEventId);
@@ -167,10 +167,14 @@ internal sealed class HostClient : IAsyncDisposable
             await new RehearsalProcess(data.Root, Surroundings.Current.Clock).StartAsync(rehearsal, cancellationToken);
     }
 
+    /// <summary>Without its name, the route of an item is that of the list.</summary>
+    private static string Named(string path) =>
+        EmptyInputs.LacksName(path.Split('?')[0].TrimStart('/')) ? throw EmptyInputs.Refusal(path) : path;
+
     private async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string path, HttpContent? content, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(method, path) { Content = content };
+        using var request = new HttpRequestMessage(method, Named(path)) { Content = content };
         using var limit = new CancellationTokenSource(Patience, Surroundings.Current.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try

@@ -76,8 +76,18 @@ internal sealed class SshNode(string name, SshConnection connection) : INode
 
     public Task DeleteAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) =>
         ScriptAsync($"remove {string.Join(", ", paths)}", NodeLimits.Command,
-            "set -e\n" + string.Concat(paths.Select(path => $"rm {(path.EndsWith('/') ? "-rf" : "-f")} -- {Shell.Quote(path)}\n")),
-            cancellationToken);
+            "set -e\n" + string.Concat(paths.Select(RemovalOf)), cancellationToken);
+
+    /// <summary>With an empty name, the path of a folder would be that of its parent.</summary>
+    internal static string RemovalOf(string path)
+    {
+        if (!path.EndsWith('/'))
+            return $"rm -f -- {Shell.Quote(path)}\n";
+        if (path is not ['/', .. var folder, '/'] || EmptyInputs.LacksName(folder))
+            throw EmptyInputs.Refusal($"remove {path}");
+
+        return $"rm -rf -- {Shell.Quote(path)}\n";
+    }
 
     public async Task<bool> FetchAsync(NodeArtifact artifact, CancellationToken cancellationToken = default)
     {

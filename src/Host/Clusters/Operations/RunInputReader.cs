@@ -44,6 +44,8 @@ internal static class RunInputReader
                     $"There is no such input; '{operation.Id}' has {string.Join(", ", names.Keys.Select(Path))}."));
             else if (value is null)
                 continue; // Null counts as not given.
+            else if (IsEmpty(operation, name, value))
+                faults.Add(new(Path(name), "It is empty. Give it a value."));
             else if (TryConvert(types[name], value, out var converted))
                 values[name] = converted;
             else
@@ -53,6 +55,14 @@ internal static class RunInputReader
         faults.AddRange(Required(operation).Where(name => !values.ContainsKey(name) && faults.TrueForAll(fault => fault.Path != Path(name)))
             .Select(name => new ConfigurationFault(Path(name), "It is missing.")));
         return faults.Count == 0 ? new RunInput(values) : throw new ConfigurationException(Subject, faults);
+    }
+
+    /// <summary>An empty selection must not count as one that was left out, whose default may be "all".</summary>
+    private static bool IsEmpty(Operation operation, string name, JsonNode value)
+    {
+        var input = operation.Inputs.FirstOrDefault(input => input.Name == name);
+        var selects = input is { Kind: InputKind.Names } or { NamesNodes: true } || Required(operation).Contains(name);
+        return selects && value.ToString().Split(',').All(string.IsNullOrWhiteSpace);
     }
 
     private static string Expected(string type) => type switch { "Int32" => "a whole number", "Boolean" => "true or false", _ => "text" };

@@ -1,0 +1,36 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+
+namespace Masterplan.Activities.Steps;
+
+/// <summary>A variable without a value yields an empty name, which many servers take for "all".</summary>
+internal static class EmptyInputs
+{
+    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> RequiredTexts = new();
+
+    /// <summary>Null if every required text of the step has a value. Publishing a workflow checks only its literals.</summary>
+    public static string? FaultOf(ActivityExecutionContext context)
+    {
+        foreach (var property in RequiredTexts.GetOrAdd(context.Activity.GetType(), FindRequiredTexts))
+        {
+            var input = (Input<string>?)property.GetValue(context.Activity);
+            if (!string.IsNullOrWhiteSpace(context.Get(input)))
+                continue;
+
+            var name = property.GetCustomAttribute<InputAttribute>()?.DisplayName ?? property.Name;
+            return $"The required input '{name}' is empty. Check its expression and the inputs of the run.";
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether a path, without its leading slash, has a part that names nothing.</summary>
+    public static bool LacksName(string path) => path.Split('/').Any(part => part.Trim() is "" or "." or "..");
+
+    public static ConfigurationException Refusal(string request) =>
+        new($"The request '{request}'", "", "A name in it is empty, so it was not sent.");
+
+    private static PropertyInfo[] FindRequiredTexts(Type activity) => Array.FindAll(
+        activity.GetProperties(),
+        property => property.PropertyType == typeof(Input<string>) && property.IsDefined(typeof(RequiredAttribute)));
+}

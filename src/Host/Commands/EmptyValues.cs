@@ -1,0 +1,28 @@
+using System.CommandLine.Parsing;
+
+namespace Masterplan.Host.Commands;
+
+/// <summary>An unset shell variable must not count as an option that was left out, whose default may be "all".</summary>
+internal static class EmptyValues
+{
+    /// <summary>These select nothing: free text, the faults of a rehearsal, and the words of a remote command.</summary>
+    private static readonly string[] Allowed = ["--reason", "--search", "--faults", "command"];
+
+    public static void Refuse(CommandResult command)
+    {
+        foreach (var child in command.Children)
+        {
+            var isEmpty = child.Tokens.Any(token => string.IsNullOrWhiteSpace(token.Value));
+            switch (child)
+            {
+                case CommandResult subcommand:
+                    Refuse(subcommand);
+                    break;
+                case OptionResult { Option.Name: var name } when isEmpty && !Allowed.Contains(name):
+                    throw new ConfigurationException($"The option {name}", "", "It is empty. Give it a value.");
+                case ArgumentResult { Argument.Name: var name } when isEmpty && !Allowed.Contains(name):
+                    throw new ConfigurationException($"The argument <{name}>", "", "It is empty. Give it a value.");
+            }
+        }
+    }
+}
