@@ -368,7 +368,7 @@ images:
 
 # Which of Masterplan's flags, units and configuration files the nodes get: 1 to 4. A cluster keeps its own until you
 # name a higher one or adopt newer defaults.
-settingsVersion: 4
+settingsVersion: 5
 
 # Whether a teardown and a start with an empty cluster are refused. Masters get Exoscale's instance protection too.
 protected: false

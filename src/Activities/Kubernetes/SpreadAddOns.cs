@@ -4,7 +4,8 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Kubernetes;
 
-[Activity("Masterplan", "Kubernetes", "Evicts a replica of each add-on whose replicas share a node while another worker has none.",
+[Activity("Masterplan", "Kubernetes",
+    "Scales CoreDNS with the workers. Evicts a replica of each add-on whose replicas share a node while another worker has none.",
     DisplayName = "Spread add-ons")]
 public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
 {
@@ -17,6 +18,9 @@ public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
         if (deployments.Count == 0)
             return Progress.Done;
         var api = await scope.AnyApiServerAsync();
+        if (await CoreDnsAddOn.ResizeAsync(scope, api))
+            return Progress.NotYet("CoreDNS is being scaled");
+
         var workers = (await api.NodesAsync(scope.CancellationToken)).Where(TakesPods).Select(node => node.Name())
             .Where(name => scope.Plan.SpareCalled(name) is null).ToList();
         if (workers.Count < 2)
@@ -38,6 +42,10 @@ public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
         var evictions = int.Parse(scope.Context.GetProperty<string>(key) ?? "0", CultureInfo.InvariantCulture);
         var all = await api.PodsOfAsync(deployment, scope.CancellationToken);
         var pods = all.Where(pod => pod.Metadata.DeletionTimestamp is null && pod.Status?.Phase is not ("Succeeded" or "Failed")).ToList();
+        // The scheduler counts the old pods of a rollout too, so the new ones may end on one node.
+        if (pods.DistinctBy(pod => pod.GetLabel("pod-template-hash")).Count() > 1)
+            return Progress.NotYet($"The pods of '{name}' are being replaced");
+
         var crowded = Spreading.Crowded(pods, workers);
         if (crowded is null && evictions == 0)
             return null;

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Specs;
 /// </summary>
 internal static class SettingsVersions
 {
-    public const int Newest = 4;
+    public const int Newest = 5;
 
     private static readonly (int Version, string Effect)[] Effects =
     [
@@ -20,6 +20,7 @@ internal static class SettingsVersions
         (3, "CoreDNS imports your own zones and settings from the ConfigMap coredns-custom."),
         (4, "The volume key works only in the cluster's zone."),
         (4, "The storage class exoscale-sbs-retain keeps a volume when its claim is deleted."),
+        (5, "CoreDNS has one replica for every 16 workers, and at least two."),
     ];
 
     /// <summary>What a cluster gains between two versions, one sentence each.</summary>
@@ -47,4 +48,6 @@ internal static class SettingsVersions
     public static bool LimitsVolumeKey(this ClusterSpec spec) => spec.SettingsVersion >= 4;
 
     public static bool OffersKeptVolumes(this ClusterSpec spec) => spec.SettingsVersion >= 4;
+
+    public static bool ScalesDns(this ClusterSpec spec) => spec.SettingsVersion >= 5;
 }

@@ -74,7 +74,7 @@ public sealed class ClusterSpecRulesTests
     [InlineData("network: {plugin: cilium}\naddOns: {networkPolicies: false}", "addOns.networkPolicies: Cilium always enforces network policies; leave this member out. (line 2)")]
     [InlineData("network: {vxlanPort: 70000}", "network.vxlanPort: 70000 is not a port.")]
     [InlineData("operatingSystem: {bootMode: bios}", "operatingSystem.bootMode: 'bios' is not a boot mode; use uefi or legacy.")]
-    [InlineData("settingsVersion: 5", "settingsVersion: 5 is not known; use 1 to 4.")]
+    [InlineData("settingsVersion: 6", "settingsVersion: 6 is not known; use 1 to 5.")]
     [InlineData("kubernetes: {serviceAccountIssuers: ['http://a']}", "kubernetes.serviceAccountIssuers[0]: 'http://a' is not an https address without user and query; one is https://id.example.org/prod.")]
     [InlineData("kubernetes: {serviceAccountIssuers: ['https://a?b']}", "kubernetes.serviceAccountIssuers[0]: 'https://a?b' is not an https address without user and query; one is https://id.example.org/prod.")]
     [InlineData("kubernetes: {serviceAccountIssuers: ['https://a', 'https://a']}", "kubernetes.serviceAccountIssuers[1]: 'https://a' is listed twice.")]

@@ -27,7 +27,8 @@ public sealed class EmptyInputsTests
             var ended = await host.EndAsync(await host.RunAsync($"Masterplan.{activity.Name}", [.. values]));
 
             var name = blank.GetCustomAttribute<InputAttribute>()!.DisplayName;
-            ended.Incidents.ShouldHaveSingleItem(activity.Name).Message.ShouldContain($"'{name}' is empty", customMessage: activity.Name);
+            var incidents = await host.Instances.IncidentsAsync(ended.Id, cancellationToken: Token);
+            incidents.ShouldHaveSingleItem(activity.Name).Message.ShouldContain($"'{name}' is empty", customMessage: activity.Name);
         }
     }
 

@@ -50,6 +50,8 @@ internal sealed class AddOnValues(ClusterPlan plan, IReadOnlyDictionary<string, 
 {
     public ClusterSpec Spec => plan.Spec;
 
+    public int Workers => plan.Workers.Count;
+
     /// <summary>An annotation with it restarts pods that read their configuration only once.</summary>
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..16];
 

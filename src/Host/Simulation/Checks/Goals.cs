@@ -15,6 +15,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private readonly List<NodeState> _before = [.. scene.World.Nodes().Where(scene.IsWell)];
     private readonly List<string> _oldKeys = typed.Arguments[0] == "rotate" ? OldestKeys(scene) : [];
     private readonly bool _beganCalmly = scene.Injuries.Open.Count == 0 && scene.Runs.Active.Count <= 1;
+    private readonly bool _wasDnsSpread = DnsNodes(scene).Distinct().Count() > 1;
 
     /// <summary>A run may skip nodes, with a warning, beside failures and other runs.</summary>
     private bool WasCalm => _beganCalmly && scene.Injuries.Last < _began && scene.Runs.Active.Count == 0;
@@ -40,7 +41,8 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
 
     private void Check()
     {
-        if (Missed(scene.World.Nodes()) is not { } missed)
+        var nodes = scene.World.Nodes();
+        if ((Missed(nodes) ?? CrowdedDns(nodes)) is not { } missed)
             return;
         var promise = typed.Arguments[0] == "teardown" ? Promise.Billing : Promise.Success;
         scene.Break(promise, $"{typed} has succeeded, but {missed}.");
@@ -52,6 +54,25 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         var hasOnlyGoal = typed.Arguments is ["backup", _] or ["compact" or "maintenance" or "certificates", ..];
         if (hasOnlyGoal && WasCalm && !scene.World.IsEtcdFull && Missed(scene.World.Nodes()) is null)
             scene.Break(Promise.Success, $"{typed} has failed, although it has reached its goal.");
+    }
+
+    /// <summary>One entry for each pod of CoreDNS.</summary>
+    private static List<string> DnsNodes(Scene scene) =>
+    [
+        .. from pod in scene.World.Cluster?.Objects.List("pods") ?? []
+           let metadata = pod["metadata"]!
+           where $"{metadata["labels"]?["k8s-app"]}" == "kube-dns" && metadata["deletionTimestamp"] is null
+           select $"{pod["spec"]!["nodeName"]}",
+    ];
+
+    private string? CrowdedDns(IReadOnlyList<NodeState> nodes)
+    {
+        var isOperation = typed.Arguments[0] != "run";
+        if (!isOperation || !_wasDnsSpread || !WasCalm || DnsNodes(scene).CountBy(name => name).ToList() is not [(var only, > 1)])
+            return null;
+
+        var free = nodes.Count(node => node is { IsReady: true, IsCordoned: false, Taints: [] });
+        return free > 1 ? $"all pods of CoreDNS are on '{only}'" : null;
     }
 
     private static string? Unpinned(IEnumerable<NodeState> nodes, ClusterSpec spec)
