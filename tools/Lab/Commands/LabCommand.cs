@@ -26,6 +26,8 @@ internal static class LabCommand
             … --parallel N                       runs N tests at once instead of 8
             … --focus REGEX, --skip REGEX        runs only the tests whose names match, or leaves them out
             … -- ARGUMENTS…                      passes more arguments to e2e.test
+        ./lab faults NAME [FAULT…]               breaks its parts one by one, and checks the causes and remedies in its status
+        ./lab faults NAME --readings N           breaks nothing, reads its status N times, and counts false alarms
         ./lab ssh NODE COMMAND…                  a command on one of its nodes, as root over SSH
         ./lab list                               the labs that are up
         ./lab down [NAME]                        ends a lab, or all
@@ -37,6 +39,8 @@ internal static class LabCommand
 
     /// <summary>The results of conformance tests outlive their lab here.</summary>
     private const string Results = "/var/log/masterplan-lab/conformance";
+
+    private const string FaultLogs = "/var/log/masterplan-lab/faults";
 
     /// <summary>What was downloaded stays here for the next lab.</summary>
     private static readonly Artifacts Downloaded = new("/var/cache/masterplan-lab/artifacts");
@@ -69,6 +73,7 @@ internal static class LabCommand
                 ["kubectl", var name, .. var rest] => await KubectlAsync(name, rest),
                 ["curl", var name, .. var rest] => Inside(name, ["curl", "--noproxy", "*", .. rest]),
                 ["conformance", var name, .. var options] => await ConformanceAsync(name, ConformanceOptions.Parse(options)),
+                ["faults", var name, .. var options] => await FaultsAsync(name, options),
                 ["ssh", var node, .. var command] when command.Length > 0 => Ssh(node, command),
                 ["down", .. var names] => await DownAsync(names),
                 ["image"] => await BuildImageAsync(),
@@ -209,6 +214,40 @@ internal static class LabCommand
         }
     }
 
+    private static async Task<int> FaultsAsync(string name, string[] options)
+    {
+        var readings = 0;
+        if (options.Contains("--readings") && !(options is [_, var number] && int.TryParse(number, out readings) && readings > 0))
+            return Say("--readings takes a positive number, and no faults.", 2);
+        var faults = readings > 0 ? [] : FaultRun.Select(options);
+        if (LabDescription.Find(name) is not { Nodes.Count: > 0 } lab)
+            return Say($"No lab '{name}' is up; `./lab bootstrap {name}` builds it.", 1);
+        await WriteKubeconfigAsync(lab);
+        using var stop = new CancellationTokenSource();
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        Directory.CreateDirectory(FaultLogs);
+        await using var log = new StreamWriter($"{FaultLogs}/{name}.log", append: true) { AutoFlush = true };
+        Console.WriteLine($"Readings and remedies are logged in {FaultLogs}/{name}.log");
+        try
+        {
+            var run = new FaultRun(lab, Console.Out, log, stop.Token);
+            return await (readings > 0 ? run.CountFalseAlarmsAsync(readings) : run.RunAsync(faults));
+        }
+        catch (OperationCanceledException)
+        {
+            return 130;
+        }
+
+        void Stop(PosixSignalContext signal)
+        {
+            signal.Cancel = !stop.IsCancellationRequested;
+            if (signal.Cancel)
+                Console.Error.WriteLine("Stopping. Press Ctrl-C again to leave the current fault in place.");
+            stop.Cancel();
+        }
+    }
+
     private static async Task<int> BuildImageAsync()
     {
         await BaseImage.GetAsync();
@@ -234,10 +273,7 @@ internal static class LabCommand
         var found = LabDescription.All().Where(lab => lab.Nodes.ContainsKey(node)).ToList();
         if (found is not [var lab])
             return Say(found.Count == 0 ? $"No lab that is up has a node '{node}'." : $"Several labs have a node '{node}'.", 1);
-        string[] options = ["-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR", "-i", lab.Key];
-        return Inside(
-            lab.Name,
-            ["ssh", .. options, $"core@{lab.Nodes[node]}", "sudo", "-n", "--", .. command.Select(Activities.Nodes.Ssh.Shell.Quote)]);
+        return Inside(lab.Name, lab.Ssh(node, command));
     }
 
     /// <summary>After a rotation, kubectl needs a new kubeconfig.</summary>

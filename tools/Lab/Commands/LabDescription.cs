@@ -80,6 +80,13 @@ internal sealed record LabDescription(string Name, int Process, string Network)
             lab.Remove();
     }
 
+    /// <summary>The command line that runs a command on a node as root, from inside the lab's network.</summary>
+    public string[] Ssh(string node, string[] command) =>
+    [
+        "ssh", "-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR", "-i", Key,
+        $"core@{Nodes[node]}", "sudo", "-n", "--", .. command.Select(Activities.Nodes.Ssh.Shell.Quote),
+    ];
+
     /// <summary>It holds the credentials of the simulated cloud, so only root may read it.</summary>
     public void Write()
     {
