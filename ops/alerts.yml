@@ -16,6 +16,13 @@ groups:
         annotations:
           summary: The records of cluster {{ $labels.cluster }} cannot be read.
           description: Schedules may skip it. `masterplan status NAME` names the cause.
+      - alert: MasterplanClusterUnread
+        expr: min by (cluster) (masterplan_cluster_unknown) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Parts of cluster {{ $labels.cluster }} cannot be read, so their alerts cannot fire.
+          description: "`masterplan status NAME` names them."
       - alert: MasterplanCertificateEnds
         expr: min by (cluster) (masterplan_certificates_days_left) < 21
         for: 1h

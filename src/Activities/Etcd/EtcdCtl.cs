@@ -30,6 +30,13 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
     internal async Task<bool> AnswersAsync(CancellationToken cancellationToken) =>
         Parse((await RunAsync(Status, cancellationToken)).Output) is JsonArray { Count: > 0 };
 
+    /// <summary>Whether the first member answers, and knows no leader.</summary>
+    internal async Task<bool> LacksLeaderAsync(CancellationToken cancellationToken)
+    {
+        var answers = Parse((await RunAsync(Status, cancellationToken)).Output) as JsonArray;
+        return answers is [{ } first, ..] && Read(first["Status"]!).Leader == "0";
+    }
+
     public Task AddMemberAsync(string name, string peerUrl, CancellationToken cancellationToken = default) =>
         MustRunAsync(["member", "add", name, $"--peer-urls={peerUrl}", "--learner"], cancellationToken);
 

@@ -3,13 +3,12 @@ using Masterplan.Activities.Kubernetes;
 namespace Masterplan.Activities.Health;
 
 [Activity("Masterplan", "Health",
-    "Checks nodes, etcd, workloads and the spec's own checks, and compares them with a baseline. Missing data is a failure.",
+    "Checks nodes, etcd, traffic, workloads and the spec's own checks, and compares them with a baseline. Missing data is a failure.",
     DisplayName = "Check health")]
 public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
 {
     private const string WatchProperty = "Watch";
 
-    private static readonly TimeSpan JobPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
 
@@ -47,14 +46,11 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
         var watch = context.GetProperty<string>(WatchProperty) is { } json
             ? JsonSerializer.Deserialize<WatchState>(json)!
             : new(scope.Clock.GetUtcNow() + scope.Tempo.ToReal(context.Get(Watch)), Suspicions.None);
-        var reading = new ClusterReading(scope);
-        var jobs = new JobChecks(scope, await reading.FindApiServerAsync(), $"{watch.Looks}");
-        if (await jobs.PollAsync(watch.ForJobs) is not { } ofJobs)
-            return Wait(scope, watch with { ForJobs = watch.ForJobs + JobPause }, watch.Waiting, JobPause);
+        if (await JobChecks.RunAsync(scope, $"{watch.Looks}", watch.ForJobs) is not { } jobs)
+            return Wait(scope, watch with { ForJobs = watch.ForJobs + JobChecks.Pause }, watch.Waiting, JobChecks.Pause);
 
-        var report = await new HealthSurvey(reading).TakeAsync([.. ofJobs]);
-        await jobs.DeleteAsync();
-        await RecordedFindings.NoteJobsAsync(scope, ofJobs);
+        var snapshot = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Live);
+        var report = HealthReport.Of(snapshot with { Jobs = jobs });
         return await JudgeAsync(scope, watch, report, report.WorseThan(baseline));
     }
 
@@ -132,6 +128,6 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
 
         public TimeSpan ForJobs { get; init; }
 
-        public string Waiting { get; init; } = "The Jobs of the health checks are running";
+        public string Waiting { get; init; } = JobChecks.Waiting;
     }
 }

@@ -11,6 +11,11 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
 {
     public ConditionState State { get; init; }
 
+    public ConditionKind Kind { get; init; }
+
+    /// <summary>The cluster refuses work already.</summary>
+    public bool IsGrave { get; init; }
+
     public string Title { get; init; } = "";
 
     /// <summary>What was seen, or why nothing was.</summary>
@@ -20,6 +25,43 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     public string Advice { get; init; } = "";
 
     public IReadOnlyList<Remedy> Remedies { get; init; } = [];
+
+    /// <summary>The key of the condition that causes this one, or the id of the run that does so on purpose.</summary>
+    public string? ExplainedBy { get; init; }
+
+    /// <summary>The check of repairs notifies of failed nodes, and knows how long they have been away.</summary>
+    [JsonIgnore]
+    public bool IsOfFailedNode { get; init; }
+
+    /// <summary>Only a workload has it: the number of its available pods.</summary>
+    [JsonIgnore]
+    public long? Available { get; init; }
+
+    /// <summary>The subject of a notification about care. Null if it needs none.</summary>
+    [JsonIgnore]
+    public string? Alert { get; init; }
+
+    [JsonIgnore]
+    public string Text => $"{Cause} {Advice}".TrimEnd();
+
+    [JsonIgnore]
+    public bool IsTrue => State == ConditionState.True;
+
+    [JsonIgnore]
+    public bool IsFalse => State == ConditionState.False;
+
+    [JsonIgnore]
+    public bool IsUnknown => State == ConditionState.Unknown;
+
+    [JsonIgnore]
+    public bool HarmsHealth => !IsTrue && Kind is not (ConditionKind.Care or ConditionKind.Workload);
+
+    /// <summary>A cause of bad health, and not a mere consequence.</summary>
+    [JsonIgnore]
+    public bool IsFinding => HarmsHealth && ExplainedBy is null;
+
+    [JsonIgnore]
+    public bool IsDue => IsFalse && Kind == ConditionKind.Care;
 
     public Condition Holds() => this with { State = ConditionState.True };
 
@@ -31,6 +73,10 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
 
     public Condition Advise(string advice, params IReadOnlyList<Remedy> remedies) =>
         this with { Advice = advice, Remedies = remedies };
+
+    /// <summary>Advises one command. The effect completes its sentence, as in "restarts it".</summary>
+    public Condition AdviseCommand(string command, string effect, string when = Remedy.Always) =>
+        Advise($"`masterplan {command}` {effect}.", Remedy.Run(when, command));
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<ConditionState>))]
@@ -44,4 +90,35 @@ internal enum ConditionState
 
     [JsonStringEnumMemberName("false")]
     False,
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<ConditionKind>))]
+internal enum ConditionKind
+{
+    /// <summary>Something that pods need, such as traffic or an add-on.</summary>
+    [JsonStringEnumMemberName("service")]
+    Service,
+
+    [JsonStringEnumMemberName("machine")]
+    Machine,
+
+    /// <summary>A program on a node.</summary>
+    [JsonStringEnumMemberName("component")]
+    Component,
+
+    /// <summary>A disk, a clock or etcd's data. No run breaks these on purpose.</summary>
+    [JsonStringEnumMemberName("resource")]
+    Resource,
+
+    /// <summary>One of the spec's own health checks.</summary>
+    [JsonStringEnumMemberName("check")]
+    Check,
+
+    /// <summary>The pods of any workload. Only the step 'Check health' counts them.</summary>
+    [JsonStringEnumMemberName("workload")]
+    Workload,
+
+    /// <summary>Work that is due, such as a backup. The cluster is healthy all the same.</summary>
+    [JsonStringEnumMemberName("care")]
+    Care,
 }

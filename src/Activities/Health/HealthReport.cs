@@ -12,10 +12,26 @@ internal sealed record HealthProblem(string Key, string Text)
     public static HealthProblem Missing(string key, string text) => new(key, text) { IsMissingData = true };
 }
 
-/// <summary>One look at a cluster. Workloads has the available pods by key, and is null if they could not be read.</summary>
+/// <summary>The conditions that are not true, as runs store them. Workloads has the available pods by key, if known.</summary>
 internal sealed record HealthReport(IReadOnlyList<HealthProblem> Problems, IReadOnlyDictionary<string, long>? Workloads)
 {
     private const int MostNamed = 10;
+
+    /// <summary>A part that is unknown because of a known fault adds nothing to that fault.</summary>
+    public static HealthReport Of(ClusterSnapshot snapshot)
+    {
+        var problems =
+            from condition in Conditions.Of(snapshot)
+            where condition.Kind != ConditionKind.Care && (condition.IsFalse || condition.IsFinding)
+            orderby condition.Kind != ConditionKind.Check
+            select new HealthProblem(condition.Key, condition.Cause)
+            {
+                IsMissingData = condition.IsUnknown,
+                Available = condition.Available,
+            };
+        var workloads = snapshot.Workloads.Value?.ToDictionary(pods => pods.Title, pods => pods.Available);
+        return new([.. problems], workloads);
+    }
 
     /// <summary>Null for an empty string.</summary>
     public static HealthReport? Parse(string? text, string input)

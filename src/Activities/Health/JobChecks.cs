@@ -5,10 +5,14 @@ namespace Masterplan.Activities.Health;
 /// <summary>Runs the spec's Jobs for one look. Their names follow from the look, so a repeated attempt finds them again.</summary>
 internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string look)
 {
+    public const string Waiting = "The Jobs of the health checks are running";
+
     private const string InstanceLabel = "masterplan/health-check";
 
     /// <summary>Kubernetes deletes a finished Job after this time, if no host does.</summary>
     private const int KeptSeconds = 600;
+
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private string Instance => LabelOf(scope.Context.WorkflowExecutionContext.Id);
 
@@ -21,7 +25,33 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
     }
 
     /// <summary>Starts the missing Jobs. Null while one is running within its time.</summary>
-    public async Task<IEnumerable<HealthProblem>?> PollAsync(TimeSpan waited)
+    public static async Task<JobResult?> RunAsync(ClusterScope scope, string look, TimeSpan waited)
+    {
+        if (scope.Plan.Spec.Health.Jobs.Count == 0)
+            return new(scope.Clock.GetUtcNow(), []);
+
+        var api = await Observed.ReadAsync(scope, "The API", TimeSpan.FromMinutes(1), own => own.AnyApiServerAsync());
+        var jobs = new JobChecks(scope, api.Value, look);
+        if (await jobs.PollAsync(waited) is not { } problems)
+            return null;
+
+        var result = new JobResult(scope.Clock.GetUtcNow(), [.. problems]);
+        await jobs.DeleteAsync();
+        await scope.Databases.ChangeDocumentAsync<JobResult>(DocumentOf(scope), _ => result, scope.CancellationToken);
+        return result;
+    }
+
+    public static async Task<JobResult?> FindLastAsync(ClusterScope scope)
+    {
+        if (scope.Plan.Spec.Health.Jobs.Count == 0)
+            return null;
+
+        return await scope.Databases.FindDocumentAsync<JobResult>(DocumentOf(scope), scope.CancellationToken);
+    }
+
+    private static string DocumentOf(ClusterScope scope) => $"{ClusterRegistry.FindingsOf(scope.Cluster)}jobs";
+
+    private async Task<IEnumerable<HealthProblem>?> PollAsync(TimeSpan waited)
     {
         var (problems, areOver) = (new List<HealthProblem?>(), true);
         foreach (var check in scope.Plan.Spec.Health.Jobs)
@@ -34,7 +64,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
         return areOver ? problems.OfType<HealthProblem>() : null;
     }
 
-    public async Task DeleteAsync()
+    private async Task DeleteAsync()
     {
         foreach (var check in api is null ? [] : scope.Plan.Spec.Health.Jobs)
         {
@@ -42,7 +72,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
             {
                 await DeleteAsync(api!, check.Namespace, NameOf(check), scope.CancellationToken);
             }
-            catch (Exception exception) when (HealthSurvey.IsOutage(exception, scope.CancellationToken))
+            catch (Exception exception) when (Observed.IsNoAnswer(exception, scope.CancellationToken))
             {
                 // The Job's own deadline ends it.
             }
@@ -93,7 +123,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
                 await api.ApplyAsync(path, Job(check), scope.CancellationToken);
             return (false, null);
         }
-        catch (Exception exception) when (HealthSurvey.IsOutage(exception, scope.CancellationToken))
+        catch (Exception exception) when (Observed.IsNoAnswer(exception, scope.CancellationToken))
         {
             return (true, CheckVerdict.NoData(check, exception.Message));
         }
@@ -140,3 +170,5 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
         };
     }
 }
+
+internal sealed record JobResult(DateTimeOffset At, IReadOnlyList<HealthProblem> Problems);

@@ -62,7 +62,7 @@ internal sealed class RequestChecks(ClusterScope scope, KubernetesApi? api)
                 ? CheckVerdict.Of(http, (int)answer.StatusCode, body)
                 : CheckVerdict.Of((PrometheusCheckSpec)check, (int)answer.StatusCode, body, _secrets.Hide);
         }
-        catch (Exception exception) when (HealthSurvey.IsOutage(exception, scope.CancellationToken))
+        catch (Exception exception) when (Observed.IsNoAnswer(exception, scope.CancellationToken))
         {
             return CheckVerdict.NoData(check, late.IsCancellationRequested ? $"no answer in {Patience.TotalSeconds} s" : exception.Message);
         }

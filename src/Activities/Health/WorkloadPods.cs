@@ -3,11 +3,14 @@ namespace Masterplan.Activities.Health;
 /// <summary>The pods of a Deployment, StatefulSet or DaemonSet.</summary>
 internal sealed record WorkloadPods(string Title, long Wanted, long Available, bool IsBeingDeleted)
 {
-    public required JsonObject Workload { get; init; }
+    public static IReadOnlyList<string> Kinds { get; } = ["Deployment", "StatefulSet", "DaemonSet"];
 
-    public HealthProblem? Problem => Available < Wanted && !IsBeingDeleted
-        ? new(Title, $"{Title} has {Available} of {Wanted} pods available.") { Available = Available }
-        : null;
+    /// <summary>Only those of add-ons are read.</summary>
+    public IReadOnlyList<UnreadyPod> Unready { get; init; } = [];
+
+    public bool LacksPods => Available < Wanted && !IsBeingDeleted;
+
+    public string Summary => $"{Title} has {Available} of {Wanted} pods available";
 
     public static WorkloadPods Of(string kind, JsonObject workload)
     {
@@ -17,9 +20,12 @@ internal sealed record WorkloadPods(string Title, long Wanted, long Available, b
             : (workload["spec"]?["replicas"], status?["availableReplicas"]);
         var title = ManifestText.Title(kind, $"{metadata["namespace"]}", $"{metadata["name"]}");
         var isBeingDeleted = metadata["deletionTimestamp"] is not null;
-        return new(title, Count(wanted), Count(available), isBeingDeleted) { Workload = workload };
+        return new(title, Count(wanted), Count(available), isBeingDeleted);
     }
 
     private static long Count(JsonNode? node) =>
         long.TryParse(node?.ToString(), CultureInfo.InvariantCulture, out var count) ? count : 0;
 }
+
+/// <summary>The obstacle is empty, or a remark in parentheses. A pod that is not scheduled has no node.</summary>
+internal sealed record UnreadyPod(string? Node, string Obstacle, TimeSpan For);

@@ -48,9 +48,11 @@ public sealed class WaitForAddOns : ClusterActivity, IUnplanned
         return starting;
     }
 
-    internal static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment)
+    internal static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment) =>
+        Why(await api.ItemsAsync(KubernetesApi.PodsPath(deployment), scope.CancellationToken));
+
+    internal static string Why(IEnumerable<JsonObject> pods)
     {
-        var pods = await api.ItemsAsync(KubernetesApi.PodsPath(deployment), scope.CancellationToken);
         var obstacles = pods.SelectMany(pod => Items(pod, "conditions").Where(condition => $"{condition?["type"]}" == "PodScheduled")
             .Concat(Items(pod, "containerStatuses").Select(container => container?["state"]?["waiting"])));
         return obstacles.FirstOrDefault(one => $"{one?["message"]}".Length > 0) is { } first

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Records;
 internal sealed record AwaitedReboot(string? Node, DateTimeOffset Since)
 {
     public static Task<AwaitedReboot?> FindAsync(ClusterScope scope) =>
-        Databases(scope).FindDocumentAsync<AwaitedReboot>(DocumentOf(scope), scope.CancellationToken);
+        scope.Databases.FindDocumentAsync<AwaitedReboot>(DocumentOf(scope), scope.CancellationToken);
 
     public static Task NoteAsync(ClusterScope scope, string? node) =>
         ChangeAsync(scope, known => known?.Node == node ? null : new(node, scope.Clock.GetUtcNow()));
@@ -14,10 +14,7 @@ internal sealed record AwaitedReboot(string? Node, DateTimeOffset Since)
 
     private static Task<AwaitedReboot?> ChangeAsync(
         ClusterScope scope, Func<AwaitedReboot?, AwaitedReboot?> change) =>
-        Databases(scope).ChangeDocumentAsync(DocumentOf(scope), change, scope.CancellationToken);
-
-    private static IDbContextFactory<ClusterDatabase> Databases(ClusterScope scope) =>
-        scope.Service<IDbContextFactory<ClusterDatabase>>();
+        scope.Databases.ChangeDocumentAsync(DocumentOf(scope), change, scope.CancellationToken);
 
     private static string DocumentOf(ClusterScope scope) => $"{ClusterRegistry.FindingsOf(scope.Cluster)}reboot";
 }

@@ -15,7 +15,7 @@ public sealed class ChooseWorkerToRepair : ClusterActivity
         var record = await scope.RepairsAsync();
         if (record.Current is null && await MayBeginAsync(scope))
         {
-            var health = await ClusterHealth.ReadAsync(scope, record);
+            var health = await FailedNodes.ReadAsync(scope, record);
             record = await scope.ChangeRepairsAsync(record => Begin(scope, record, health));
         }
 
@@ -32,7 +32,7 @@ public sealed class ChooseWorkerToRepair : ClusterActivity
         return Arbiter.Decide(start, situation with { Runs = [.. others] }).IsYes;
     }
 
-    private static void Begin(ClusterScope scope, RepairRecord record, ClusterHealth health)
+    private static void Begin(ClusterScope scope, RepairRecord record, FailedNodes health)
     {
         if (record.Current is not null || scope.Policy().Next(record, health) is not { } worker)
             return;

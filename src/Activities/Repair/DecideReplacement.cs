@@ -20,7 +20,7 @@ public sealed class DecideReplacement : NodeActivity
     {
         var worker = new BrokenWorker(scope, name);
         var record = await scope.RepairsAsync();
-        var health = await ClusterHealth.ReadAsync(scope, record);
+        var health = await FailedNodes.ReadAsync(scope, record);
         if (health.Worker(name) is null)
             return false;
 

@@ -52,7 +52,7 @@ public sealed class FindClustersToRepair : DurableActivity
     private static async Task<Finding> CheckAsync(ClusterScope scope)
     {
         var known = await scope.RepairsAsync();
-        var areAllReady = await new ClusterReading(scope).AreAllNodesReadyAsync();
+        var areAllReady = await new ClusterObserver(scope).AreAllNodesReadyAsync();
         if (areAllReady == true && known.IsCalm())
             return new();
 
@@ -65,7 +65,7 @@ public sealed class FindClustersToRepair : DurableActivity
         if (await LostMasters.MembersAsync(scope) is [])
             return Finding.Skipped(null);
 
-        var health = areAllReady is null ? null : await ClusterHealth.ReadAsync(scope, known);
+        var health = areAllReady is null ? null : await FailedNodes.ReadAsync(scope, known);
         var finding = await JudgeAsync(scope, known.Current?.Run, health);
         var getsLock = holding is null
             || Arbiter.Decide(new Request.ExpectLock(holding.Owner, IsRecovery: true), new(runs)).IsYes;
@@ -85,7 +85,7 @@ public sealed class FindClustersToRepair : DurableActivity
     };
 
     /// <summary>The ended run is that of a repair which was cancelled before its last step.</summary>
-    private static async Task<Finding> JudgeAsync(ClusterScope scope, string? endedRun, ClusterHealth? health)
+    private static async Task<Finding> JudgeAsync(ClusterScope scope, string? endedRun, FailedNodes? health)
     {
         var (policy, notices) = (scope.Policy(), new RepairNotices(scope.Plan));
         var record = await scope.ChangeRepairsAsync(record =>

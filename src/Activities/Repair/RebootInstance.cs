@@ -52,7 +52,7 @@ public sealed class RebootInstance : CloudNodeActivity
 
     private static async Task<CloudStep> RebootAsync(ClusterScope scope, BrokenWorker worker, Instance instance)
     {
-        var health = await ClusterHealth.ReadAsync(scope, await scope.RepairsAsync());
+        var health = await FailedNodes.ReadAsync(scope, await scope.RepairsAsync());
         var silence = await worker.TryAsync(node => node.InspectAsync(["/etc/machine-id"], scope.CancellationToken));
         if (scope.Policy().ObstacleToReboot(health, answers: silence is null) is { } obstacle)
         {

@@ -53,7 +53,7 @@ internal sealed class RepairNotices(ClusterPlan plan)
     }
 
     /// <summary>All problems of a cluster whose API answers.</summary>
-    public IEnumerable<Notice> Problems(RepairPolicy policy, RepairRecord record, ClusterHealth health)
+    public IEnumerable<Notice> Problems(RepairPolicy policy, RepairRecord record, FailedNodes health)
     {
         foreach (var master in policy.Overdue(record, health.Masters))
             yield return LostMaster(master);

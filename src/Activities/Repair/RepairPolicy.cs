@@ -10,7 +10,7 @@ internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromHours(1);
 
     /// <summary>Many dead workers probably have one cause outside of them. All of several always do, whatever the spec allows.</summary>
-    public bool IsBraked(ClusterHealth health)
+    public bool IsBraked(FailedNodes health)
     {
         var unhealthy = health.Workers.Count;
         var isTooMany = unhealthy * 100 > (unhealthy + health.ReadyWorkers) * spec.Repair.MaxUnhealthyPercent;
@@ -22,7 +22,7 @@ internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)
     public bool IsLimitReached(RepairRecord record) => record.Counted.Values.Count(began => now - began < Day) >= spec.Repair.PerDay;
 
     /// <summary>After a silent API or the brake, the workers' time starts again, because they return one by one.</summary>
-    public void Observe(RepairRecord record, ClusterHealth? health)
+    public void Observe(RepairRecord record, FailedNodes? health)
     {
         var before = record.UnhealthySince.ToDictionary(StringComparer.Ordinal);
         if (health is null)
@@ -52,7 +52,7 @@ internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)
         [.. nodes.Where(node => record.UnhealthySince.TryGetValue(node.Name, out var since) && IsOverdue(since))];
 
     /// <summary>The worker that has waited longest. Those whose repair has failed come last.</summary>
-    public UnhealthyNode? Next(RepairRecord record, ClusterHealth health)
+    public UnhealthyNode? Next(RepairRecord record, FailedNodes health)
     {
         if (!spec.Repair.Enabled || IsBraked(health) || IsLimitReached(record))
             return null;
@@ -64,12 +64,12 @@ internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)
     }
 
     /// <summary>Null if it may be rebooted. The pods of a machine that answers may still work, and need the API to start again.</summary>
-    public string? ObstacleToReboot(ClusterHealth health, bool answers) => Obstacle(health, needsWitness: answers);
+    public string? ObstacleToReboot(FailedNodes health, bool answers) => Obstacle(health, needsWitness: answers);
 
     /// <summary>Null if it may be replaced.</summary>
-    public string? ObstacleToReplace(ClusterHealth health, bool hasMachine) => Obstacle(health, needsWitness: hasMachine);
+    public string? ObstacleToReplace(FailedNodes health, bool hasMachine) => Obstacle(health, needsWitness: hasMachine);
 
-    private string? Obstacle(ClusterHealth health, bool needsWitness)
+    private string? Obstacle(FailedNodes health, bool needsWitness)
     {
         if (MaintenanceCalendar.IsFrozen(spec.Maintenance, now))
             return Frozen;

@@ -35,14 +35,11 @@ internal static class ClusterStatusText
     private static void WriteState(ClusterStatus status)
     {
         Console.WriteLine(Heading(status));
-        foreach (var finding in status.Findings)
-            Console.WriteLine(Printable.Line($"Attention: {finding.Text}"));
-        foreach (var machine in status.UnknownMachines)
-            Console.WriteLine($"Attention: {machine}");
+        WriteAttention(status);
         WriteRuns(status);
         Output.PrintTable(["NODE", "ROLE", "ADDRESS", "KUBELET", "STATE", "OS"], status.Nodes.Select(node => Row(node, status)));
         WriteChoices(status);
-        foreach (var etcd in status.Etcd.Where(etcd => !EtcdFindings.Explain(etcd, status.Findings)))
+        foreach (var etcd in status.Etcd.Where(etcd => !HasFinding(etcd, status)))
             Console.WriteLine($"{etcd.Id}-etcd: {etcd.Summary}.");
         if (status.Etcd.Count == 0 && status.ApiServer is not null)
             Console.WriteLine("etcd: unknown, because no master could be asked over SSH.");
@@ -67,6 +64,21 @@ internal static class ClusterStatusText
         if (status.Runs.Count == 0 && status.Upgrade?.Run is null)
             Console.WriteLine("No run is active.");
     }
+
+    private static void WriteAttention(ClusterStatus status)
+    {
+        // Backups, certificates and the like have lines of their own.
+        var described = CareConditions.Of(status).Select(condition => condition.Key);
+        foreach (var finding in status.Findings)
+            Console.WriteLine(Printable.Line($"Attention: {finding.Text}"));
+        foreach (var due in status.Conditions.Where(condition => condition.IsDue).ExceptBy(described, condition => condition.Key))
+            Console.WriteLine(Printable.Line($"Attention: {due.Text}"));
+        foreach (var machine in status.UnknownMachines)
+            Console.WriteLine($"Attention: {machine}");
+    }
+
+    private static bool HasFinding(EtcdView etcd, ClusterStatus status) =>
+        status.Findings.Any(finding => finding.Key.StartsWith($"etcd/{etcd.Id}/", StringComparison.Ordinal));
 
     private static void WriteChoices(ClusterStatus status)
     {

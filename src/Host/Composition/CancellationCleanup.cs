@@ -47,7 +47,7 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
             Operation.Find(instance.DefinitionId)?.OnEnded(ScopeOf(instance, cancellationToken));
     }
 
-    public async Task<string?> MissedAsync(WorkflowInstance instance, CancellationToken cancellationToken)
+    public async Task<string?> MissedAsync(WorkflowInstance instance, Action<string> warn, CancellationToken cancellationToken)
     {
         if (instance.ParentInstanceId is not null || Operation.Find(instance.DefinitionId) is not { } operation)
             return null;
@@ -55,15 +55,20 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
         if (await scope.FindAsync() is null)
             return null;
 
-        return await operation.MissedAsync(scope) ?? await MissedLiveAsync(instance, operation, scope);
+        return await operation.MissedAsync(scope) ?? await MissedLiveAsync(instance, operation, scope, warn);
     }
 
     /// <summary>A person who skips a step accepts that its work stays undone.</summary>
-    private static async Task<string?> MissedLiveAsync(WorkflowInstance instance, Operation operation, OperationScope scope)
+    private static async Task<string?> MissedLiveAsync(
+        WorkflowInstance instance, Operation operation, OperationScope scope, Action<string> warn)
     {
         if (await scope.FindPlanAsync() is not { } plan || operation.GoalOf(scope, plan) is not { } goal)
             return null;
-        if (await new LiveGoalCheck(scope, plan).MissedAsync(goal) is not { } missed)
+
+        var conditions = await new LiveGoalCheck(scope, plan).CheckAsync(goal);
+        if (conditions.FirstOrDefault(condition => condition.IsUnknown) is { } unread)
+            warn($"The goal of this run could not be checked. {unread.Cause} `masterplan status {plan.Name}` looks again.");
+        if (conditions.FirstOrDefault(condition => condition.IsFalse) is not { Cause: var missed })
             return null;
 
         var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), instance.Id, scope.CancellationToken);

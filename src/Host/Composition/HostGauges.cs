@@ -29,6 +29,8 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
             "1 while the spec or a secret of a cluster cannot be read.");
         _meter.CreateObservableGauge("masterplan.cluster.findings", () => Of(cluster => cluster.Findings.Count), null,
             "How many causes of trouble the status of a cluster names.");
+        _meter.CreateObservableGauge("masterplan.cluster.unknown", () => Of(cluster => UnknownParts(cluster)), null,
+            "How many of these findings are parts that could not be read.");
         _meter.CreateObservableGauge("masterplan.certificates.days_left", () => Of(cluster => cluster.CertificateDays), null,
             "Days until the first certificate of a cluster ends.");
         _meter.CreateObservableGauge("masterplan.backup.overdue_hours",
@@ -71,6 +73,9 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
             await CountAsync("finished", new() { Status = WorkflowStatus.Finished }),
         ];
     }
+
+    private static int UnknownParts(ClusterStatus cluster) =>
+        cluster.Conditions.Count(condition => condition is { IsFinding: true, IsUnknown: true });
 
     private IEnumerable<Measurement<double>> Of(Func<ClusterStatus, double?> measure) =>
         from cluster in _clusters

@@ -82,8 +82,6 @@ internal static class HostServices
         .AddSingleton<ActiveRuns>()
         .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ActiveRuns>())
         .AddSingleton<IOperations, WorkflowOperations>()
-        .AddSingleton<ClusterObservations>()
-        .AddSingleton<ClusterDiagnosis>()
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()
         .AddSingleton<ClusterWatch>()

@@ -156,11 +156,13 @@ internal sealed class InstanceExecution(
     {
         var instance = Instance.ToInstance() with { Input = new Dictionary<string, object?>(workflow.InputData) };
         foreach (var handler in workflow.ServiceProvider.GetServices<IWorkflowCancellationHandler>())
-            if (await handler.MissedAsync(instance, CancellationToken.None) is { } missed)
+            if (await handler.MissedAsync(instance, Warn, CancellationToken.None) is { } missed)
             {
                 workflow.RootContext.AddExecutionLogEntry("Missed", $"The workflow completed, but {missed}.");
                 workflow.FinishReason = FinishReason.Faulted;
             }
+
+        void Warn(string warning) => workflow.RootContext.AddExecutionLogEntry("Warning", warning);
     }
 
     private async Task<bool> CommitAsync()

@@ -75,4 +75,8 @@ public interface IWorkflowCancellationHandler
 
     /// <summary>Describes what a completed run failed to achieve, or returns null. The run then counts as failed.</summary>
     Task<string?> MissedAsync(WorkflowInstance instance, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
+    /// <summary>The same, for a handler that also writes warnings into the run's journal.</summary>
+    Task<string?> MissedAsync(WorkflowInstance instance, Action<string> warn, CancellationToken cancellationToken) =>
+        MissedAsync(instance, cancellationToken);
 }

@@ -32,7 +32,7 @@ public sealed class RepairPolicyTests
     [Fact]
     public void The_time_starts_again_after_the_brake_a_silent_API_and_a_moment_of_health()
     {
-        var flapped = new ClusterHealth([], [new("demo-worker-1", "down", Noon.AddMinutes(9))], 2);
+        var flapped = new FailedNodes([], [new("demo-worker-1", "down", Noon.AddMinutes(9))], 2);
         foreach (var between in new[] { Health(3, 0), null, Health(0, 3), flapped })
         {
             var record = Observed(Health(1, 2));
@@ -85,7 +85,7 @@ public sealed class RepairPolicyTests
     {
         V1Node[] nodes = [Cordoned("demo-worker-1", []), Cordoned("demo-worker-2", new() { [Cordon.Annotation] = "run" })];
 
-        ClusterHealth.Of(TestPlans.Plan().Workers, nodes).Workers.Select(worker => worker.Name).ShouldBe(["demo-worker-2", "demo-worker-3"]);
+        FailedNodes.Of(TestPlans.Plan().Workers, nodes).Workers.Select(worker => worker.Name).ShouldBe(["demo-worker-2", "demo-worker-3"]);
 
         static V1Node Cordoned(string name, Dictionary<string, string> annotations) =>
             new() { Metadata = new() { Name = name, Annotations = annotations }, Spec = new() { Unschedulable = true } };
@@ -96,7 +96,7 @@ public sealed class RepairPolicyTests
     [InlineData(1, "`masterplan recover demo`")]
     public void A_lost_master_is_reported_with_its_command_and_never_repaired(int masters, string command)
     {
-        var health = new ClusterHealth([new("demo-master-1", "down")], [], 3);
+        var health = new FailedNodes([new("demo-master-1", "down")], [], 3);
         var (record, notices) = (Observed(health), new RepairNotices(TestPlans.Plan($"masters: {{ count: {masters} }}")));
 
         notices.Problems(At(4), record, health).ShouldBeEmpty();
@@ -111,10 +111,10 @@ public sealed class RepairPolicyTests
 
     private static RepairPolicy At(int minute, string spec = "") => new(TestPlans.Plan(spec).Spec, Noon.AddMinutes(minute));
 
-    private static ClusterHealth Health(int dead, int ready) =>
+    private static FailedNodes Health(int dead, int ready) =>
         new([], [.. Enumerable.Range(1, dead).Select(number => new UnhealthyNode($"demo-worker-{number}", "down"))], ready);
 
-    private static RepairRecord Observed(ClusterHealth health)
+    private static RepairRecord Observed(FailedNodes health)
     {
         var record = new RepairRecord();
         At(0).Observe(record, health);

@@ -11,6 +11,9 @@ public static class StaticPods
 
     internal static IReadOnlyList<string> ControlPlane { get; } = [ApiServer, ControllerManager, Scheduler];
 
+    internal static IReadOnlyList<string> Of(NodeRole role) =>
+        role == NodeRole.Master ? [Etcd, .. ControlPlane, KubeProxy] : [Haproxy, KubeProxy];
+
     internal static IReadOnlyList<StaticPod> Render(NodeContext context, IReadOnlyList<NodeFile> files)
     {
         var proxy = KubeProxyPod(context, files);

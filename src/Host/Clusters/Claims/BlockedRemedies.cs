@@ -6,7 +6,7 @@ namespace Masterplan.Host.Clusters.Claims;
 /// <summary>A run that is suspended because of a fault may prevent the command that repairs the fault.</summary>
 internal static class BlockedRemedies
 {
-    public static Finding Clear(Finding finding, ClusterWork work)
+    public static Condition Clear(Condition finding, ClusterWork work)
     {
         if (!finding.IsOfFailedNode)
             return finding;
@@ -15,7 +15,7 @@ internal static class BlockedRemedies
 
         return finding with
         {
-            Text = $"{finding.Text} Before that command, run `masterplan runs cancel {run}`.",
+            Advice = $"{finding.Advice} Before that command, run `masterplan runs cancel {run}`.",
             Remedies = [.. finding.Remedies.Select(remedy => Clear(remedy, work))],
         };
     }

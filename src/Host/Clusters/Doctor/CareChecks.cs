@@ -22,7 +22,7 @@ internal sealed class CareChecks(ClusterScope scope)
             lines.Add(Warning("traffic", "Without the probe's pods, only some paths are tested.", "Set addOns.trafficProbe: true."));
         if (scope.Plan.Spec.AddOns.IngressElasticIp)
             lines.Add(await TryAsync(scope, "ingress", IngressAsync));
-        lines.Add(await TryAsync(scope, "health", HealthAsync));
+        lines.Add(await HealthAsync("health"));
         return [.. lines, await BackupAsync("backup"), Channels("notifications"), Schedules("schedules"), Advisories("advisories")];
     }
 
@@ -64,16 +64,19 @@ internal sealed class CareChecks(ClusterScope scope)
 
     private async Task<DoctorLine> HealthAsync(string check)
     {
-        var reader = scope.Service<ClusterStatusReader>();
-        var look = await reader.LookAsync(scope.Cluster, isFresh: true, scope.CancellationToken);
-        var status = await reader.ReadAsync(scope.Cluster, look, scope.CancellationToken);
-        var verdict = $"The cluster is {status.Health}.";
-        var remedy = $"`masterplan status {scope.Cluster}` names each cause and its remedy.";
+        var watch = scope.Service<ClusterWatch>();
+        var status = (await watch.FindAsync(scope.Cluster, scope.CancellationToken, isFresh: true))!;
         var advice = await StatusAdvice.OfAsync(status, scope.Service<IServiceProvider>(), scope.CancellationToken);
-        if (advice is [var first, ..])
-            return Warning(check, $"{verdict} {first.Subject}", remedy);
+        var cause = status.Findings.Select(finding => finding.Text).Concat(advice.Select(one => one.Subject)).FirstOrDefault();
+        var verdict = $"The cluster is {status.Health}. {cause}".TrimEnd();
+        var remedy = $"`masterplan status {scope.Cluster}` names each cause and its remedy.";
 
-        var isWell = status.Health is HealthVerdict.Healthy or HealthVerdict.Changing;
+        // A suspended run changes the word, but not the fact.
+        var isOut = status.ApiServer is null && status.Conditions.Any(condition => condition is { IsFinding: true, IsGrave: true });
+        if (isOut || status.Health is HealthVerdict.Unreachable or HealthVerdict.Broken)
+            return Failed(check, verdict, remedy);
+
+        var isWell = cause is null && status.Health is HealthVerdict.Healthy or HealthVerdict.Changing;
         return isWell ? Ok(check, verdict) : Warning(check, verdict, remedy);
     }
 

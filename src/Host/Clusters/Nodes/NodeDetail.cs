@@ -23,7 +23,7 @@ internal sealed record NodeDetail(V1Node? Node, IReadOnlyList<NodePod> Pods, IRe
             var api = await new ClusterScope(services, "", plan, either.Token).AnyApiServerAsync();
             return await ReadAsync(api, name, either.Token);
         }
-        catch (Exception exception) when (ClusterReading.IsNoAnswer(exception) && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (Observed.IsNoAnswer(exception, cancellationToken))
         {
             return Unreachable;
         }

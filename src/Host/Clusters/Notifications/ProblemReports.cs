@@ -4,16 +4,11 @@ namespace Masterplan.Host.Clusters.Notifications;
 
 /// <summary>Finds the problems of runs in the store, and those of clusters in their status.</summary>
 internal sealed class ProblemReports(
-    Notifier notifier, IWorkflowInstances instances, ClusterRegistry registry, ClusterStatusReader reader, TimeProvider clock)
+    Notifier notifier, IWorkflowInstances instances, ClusterRegistry registry, ClusterWatch watch, TimeProvider clock)
     : IProblemReports
 {
     private const string Suspended = "suspended/";
     private const string Failed = "failed/";
-    private const string Care = "cluster/";
-    private const string Found = "found/";
-
-    /// <summary>Renewals begin 30 days before the end, so a certificate that gets this far is not being renewed.</summary>
-    private const int CertificateDays = 21;
 
     /// <summary>Failures before the first channel was added are old news after this time.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromDays(1);
@@ -26,63 +21,26 @@ internal sealed class ProblemReports(
 
     public async Task OfClustersAsync(CancellationToken cancellationToken)
     {
-        var clusters = await registry.ListAsync(cancellationToken);
-        var current = new List<Notice>();
-        var changing = new List<string>();
-        foreach (var cluster in clusters)
+        var statuses = new List<ClusterStatus>();
+        foreach (var cluster in await registry.ListAsync(cancellationToken))
         {
-            var status = await ReadAsync(cluster, cancellationToken);
-            current.AddRange(Problems(status));
-            current.AddRange(Findings(status));
-            if (status.Health == HealthVerdict.Changing)
-                changing.Add(cluster.Name);
+            if (await watch.FindAsync(cluster.Name, cancellationToken, isFresh: true) is { } status)
+                statuses.Add(status);
         }
 
         // Any problem of a cluster ends with its teardown.
-        var known = clusters.Select(cluster => cluster.Name).ToHashSet(StringComparer.Ordinal);
-        await notifier.ReconcileAsync(current, WasChecked, cancellationToken);
+        var known = statuses.Select(status => status.Cluster).ToHashSet(StringComparer.Ordinal);
+        await notifier.ReconcileAsync([.. statuses.SelectMany(ConditionAlerts.Of)], IsOver, cancellationToken);
 
-        bool WasChecked(Notice problem) =>
-            Is(problem, Care) || (Is(problem, Found) && !changing.Contains(problem.Cluster!)) || IsOfGoneCluster(problem, known);
+        bool IsOver(Notice problem) =>
+            statuses.Exists(status => ConditionAlerts.Resolves(status, problem.Cause!)) || IsOfGoneCluster(problem, known);
     }
-
-    private static IEnumerable<Notice> Findings(ClusterStatus status) =>
-        from finding in status.Findings
-        where !finding.IsOfFailedNode
-        where finding.IsIndependentOfRuns || status.Health != HealthVerdict.Changing
-        select new Notice($"{finding.Title} in cluster '{status.Cluster}'", finding.Text)
-        {
-            Cause = $"{Found}{status.Cluster}/{finding.Key}", Cluster = status.Cluster, Remedies = finding.Remedies,
-        };
 
     private static bool Is(Notice problem, string kind) => problem.Cause!.StartsWith(kind, StringComparison.Ordinal);
 
     /// <summary>A bootstrap can suspend before its cluster is known.</summary>
     private static bool IsOfGoneCluster(Notice problem, HashSet<string> known) =>
         problem.Cluster is { } cluster && !known.Contains(cluster) && !Is(problem, Suspended) && !Is(problem, Failed);
-
-    public static IEnumerable<Notice> Problems(ClusterStatus status)
-    {
-        var name = status.Cluster;
-        if (status.Problem is { } problem)
-            yield return Of("broken", $"The records of cluster '{name}' cannot be read", problem);
-        if (status.Backup.IsLate)
-        {
-            yield return Of("backup", $"The backup of cluster '{name}' is overdue",
-                $"Backups: {status.Backup.Describe()}. `masterplan backup {name}` takes one, or shows why it cannot.", $"backup {name}");
-        }
-
-        if (status.Backup.DescribeCopyFailure() is { } failure)
-            yield return Of("bucket", $"Backups of cluster '{name}' do not reach their bucket", failure);
-        if (status.CertificateDays is { } days and < CertificateDays)
-            yield return Of("certificates", $"Certificates of cluster '{name}' expire soon", CertificateLife.Advise(name, days),
-                $"certificates {name} --renew");
-
-        Notice Of(string kind, string subject, string message, string? command = null) => new(subject, message)
-        {
-            Cause = $"{Care}{name}/{kind}", Cluster = name, Remedies = command is null ? [] : [Remedy.Run(Remedy.Always, command)],
-        };
-    }
 
     /// <summary>A user's workflow may have any correlation id, and thousands of them.</summary>
     private static string? ClusterOf(WorkflowInstance run) => ClusterWorkflows.Ids.Contains(run.DefinitionId) ? run.CorrelationId : null;
@@ -92,19 +50,6 @@ internal sealed class ProblemReports(
         var cluster = ClusterOf(run);
         var subject = cluster is null ? $"A run of '{run.DefinitionId}'" : $"The run of '{run.DefinitionId}' for cluster '{cluster}'";
         return new($"{subject} {happened}", message) { Cause = $"{kind}{run.DefinitionId}/{cluster}", Cluster = cluster, Run = run.Id };
-    }
-
-    private async Task<ClusterStatus> ReadAsync(ClusterRow cluster, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var look = await reader.LookAsync(cluster.Name, isFresh: true, cancellationToken);
-            return await reader.ReadAsync(cluster.Name, look, cancellationToken);
-        }
-        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
-        {
-            return await reader.ReadBrokenAsync(cluster, exception, cancellationToken);
-        }
     }
 
     /// <summary>One problem for each workflow and cluster, however many of its runs and steps are suspended.</summary>

@@ -1,4 +1,6 @@
 using k8s.Models;
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Nodes;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Host.Clusters.Operations;
@@ -24,37 +26,56 @@ internal sealed record LiveGoal
     public NodeGoal? OnNodes { get; init; }
 }
 
-/// <summary>Checks a goal. A cluster that cannot be asked proves nothing against the run.</summary>
+/// <summary>A goal that is checked on each of these machines. The function returns null if it holds.</summary>
+internal sealed record NodeGoal(
+    IReadOnlyList<PlannedNode> Nodes, Func<INode, CancellationToken, Task<string?>> MissedAsync);
+
+/// <summary>Turns a goal into conditions. The cause of a false one says what the run has left undone.</summary>
 internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private const int MachinesAtOnce = 64;
 
-    /// <summary>Null if the goal holds, else what the run has left undone.</summary>
-    public async Task<string?> MissedAsync(LiveGoal goal)
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly Condition Goal = new("goal", "goal");
+
+    private readonly ClusterScope _cluster = new(scope.Get<IServiceProvider>(), scope.Run, plan, scope.CancellationToken);
+
+    public async Task<IReadOnlyList<Condition>> CheckAsync(LiveGoal goal)
     {
-        using var limit = new CancellationTokenSource(Patience, scope.Get<TimeProvider>());
+        var token = scope.CancellationToken;
         try
         {
-            var held = await scope.Get<ResourceLedger>().ListAsync(plan.Name, limit.Token);
-            return await OfNodesAsync(goal, held, limit.Token)
-                ?? await OfMachinesAsync(goal, held, limit.Token)
-                ?? await OfBackupsAsync(goal, limit.Token)
-                ?? await OnNodesAsync(goal.OnNodes, held, limit.Token);
+            return
+            [
+                await OfNodesAsync(goal, token),
+                await OfMachinesAsync(goal),
+                Judge(await OfBackupsAsync(goal, token)),
+                .. await OnNodesAsync(goal.OnNodes, token),
+            ];
         }
-        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, token))
         {
-            return null;
+            return [Goal.Unknown(exception.Message)];
         }
     }
 
-    private async Task<string?> OfNodesAsync(LiveGoal goal, IReadOnlyList<LedgerEntry> held, CancellationToken token)
+    private static Condition Judge(string? missed) =>
+        missed is null ? Goal.Holds() : Goal.Fails("A run has missed its goal", missed);
+
+    private async Task<Condition> OfNodesAsync(LiveGoal goal, CancellationToken token)
     {
         if (goal is { Kubelet: null, Registered: [] })
-            return null;
-        if (await scope.Get<IKubernetesClients>().FindReadyAsync(plan, held, token) is not { } api)
-            return null;
+            return Goal.Holds();
 
-        var nodes = await api.NodesAsync(token);
+        var snapshot = await new ClusterObserver(_cluster).TakeAsync(SnapshotParts.Nodes);
+        if (snapshot.Nodes.Value is not { } nodes)
+            return Goal.Unknown(snapshot.Nodes.Reason);
+
+        return Judge(await MissedAsync(goal, [.. nodes.Values], token));
+    }
+
+    private async Task<string?> MissedAsync(LiveGoal goal, List<V1Node> nodes, CancellationToken token)
+    {
         var isBusy = await BusyAsync(token);
 
         var absent = goal.Registered
@@ -75,16 +96,24 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
         return $"node '{behind.Name()}' runs {behind.KubeletVersion()} instead of {goal.Kubelet}";
     }
 
-    private async Task<string?> OfMachinesAsync(LiveGoal goal, IReadOnlyList<LedgerEntry> held, CancellationToken token)
+    private async Task<Condition> OfMachinesAsync(LiveGoal goal)
     {
         if (goal is { Replaced: null, Shrunk: null })
-            return null;
+            return Goal.Holds();
 
+        var snapshot = await new ClusterObserver(_cluster).TakeAsync(SnapshotParts.Cloud);
+        if (snapshot.Instances.Value is not { } listed)
+            return Goal.Unknown(snapshot.Instances.Reason);
+
+        return Judge(Missed(goal, snapshot.Held, listed));
+    }
+
+    private string? Missed(LiveGoal goal, IReadOnlyList<LedgerEntry> held, IReadOnlyList<Instance> listed)
+    {
         var ids = held
             .Where(entry => entry.Kind == ResourceKinds.Instance)
             .Select(entry => entry.ResourceId)
             .ToHashSet();
-        var listed = await scope.Get<IClouds>().Zone(plan.Spec.Zone).Instances.ListAsync(cancellationToken: token);
         var machines = listed.Where(machine => ids.Contains($"{machine.Id}") && !machine.IsLeaving).ToList();
 
         if (goal.Replaced is { } name && !machines.Exists(machine => machine.Name == name && IsOfThisRun(machine)))
@@ -109,16 +138,31 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
         return hasNew ? null : $"cluster '{plan.Name}' has no new backup";
     }
 
-    private async Task<string?> OnNodesAsync(NodeGoal? goal, IReadOnlyList<LedgerEntry> held, CancellationToken token)
+    private async Task<List<Condition>> OnNodesAsync(NodeGoal? goal, CancellationToken token)
     {
         if (goal is null)
-            return null;
+            return [];
 
         var earlier = await EarlierNodesAsync(await BusyAsync(token), token);
         var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), scope.Run, token);
         var skipped = tree.Journal.SelectMany(entry => SkippedNodes.Read(entry.Payload));
         var asked = goal.Nodes.Select(node => node.Name).Intersect(earlier).Except(skipped);
-        return await new NodeGoalCheck(scope, plan, held).MissedAsync(goal, asked, token);
+
+        var conditions = new List<Condition>();
+        foreach (var batch in asked.Chunk(MachinesAtOnce))
+            conditions.AddRange(await Task.WhenAll(batch.Select(name => OnNodeAsync(goal, name))));
+
+        return conditions;
+    }
+
+    private async Task<Condition> OnNodeAsync(NodeGoal goal, string name)
+    {
+        var seen = await Observed.ReadAsync(_cluster, $"The machine of '{name}'", Patience, async own =>
+        {
+            await using var node = await own.OpenAsync(name);
+            return Judge(await goal.MissedAsync(node, own.CancellationToken));
+        });
+        return seen.Value ?? Goal.Unknown(seen.Reason);
     }
 
     /// <summary>The function returns whether another run is changing a node.</summary>

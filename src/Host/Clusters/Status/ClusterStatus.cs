@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Undeletion;
 
 namespace Masterplan.Host.Clusters.Status;
@@ -19,8 +20,14 @@ internal sealed record ClusterStatus
 
     public bool HasUnreadableSecret { get; init; }
 
-    /// <summary>One of the words of <see cref="HealthVerdict"/>.</summary>
-    public string Health => HealthVerdict.Of(this);
+    /// <summary>One of the words of <see cref="HealthVerdict"/>. A client keeps the word of its server.</summary>
+    public string Health { get => field ?? HealthVerdict.Of(this); init; }
+
+    /// <summary>What is known of each part. The health, the findings and the advice follow from these.</summary>
+    public IReadOnlyList<Condition> Conditions { get; init; } = [];
+
+    /// <summary>The paths that the traffic probe has tried.</summary>
+    public IReadOnlyList<TrafficPath> Paths { get; init; } = [];
 
     /// <summary>Only a fresh look has them.</summary>
     public PendingReboots? PendingReboots { get; init; }
@@ -29,7 +36,7 @@ internal sealed record ClusterStatus
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The causes of trouble that were found. With any of them, the cluster is not healthy.</summary>
-    public IReadOnlyList<Finding> Findings { get; init; } = [];
+    public IReadOnlyList<Finding> Findings { get => field ?? Finding.Among(Conditions); init; }
 
     /// <summary>Spare workers and extra replicas that no run is going to remove.</summary>
     public IReadOnlyList<string> Leftovers { get; init; } = [];
@@ -106,6 +113,43 @@ internal sealed record ClusterStatus
     }
 
     public int OpenIncidents => Runs.Sum(run => run.Incidents);
+}
+
+/// <summary>A cause of trouble. Its text ends with what to do.</summary>
+internal sealed record Finding(string Key, string Title, string Text, IReadOnlyList<Remedy> Remedies)
+{
+    public static IReadOnlyList<Finding> Among(IEnumerable<Condition> conditions) =>
+    [
+        .. from condition in conditions
+           where condition.IsFinding
+           select new Finding(condition.Key, condition.Title, condition.Text, condition.Remedies),
+    ];
+}
+
+/// <summary>The id is <c>infra</c> or <c>kubernetes</c>.</summary>
+internal sealed record EtcdView(string Id, bool HasQuorum, string Summary, IReadOnlyList<EtcdView.Member> Members)
+{
+    /// <summary>It will soon refuse changes.</summary>
+    public bool IsNearlyFull { get; init; }
+
+    public bool AllHealthy { get; init; }
+
+    public static EtcdView Of(string id, EtcdReading etcd)
+    {
+        var health = etcd.Health;
+        var members = etcd.Members.Select(member => new Member(
+            member.Name,
+            IsLeader: member.Name == health.Leader,
+            Answers: member.Status is not null,
+            Version: member.Status?.Version ?? ""));
+        return new(id, health.HasQuorum, health.Summary, [.. members])
+        {
+            IsNearlyFull = health.IsNearlyFull,
+            AllHealthy = health.AllHealthy,
+        };
+    }
+
+    internal sealed record Member(string Name, bool IsLeader, bool Answers, string Version);
 }
 
 /// <summary>The role is <c>master</c> or <c>worker</c>. The state is <c>Ready</c>, or the reason why not.</summary>

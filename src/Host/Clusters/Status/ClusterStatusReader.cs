@@ -1,5 +1,4 @@
 using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
@@ -14,7 +13,6 @@ internal sealed class ClusterStatusReader(
     CertificateInventory certificates,
     EtcdBackups backups,
     ActiveRuns runs,
-    ClusterObservations observer,
     CopyFailures copyFailures,
     ClusterSecrets secrets,
     UpgradeClaims upgrades,
@@ -25,16 +23,35 @@ internal sealed class ClusterStatusReader(
     DrainLeftovers leftovers,
     IServiceProvider services)
 {
-    public async Task<ClusterObservation> LookAsync(string cluster, bool isFresh, CancellationToken cancellationToken)
+    public async Task<ClusterLook> LookAsync(string cluster, ClusterLook? earlier, CancellationToken cancellationToken)
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
-        var held = await ledger.ListAsync(cluster, cancellationToken);
-        return await observer.LookAsync(plan, held, isFresh, cancellationToken);
+        try
+        {
+            return await ClusterLook.TakeAsync(new(services, "", plan, cancellationToken), earlier);
+        }
+        catch (SecretException exception)
+        {
+            var blind = new ClusterSnapshot(plan, clock.GetUtcNow()) { Parts = SnapshotParts.Nodes, Nodes = new(null, exception.Message) };
+            return new(blind, [], []);
+        }
     }
 
-    public async Task<ClusterStatus> ReadAsync(string cluster, ClusterObservation look, CancellationToken cancellationToken)
+    public async Task<ClusterStatus> ReadAsync(string cluster, ClusterLook look, CancellationToken cancellationToken)
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
+        var status = await DescribeAsync(plan, look, cancellationToken);
+        var observer = new ClusterObserver(new(services, "", plan, cancellationToken));
+        var snapshot = status.HasUnreadableSecret ? look.Snapshot : await observer.TakeAsync(SnapshotParts.Records, look.Snapshot);
+
+        var work = await runs.ReadAsync(cluster, cancellationToken);
+        var conditions = Conditions.Of(snapshot).Select(condition => BlockedRemedies.Clear(condition, work));
+        return status with { Conditions = [.. conditions, .. CareConditions.Of(status)] };
+    }
+
+    private async Task<ClusterStatus> DescribeAsync(ClusterPlan plan, ClusterLook look, CancellationToken cancellationToken)
+    {
+        var (cluster, snapshot) = (plan.Name, look.Snapshot);
         var held = await ledger.ListAsync(cluster, cancellationToken);
         var row = (await registry.FindAsync(cluster, cancellationToken))!;
         var stored = row.ReadSpec();
@@ -50,19 +67,19 @@ internal sealed class ClusterStatusReader(
             Version = row.Version,
             Cloud = CloudName.OfLedger(held),
             Zone = plan.Spec.Zone,
-            ApiServer = look.ApiServer,
+            ApiServer = snapshot.ApiServer,
             ElasticIp = ElasticIpOf(plan, held),
             IngressAddress = held.FirstOrDefault(entry => entry.Name == plan.IngressIpDescription)?.Address,
             PinnedOperatingSystem = plan.Spec.OperatingSystem is { Pinned: true } system ? system.Version : null,
-            Nodes = NodesOf(plan, held, look),
+            Nodes = NodesOf(plan, held, snapshot),
             UnappliedSettings = isReadable ? await UnappliedAsync(plan, cancellationToken) : null,
             Leftovers = await leftovers.WarningsAsync(cluster, cancellationToken),
-            Findings = isReadable ? await FindingsAsync(plan, held, look, cancellationToken) : look.Findings,
-            Etcd = look.Etcd,
+            Paths = snapshot.Traffic.Value?.Paths ?? [],
+            Etcd = [.. EtcdOf(snapshot)],
             KeptVolumes = look.KeptVolumes,
             Rotation = isReadable ? RotationView.Of(cluster, secrets.FindRotation(cluster), look.OldCredentials) : null,
             IsProtected = plan.Spec.Protected,
-            UnknownMachines = look.UnknownMachines,
+            UnknownMachines = UnknownMachines.Of(plan, snapshot.Held, snapshot.Instances.Value ?? []),
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
             Maintenance = [.. Enum.GetValues<NodeRole>().Select(role => Window(plan, role))],
             CertificateDays = days,
@@ -79,7 +96,7 @@ internal sealed class ClusterStatusReader(
     public async Task<ClusterStatus> ReadBrokenAsync(ClusterRow row, Exception fault, CancellationToken cancellationToken)
     {
         var stored = row.ReadSpec();
-        return new()
+        var status = new ClusterStatus
         {
             Cluster = row.Name,
             Problem = stored.Problem ?? fault.Message,
@@ -96,38 +113,14 @@ internal sealed class ClusterStatusReader(
             DisruptionLock = await disruptionLock.FindAsync(row.Name, cancellationToken),
             Runs = await runs.LinesAsync(row.Name, cancellationToken),
         };
+        return status with { Conditions = [.. CareConditions.Of(status)] };
     }
 
-    private async Task<IReadOnlyList<Finding>> FindingsAsync(
-        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, ClusterObservation look, CancellationToken cancellationToken)
-    {
-        var work = await runs.ReadAsync(plan.Name, cancellationToken);
-        var scope = new ClusterScope(services, "", plan, cancellationToken);
-        var members = await LostMasters.MembersAsync(scope);
-        var unreplaced = members.Where(row => row.ConfiguredAt is null).Select(row => row.Name).ToList();
-        var configured = members.Select(row => row.Name).Except(unreplaced).ToList();
-        var isDefragmenting = await IsDefragmentingAsync(plan.Name, work, cancellationToken);
-        List<Finding> findings =
-        [
-            .. MachineFindings.OfOutage(plan, members.ConvertAll(row => row.Name), look.Outage, work.Runs),
-            .. MachineFindings.Unreplaced(plan.Name, unreplaced, work.Runs),
-            .. look.Findings,
-            .. EtcdFindings.OfData(plan.Name, look.Etcd),
-            .. isDefragmenting ? [] : EtcdFindings.OfMembers(plan.Name, look, configured, work.Runs),
-            .. AuthorityFindings.Of(plan.Name, secrets.AuthoritiesExpire(plan.Name), clock.GetUtcNow()),
-            .. MachineFindings.Surplus(plan, held),
-            .. LiveFindings.OfNodes(plan, look.Nodes.Values, upgrades.Find(plan.Name)),
-            .. await RecordedFindings.ReadAsync(scope),
-        ];
-        return findings.ConvertAll(finding => BlockedRemedies.Clear(finding, work));
-    }
-
-    /// <summary>A harmless run takes the lock only for that. Each member is silent during its turn.</summary>
-    private async Task<bool> IsDefragmentingAsync(string cluster, ClusterWork work, CancellationToken cancellationToken)
-    {
-        var holding = await disruptionLock.FindAsync(cluster, cancellationToken);
-        return holding is not null && work.Situation.Find(holding.Owner) is { Footprint.Reach: Reach.Harmless };
-    }
+    private static IEnumerable<EtcdView> EtcdOf(ClusterSnapshot snapshot) =>
+        from etcd in snapshot.Etcd
+        where etcd.Value.Value is not null
+        orderby etcd.Key
+        select EtcdView.Of(etcd.Key, etcd.Value.Value!);
 
     private async Task<BackupView> BackupAsync(ClusterPlan plan, ClusterRow row, CancellationToken cancellationToken)
     {
@@ -203,19 +196,19 @@ internal sealed class ClusterStatusReader(
         return elasticIps.FirstOrDefault(entry => entry.Name == plan.ElasticIpDescription)?.Address;
     }
 
-    private static List<ClusterNode> NodesOf(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, ClusterObservation look)
+    private static List<ClusterNode> NodesOf(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, ClusterSnapshot snapshot)
     {
         var spares = plan.SparesAmong(held.Select(entry => entry.Name));
-        return [.. plan.AllNodes.Concat(spares).Select(node => Describe(node, held, look))];
+        return [.. plan.AllNodes.Concat(spares).Select(node => Describe(node, held, snapshot))];
     }
 
-    private static ClusterNode Describe(PlannedNode node, IReadOnlyList<LedgerEntry> held, ClusterObservation look)
+    private static ClusterNode Describe(PlannedNode node, IReadOnlyList<LedgerEntry> held, ClusterSnapshot snapshot)
     {
         var entry = held.FirstOrDefault(entry => entry.Kind == ResourceKinds.Instance && entry.Name == node.Name);
         var address = entry?.SshAddress;
         var role = ClusterPlan.Word(node.Role);
-        if (!look.Nodes.TryGetValue(node.Name, out var found))
-            return new(node.Name, role, address, "", StateWithoutNode(address, look));
+        if (snapshot.FindNode(node.Name) is not { } found)
+            return new(node.Name, role, address, "", StateWithoutNode(address, snapshot));
 
         var readiness = found.IsReady() ? "Ready" : found.WhyNotReady();
         var cordon = found.IsCordoned() ? ", cordoned" : "";
@@ -233,12 +226,12 @@ internal sealed class ClusterStatusReader(
         return $"{words[0]} {version}".Trim();
     }
 
-    private static string StateWithoutNode(string? address, ClusterObservation look)
+    private static string StateWithoutNode(string? address, ClusterSnapshot snapshot)
     {
         if (address is null)
             return "not launched";
 
-        return look.ApiServer is null ? "unknown" : "not registered";
+        return snapshot.ApiServer is null ? "unknown" : "not registered";
     }
 
     private static SecurityGroupView Describe(PlannedGroup group, IReadOnlyList<LedgerEntry> held)

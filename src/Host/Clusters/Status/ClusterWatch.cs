@@ -22,7 +22,8 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
             if (!isFresh)
                 return await ReadFromLastLookAsync(cluster, cancellationToken);
 
-            var look = await reader.LookAsync(cluster, isFresh, cancellationToken);
+            var look = await reader.LookAsync(cluster, earlier: null, cancellationToken);
+            _looks.GetValueOrDefault(cluster)?.Replace(look);
             return await reader.ReadAsync(cluster, look, cancellationToken);
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
@@ -37,7 +38,7 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
 
     private async Task<ClusterStatus> ReadFromLastLookAsync(string cluster, CancellationToken cancellationToken)
     {
-        var last = _looks.GetOrAdd(cluster, _ => new(() => reader.LookAsync(cluster, isFresh: false, default), clock));
+        var last = _looks.GetOrAdd(cluster, _ => new(earlier => reader.LookAsync(cluster, earlier, default), clock));
         var look = await last.GetAsync(cancellationToken);
         var status = await reader.ReadAsync(cluster, look, cancellationToken);
         if (!last.HasRunEnded(isRunning: status.Run is not null))
@@ -47,7 +48,7 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
         return await reader.ReadAsync(cluster, afterRun, cancellationToken);
     }
 
-    private sealed class LastLook(Func<Task<ClusterObservation>> look, TimeProvider clock)
+    private sealed class LastLook(Func<ClusterLook?, Task<ClusterLook>> look, TimeProvider clock)
     {
         private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(5);
 
@@ -57,14 +58,14 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
         private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
         private readonly Lock _lock = new();
-        private Task<ClusterObservation>? _looking;
-        private ClusterObservation? _seen;
+        private Task<ClusterLook>? _looking;
+        private ClusterLook? _seen;
         private DateTimeOffset _at;
         private long _looks;
         private bool _wasRunning;
 
         /// <summary>Callers get the last result while the next look runs.</summary>
-        public async Task<ClusterObservation> GetAsync(CancellationToken cancellationToken)
+        public async Task<ClusterLook> GetAsync(CancellationToken cancellationToken)
         {
             var (looking, seen, age) = Begin();
             if (seen is null)
@@ -97,27 +98,37 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
             }
         }
 
-        private (Task<ClusterObservation>? Looking, ClusterObservation? Seen, TimeSpan Age) Begin()
+        public void Replace(ClusterLook fresh)
+        {
+            lock (_lock)
+            {
+                (_seen, _at, _looking) = (fresh, clock.GetUtcNow(), null);
+                _looks++;
+            }
+        }
+
+        private (Task<ClusterLook>? Looking, ClusterLook? Seen, TimeSpan Age) Begin()
         {
             lock (_lock)
             {
                 var age = clock.GetUtcNow() - _at;
-                if (_looking is null && age > Fresh)
+                if (_looking is null && (age > Fresh || _seen is null))
                 {
                     var number = ++_looks;
-                    _looking = Task.Run(() => LookAsync(number), CancellationToken.None);
+                    var earlier = _at == DateTimeOffset.MinValue ? null : _seen;
+                    _looking = Task.Run(() => LookAsync(number, earlier), CancellationToken.None);
                 }
 
                 return (_looking, _seen, age);
             }
         }
 
-        private async Task<ClusterObservation> LookAsync(long number)
+        private async Task<ClusterLook> LookAsync(long number, ClusterLook? earlier)
         {
-            var seen = ClusterObservation.Nothing;
+            ClusterLook? seen = null;
             try
             {
-                return seen = await look();
+                return seen = await look(earlier);
             }
             finally
             {

@@ -10,7 +10,7 @@ internal sealed class HealthOperation : Operation
 
     public override string Command => "health";
 
-    public override string Summary => "Check nodes, etcd, workloads and the spec's own health checks once.";
+    public override string Summary => "Check nodes, etcd, traffic, workloads and the spec's own health checks once.";
 
     public override string Label => "Check health";
 

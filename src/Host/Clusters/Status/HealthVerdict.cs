@@ -16,8 +16,7 @@ internal static class HealthVerdict
         if (cluster.Problem is not null)
             return Broken;
 
-        var isEtcdWell = cluster.Etcd.All(etcd => etcd is { HasQuorum: true, AllHealthy: true, IsNearlyFull: false });
-        if (isEtcdWell && cluster.Findings.Count == 0 && cluster.Nodes.All(node => node.IsReady))
+        if (cluster.Conditions.Any(condition => condition.IsTrue) && !cluster.Conditions.Any(condition => condition.HarmsHealth))
             return Healthy;
 
         // A run takes nodes and etcd members away on purpose, unless it only reads.

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Host.Clusters.Status;
@@ -26,12 +27,19 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
                 advice.Add(new(first.Message, IncidentRemedy.DataOf(first, status.Cluster, run)) { Run = run });
         }
 
+        if (status.Upgrade is { } upgrade && OfUpgrade(upgrade, status.Cluster, work) is [_, ..] remedies)
+            advice.Add(new(upgrade.Text, remedies));
+
         // Causes come first, because a run may be suspended for one of them.
-        var causes = status.Findings
-            .Where(finding => finding.Remedies.Count > 0)
-            .Select(finding => new StatusAdvice(finding.Text, finding.Remedies));
-        return [.. causes, .. advice, .. OfCluster(status, work)];
+        var causes = status.Conditions.Where(condition => condition.IsFinding);
+        var due = status.Conditions.Where(condition => condition.IsDue);
+        return [.. Of(causes), .. advice, .. Of(due)];
     }
+
+    private static IEnumerable<StatusAdvice> Of(IEnumerable<Condition> conditions) =>
+        from condition in conditions
+        where condition.Remedies.Count > 0
+        select new StatusAdvice(condition.Text, condition.Remedies);
 
     private static StatusAdvice Always(string subject, string command) =>
         new(subject, [Remedy.Run(Remedy.Always, command)]);
@@ -47,30 +55,5 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
             { WayBack: "none" } => [],
             _ => [back],
         };
-    }
-
-    private static IEnumerable<StatusAdvice> OfCluster(ClusterStatus status, ClusterWork work)
-    {
-        var name = status.Cluster;
-        if (status is { DisruptionLock: { } holding, Runs: [] })
-        {
-            var holder = holding.Owner.Split('/')[0];
-            yield return Always("The disruption lock is left.", $"maintenance {name} --unlock {holder}");
-        }
-
-        foreach (var leftover in status.Leftovers)
-            yield return Always(leftover, $"drain-cleanup {name}");
-
-        if (status.UnappliedSettings is { } unapplied)
-            yield return Always(unapplied, $"bootstrap {name}");
-
-        if (status.Upgrade is { } upgrade && OfUpgrade(upgrade, name, work) is [_, ..] remedies)
-            yield return new(upgrade.Text, remedies);
-
-        if (status.CertificateDays is { } days && CertificateLife.IsShort(days))
-            yield return Always($"Certificates: {CertificateLife.Describe(days)}.", $"certificates {name} --renew");
-
-        if (status.Backup.IsLate)
-            yield return Always($"Backups: {status.Backup.Describe()}.", $"backup {name}");
     }
 }

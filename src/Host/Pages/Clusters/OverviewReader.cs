@@ -25,7 +25,7 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
         foreach (var cluster in await watch.AllAsync(cancellationToken))
             rows.Add(new(cluster, await RunOfAsync(cluster, cancellationToken)));
         var findings = await SuspendedAsync(rows, cancellationToken);
-        findings.AddRange(rows.SelectMany(row => ClusterHealth.Findings(row.Cluster)));
+        findings.AddRange(rows.SelectMany(row => HealthView.Findings(row.Cluster)));
         findings.AddRange(rows.Select(Stopped).OfType<Finding>());
         var paused = (await schedules.ListAsync(cancellationToken)).Where(line => line is { ServesAll: true, IsPaused: true });
         findings.AddRange(paused.Select(Paused));

@@ -50,7 +50,7 @@ internal static class NodePages
             var (scope, planned) = await NodeEndpoints.FindAsync(name, node, context);
             return View.Of<NodeLogPage>(new LogView(units, unit, await new LogReader(scope, planned).ReadAsync(unit, null))).Answer();
         }
-        catch (Exception exception) when (ClusterReading.IsNoAnswer(exception) && !context.RequestAborted.IsCancellationRequested)
+        catch (Exception exception) when (Observed.IsNoAnswer(exception, context.RequestAborted))
         {
             var status = exception is ConfigurationException ? StatusCodes.Status400BadRequest : StatusCodes.Status409Conflict;
             return View.Of<NodeLogPage>(new LogView(units, unit, new([], null, exception.Message))).Answer(status);

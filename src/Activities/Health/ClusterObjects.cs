@@ -1,0 +1,88 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>Reads the parts of a snapshot that the Kubernetes API has.</summary>
+internal static class ClusterObjects
+{
+    public static async Task<IReadOnlyDictionary<string, V1Node>> NodesAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var nodes = await api.NodesAsync(scope.CancellationToken);
+        return nodes.ToDictionary(node => node.Name(), StringComparer.Ordinal);
+    }
+
+    public static async Task<IReadOnlyList<string>> UnreadyStaticPodsAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var unready = new List<string>();
+        await foreach (var pod in api.PagesAsync("/api/v1/namespaces/kube-system/pods", scope.CancellationToken))
+        {
+            var isStatic = pod["metadata"]!["annotations"]?["kubernetes.io/config.mirror"] is not null;
+            if (isStatic && !IsReady(pod))
+                unready.Add(NameOf(pod));
+        }
+
+        return unready;
+    }
+
+    public static async Task<IReadOnlyList<WorkloadPods>> WorkloadsAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var workloads = new List<WorkloadPods>();
+        foreach (var kind in WorkloadPods.Kinds)
+        {
+            var path = $"/apis/apps/v1/{kind.ToLowerInvariant()}s";
+            await foreach (var workload in api.PagesAsync(path, scope.CancellationToken))
+            {
+                var pods = WorkloadPods.Of(kind, workload);
+                if (pods.LacksPods && AddOnInstaller.IsOurs(workload))
+                    pods = pods with { Unready = await UnreadyPodsAsync(scope, api, workload) };
+
+                workloads.Add(pods);
+            }
+        }
+
+        return workloads;
+    }
+
+    public static Task<IReadOnlyList<(string Name, string Text)>> DeadWebhooksAsync(ClusterScope scope, KubernetesApi api) =>
+        UpgradeFindings.WebhooksAsync(api, scope.CancellationToken);
+
+    public static async Task<IReadOnlyList<(string Name, string Text)>> DeadApiServicesAsync(
+        ClusterScope scope, KubernetesApi api)
+    {
+        var services = await api.ItemsAsync("/apis/apiregistration.k8s.io/v1/apiservices", scope.CancellationToken);
+        return
+        [
+            .. from service in services
+               let available = ConditionOf(service, "Available")
+               where $"{available?["status"]}" == "False"
+               select (NameOf(service), $"{available!["message"]}"),
+        ];
+    }
+
+    private static async Task<IReadOnlyList<UnreadyPod>> UnreadyPodsAsync(
+        ClusterScope scope, KubernetesApi api, JsonObject workload)
+    {
+        var pods = await api.ItemsAsync(KubernetesApi.PodsPath(workload), scope.CancellationToken);
+        var now = scope.Clock.GetUnshiftedNow();
+        return
+        [
+            .. from pod in pods
+               where !IsReady(pod) && pod["metadata"]!["deletionTimestamp"] is null
+               let since = ConditionOf(pod, "Ready")?["lastTransitionTime"] ?? pod["metadata"]!["creationTimestamp"]
+               let node = (string?)pod["spec"]!["nodeName"]
+               select new UnreadyPod(node, WaitForAddOns.Why([pod]), now - (DateTimeOffset)since),
+        ];
+    }
+
+    private static string NameOf(JsonObject item) => $"{item["metadata"]!["name"]}";
+
+    private static bool IsReady(JsonObject pod) => $"{ConditionOf(pod, "Ready")?["status"]}" == "True";
+
+    private static JsonNode? ConditionOf(JsonObject item, string type)
+    {
+        var conditions = item["status"]?["conditions"] as JsonArray ?? [];
+        return conditions.FirstOrDefault(condition => $"{condition?["type"]}" == type);
+    }
+}

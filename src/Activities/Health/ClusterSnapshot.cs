@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using k8s.Models;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>All that was seen of a cluster. Rules turn it into conditions, and read nothing else.</summary>
+internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
+{
+    /// <summary>The parts that were asked for. Each of them may still be unknown.</summary>
+    public SnapshotParts Parts { get; init; }
+
+    public IReadOnlyList<LedgerEntry> Held { get; init; } = [];
+
+    /// <summary>The configured nodes. The snapshot of a gate has only those that it tests.</summary>
+    public IReadOnlyList<PlannedNode> Built { get; init; } = [];
+
+    /// <summary>The masters that have ever joined etcd. A growing cluster has others too.</summary>
+    public IReadOnlyList<string> Members { get; init; } = [];
+
+    /// <summary>All instances of the cluster's zone.</summary>
+    public Observed<IReadOnlyList<Instance>> Instances { get; init; }
+
+    public IReadOnlyList<AbsentMachine> Absent { get; init; } = [];
+
+    /// <summary>The masters whose API server is ready.</summary>
+    public IReadOnlyList<string> ReadyApiServers { get; init; } = [];
+
+    /// <summary>The address of the server that has listed the nodes.</summary>
+    public string? ApiServer { get; init; }
+
+    public Observed<IReadOnlyDictionary<string, V1Node>> Nodes { get; init; }
+
+    public ImmutableDictionary<string, Observed<MachineFacts>> Machines { get; init; } = [];
+
+    /// <summary>By the id of the etcd cluster.</summary>
+    public ImmutableDictionary<string, Observed<EtcdReading>> Etcd { get; init; } = [];
+
+    public Observed<IReadOnlyList<string>> UnreadyStaticPods { get; init; }
+
+    public Observed<IReadOnlyList<WorkloadPods>> Workloads { get; init; }
+
+    /// <summary>The admission webhooks that fail closed, and have no backend.</summary>
+    public Observed<IReadOnlyList<(string Name, string Text)>> DeadWebhooks { get; init; }
+
+    public Observed<IReadOnlyList<(string Name, string Text)>> DeadApiServices { get; init; }
+
+    public Observed<TrafficReading> Traffic { get; init; }
+
+    /// <summary>The HTTP and Prometheus checks that did not pass.</summary>
+    public IReadOnlyList<HealthProblem> FailedRequests { get; init; } = [];
+
+    /// <summary>Null if the Jobs of the spec's checks have not run.</summary>
+    public JobResult? Jobs { get; init; }
+
+    public IReadOnlyList<ActiveRun> Runs { get; init; } = [];
+
+    /// <summary>The run that holds the disruption lock.</summary>
+    public string? LockOwner { get; init; }
+
+    public UpgradeRecord? Upgrade { get; init; }
+
+    public AwaitedReboot? AwaitedReboot { get; init; }
+
+    public IReadOnlyList<UpdateTrial> UpdateTrials { get; init; } = [];
+
+    public DateTimeOffset? AuthoritiesExpire { get; init; }
+
+    public string Cluster => Plan.Name;
+
+    public IEnumerable<string> BuiltMasters =>
+        Built.Where(node => node.Role == NodeRole.Master).Select(node => node.Name);
+
+    public V1Node? FindNode(string name) => Nodes.Value?.GetValueOrDefault(name);
+
+    public bool IsReady(string node) => FindNode(node)?.IsReady() == true;
+
+    public bool IsAbsent(string node) => Absent.Any(machine => machine.Node.Name == node);
+
+    /// <summary>Null if the machine did not answer over SSH.</summary>
+    public MachineFacts? FactsOf(string node) => Machines.GetValueOrDefault(node).Value;
+
+    /// <summary>Whether the machine was asked, and shows no sign of life: not over SSH, in the API, or in etcd.</summary>
+    public bool IsSilent(string node) =>
+        Machines.ContainsKey(node)
+        && FactsOf(node) is null
+        && !IsReady(node)
+        && !ReadyApiServers.Contains(node)
+        && !Etcd.Values.Any(etcd => etcd.Value?.Answers(node) == true);
+
+    public bool IsLost(string node) => IsAbsent(node) || IsSilent(node);
+}
+
+/// <summary>A caller names the parts that it needs, so that frequent checks stay cheap.</summary>
+[Flags]
+internal enum SnapshotParts
+{
+    None = 0,
+    Nodes = 1,
+    Cloud = 2,
+    Machines = 4,
+    Etcd = 8,
+    Workloads = 16,
+    Traffic = 32,
+    Checks = 64,
+
+    /// <summary>Active runs, and what earlier runs have recorded.</summary>
+    Records = 128,
+
+    Live = Nodes | Cloud | Machines | Etcd | Workloads | Traffic | Checks,
+}

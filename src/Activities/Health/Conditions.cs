@@ -1,0 +1,72 @@
+using System.Reflection;
+using Masterplan.Activities.Records.Claims;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>A pure function from a snapshot to conditions. It says "unknown" for what the snapshot lacks.</summary>
+internal interface IHealthRule
+{
+    /// <summary>The rule is left out unless all of these were asked for.</summary>
+    SnapshotParts Needs { get; }
+
+    IEnumerable<Condition> Judge(ClusterSnapshot snapshot);
+}
+
+/// <summary>Registers a rule from its own file. Rules about causes have a lower rank than those about their effects.</summary>
+[AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
+internal sealed class HealthRuleAttribute(Type type, int rank) : Attribute
+{
+    public Type Type => type;
+
+    public int Rank => rank;
+}
+
+/// <summary>The only judge of a cluster's health.</summary>
+internal static class Conditions
+{
+    private static readonly IReadOnlyList<IHealthRule> Rules =
+    [
+        .. from rule in typeof(Conditions).Assembly.GetCustomAttributes<HealthRuleAttribute>()
+           orderby rule.Rank
+           select (IHealthRule)Activator.CreateInstance(rule.Type)!,
+    ];
+
+    public static IReadOnlyList<Condition> Of(ClusterSnapshot snapshot)
+    {
+        var conditions = Rules
+            .Where(rule => snapshot.Parts.HasFlag(rule.Needs))
+            .SelectMany(rule => rule.Judge(snapshot));
+        return [.. conditions.Select(condition => Explain(condition, snapshot))];
+    }
+
+    private static Condition Explain(Condition condition, ClusterSnapshot snapshot)
+    {
+        if (!condition.IsFinding)
+            return condition;
+
+        var run = snapshot.Runs.FirstOrDefault(run => Explains(run, condition, snapshot.LockOwner));
+        return condition with { ExplainedBy = run?.Id };
+    }
+
+    /// <summary>Whether the run may cause the condition on purpose. That hides a finding, but makes nothing healthy.</summary>
+    private static bool Explains(ActiveRun run, Condition condition, string? lockOwner)
+    {
+        var isAtNode = condition.Node is { } node && run.IsAt(node);
+        if (condition.Kind is ConditionKind.Resource or ConditionKind.Check)
+            return false;
+        if (condition is { Kind: ConditionKind.Machine, IsFalse: true })
+            return isAtNode && !run.IsQuiet;
+
+        // A halted run starts its etcd member again when it continues.
+        var isEtcd = condition.Part == "etcd";
+        return run.Footprint.Reach switch
+        {
+            Reach.Alone or Reach.Final => true,
+            Reach.Disruptive when run.Pace == RunPace.Halted => isEtcd && isAtNode,
+            Reach.Disruptive => isAtNode || !run.IsQuiet || run.BusyNodes.Count == 0,
+            // Such a run takes the lock only to defragment, and each member is silent during its turn.
+            Reach.Harmless => isEtcd && run.Id == lockOwner,
+            _ => false,
+        };
+    }
+}

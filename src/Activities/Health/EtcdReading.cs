@@ -1,0 +1,99 @@
+using System.Collections.Immutable;
+using Masterplan.Activities.Etcd;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>One etcd cluster, as the first master with a quorum sees it, or else the first that answers.</summary>
+internal sealed record EtcdReading(IReadOnlyList<EtcdMember> Members, EtcdHealth Health)
+{
+    /// <summary>etcdctl waits 4 s for each member that hangs, and another reading may use the master first.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
+
+    /// <summary>A member's data differs from that of the others, so etcd refuses all changes.</summary>
+    public bool IsCorrupt { get; init; }
+
+    public bool HasAlarm { get; init; }
+
+    /// <summary>The members that answer only on their own master.</summary>
+    public IReadOnlyList<string> CutOff { get; init; } = [];
+
+    public static async Task<ImmutableDictionary<string, Observed<EtcdReading>>> ReadAllAsync(
+        ClusterScope scope, ClusterSnapshot snapshot)
+    {
+        var masters = snapshot.Held.AddressesOf(scope.Plan.Masters)
+            .Select(master => master.Key)
+            .Where(master => snapshot.FactsOf(master) is not null && !snapshot.IsAbsent(master))
+            .ToList();
+
+        // Opposite orders let different masters answer at the same time.
+        var infra = ReadAsync(scope, snapshot, EtcdCluster.Infra, masters);
+        var kubernetes = ReadAsync(scope, snapshot, EtcdCluster.Kubernetes, [.. Enumerable.Reverse(masters)]);
+        return snapshot.Etcd
+            .SetItem(EtcdCluster.Infra.Id, await infra)
+            .SetItem(EtcdCluster.Kubernetes.Id, await kubernetes);
+    }
+
+    public bool Answers(string master) => Members.Any(member => member.Name == master && member.Status is not null);
+
+    private static async Task<Observed<EtcdReading>> ReadAsync(
+        ClusterScope scope, ClusterSnapshot snapshot, EtcdCluster cluster, List<string> masters)
+    {
+        var subject = $"{cluster.Id}-etcd";
+        var endpoints = snapshot.Held.MasterAddresses(scope.Plan);
+        var best = new Observed<EtcdReading>(null, $"{subject} is unknown, because no master could be asked over SSH.");
+        foreach (var master in masters.OrderByDescending(snapshot.ReadyApiServers.Contains))
+        {
+            var seen = await Observed.ReadAsync(scope, subject, Patience, async own =>
+            {
+                await using var node = await own.OpenAsync(master);
+                return Of(own.Plan, await new EtcdCtl(node, cluster, endpoints).ObserveAsync(own.CancellationToken));
+            });
+            if (seen.Value is { Health.HasQuorum: true } reading)
+            {
+                var silent = endpoints.Where(member => masters.Contains(member.Key) && !reading.Answers(member.Key));
+                return new(reading with { CutOff = await AnsweringAloneAsync(scope, cluster, silent) });
+            }
+
+            if (best.Value is null)
+                best = seen;
+        }
+
+        return best;
+    }
+
+    private static async Task<List<string>> AnsweringAloneAsync(
+        ClusterScope scope, EtcdCluster cluster, IEnumerable<KeyValuePair<string, string>> members)
+    {
+        var answering = new List<string>();
+        foreach (var member in members)
+        {
+            var found = await Observed.ReadAsync<string[]>(scope, member.Key, Patience, async own =>
+            {
+                await using var node = await own.OpenAsync(member.Key);
+                var isAlone = await new EtcdCtl(node, cluster, [member]).LacksLeaderAsync(own.CancellationToken);
+                return isAlone ? [member.Key] : [];
+            });
+            answering.AddRange(found.Value ?? []);
+        }
+
+        return answering;
+    }
+
+    private static EtcdReading Of(ClusterPlan plan, EtcdObservation seen)
+    {
+        var masters = plan.Masters.Count;
+        var health = EtcdVerdict.Judge(seen, masters);
+
+        // Without a quorum, etcd lists no members, so even a living one has no status.
+        var isUnlisted = masters > 1 && seen.Members.All(member => member.Status is null);
+        var summary = isUnlisted
+            ? $"0 of {masters} members are healthy; without a quorum, none can be asked"
+            : health.Summary.Replace(" NAME`", $" {plan.Name}`", StringComparison.Ordinal);
+
+        return new(seen.Members, health with { Summary = summary })
+        {
+            IsCorrupt = seen.Alarms.Any(alarm => alarm.Contains("alarm:CORRUPT", StringComparison.Ordinal)),
+            HasAlarm = seen.Alarms.Count > 0,
+        };
+    }
+}

@@ -1,0 +1,178 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Masterplan.Activities.Nodes.Artifacts;
+
+namespace Masterplan.Activities.Health;
+
+/// <summary>What a machine reports over SSH.</summary>
+internal sealed record MachineFacts
+{
+    /// <summary>The state of each unit that the node needs, as systemd names it.</summary>
+    public IReadOnlyList<(string Name, string State)> Units { get; init; } = [];
+
+    /// <summary>The ids of the running pods in kube-system, by name. Null if containerd does not answer.</summary>
+    public IReadOnlyDictionary<string, string>? Sandboxes { get; init; }
+
+    /// <summary>Of the manifests of static pods, and the files of the CNI.</summary>
+    public IReadOnlyList<string> MissingFiles { get; init; } = [];
+
+    public IReadOnlyList<SysctlDrift> Sysctls { get; init; } = [];
+
+    /// <summary>In /var/lib. Null on a worker, and if the command failed.</summary>
+    public long? FreeBytes { get; init; }
+
+    /// <summary>Null on a worker, and if the command failed.</summary>
+    public TimeSpan? ClockOffset { get; init; }
+
+    /// <summary>Files that differ from the spec. They are compared only on a node that has a symptom.</summary>
+    public IReadOnlyList<string> ChangedFiles { get; init; } = [];
+
+    /// <summary>The last errors of the first unit that is not active, or else of the kubelet of a NotReady node.</summary>
+    public string Errors { get; init; } = "";
+
+    public string? FirstInactiveUnit => Units.FirstOrDefault(unit => unit.State != "active").Name;
+
+    public static string ManifestOf(string pod) => $"{NodePaths.Manifests}/{pod}.yaml";
+}
+
+internal sealed class MachineReader(ClusterScope scope, PlannedNode planned, INode node)
+{
+    private const int AtOnce = 64;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
+
+    private static readonly NodeCommand ListSandboxes =
+        new("crictl", "pods", "--label", "io.kubernetes.pod.namespace=kube-system", "-o", "json")
+        {
+            Limit = TimeSpan.FromSeconds(8),
+        };
+
+    private readonly CancellationToken _token = scope.CancellationToken;
+    private readonly bool _isFlannel = scope.Plan.Spec.Network.IsFlannel();
+
+    public static async Task<ImmutableDictionary<string, Observed<MachineFacts>>> ReadAllAsync(
+        ClusterScope scope, ClusterSnapshot snapshot)
+    {
+        var machines = new ConcurrentDictionary<string, Observed<MachineFacts>>(StringComparer.Ordinal);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce };
+        await Parallel.ForEachAsync(snapshot.Built, options, async (planned, _) =>
+            machines[planned.Name] = await ReadAsync(scope, snapshot, planned));
+        return machines.ToImmutableDictionary();
+    }
+
+    private static async Task<Observed<MachineFacts>> ReadAsync(
+        ClusterScope scope, ClusterSnapshot snapshot, PlannedNode planned)
+    {
+        if (snapshot.IsAbsent(planned.Name))
+            return new(null, $"The instance of '{planned.Name}' does not run.");
+
+        var seen = await AskAsync(reader => reader.FactsAsync());
+        var isNotReady = snapshot.Nodes.Value is not null && !snapshot.IsReady(planned.Name);
+        if (seen.Value is not { } facts || (!isNotReady && facts.FirstInactiveUnit is null))
+            return seen;
+
+        var examined = await AskAsync(reader => reader.ExamineAsync(facts));
+        return new(examined.Value ?? facts);
+
+        Task<Observed<MachineFacts>> AskAsync(Func<MachineReader, Task<MachineFacts>> ask) =>
+            Observed.ReadAsync(scope, $"The machine of '{planned.Name}'", Patience, async own =>
+            {
+                await using var node = await own.OpenAsync(planned.Name);
+                return await ask(new(own, planned, node));
+            });
+    }
+
+    private async Task<MachineFacts> FactsAsync()
+    {
+        var isMaster = planned.Role == NodeRole.Master;
+        return new()
+        {
+            Units = await UnitsAsync(),
+            // crictl gives up after 2 s, which a busy machine may exceed once.
+            Sandboxes = await SandboxesAsync() ?? await SandboxesAsync(),
+            MissingFiles = await MissingFilesAsync(),
+            Sysctls = await LiveSysctls.DriftAsync(node, _token),
+            FreeBytes = isMaster ? await NumberAsync("df", "--block-size=1", "--output=avail", "/var/lib") : null,
+            ClockOffset = isMaster ? await ClockOffsetAsync() : null,
+        };
+    }
+
+    private async Task<MachineFacts> ExamineAsync(MachineFacts facts)
+    {
+        var desired = await scope.ConfigurationAsync(planned.Name);
+        var found = await node.InspectAsync(desired.Paths, _token);
+        var changed = desired.AllFiles.Where(file => found.GetValueOrDefault(file.Path) != file.Fact);
+
+        var unit = facts.FirstInactiveUnit ?? NodeUnits.Kubelet;
+        var journal = await node.RunAsync(new("journalctl", "-u", unit, "-n", "10", "-o", "cat"), _token);
+        return facts with
+        {
+            ChangedFiles = [.. changed.Select(file => file.Path)],
+            Errors = ErrorLines.Describe(unit, node.Name, journal.Output, hasEnded: false),
+        };
+    }
+
+    private async Task<List<(string, string)>> UnitsAsync()
+    {
+        List<string> units = [NodeUnits.Containerd, NodeUnits.Kubelet];
+        if (_isFlannel)
+            units.Add(NodeUnits.Flanneld);
+
+        var result = await node.RunAsync(new(["systemctl", "is-active", .. units]), _token);
+        var states = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        if (states.Length != units.Count)
+            throw new NodeException($"systemd does not answer: {result.Error.Trim()}", isTransient: true);
+
+        return [.. units.Zip(states)];
+    }
+
+    private async Task<Dictionary<string, string>?> SandboxesAsync()
+    {
+        try
+        {
+            var listing = JsonNode.Parse(await node.MustRunAsync(ListSandboxes, _token));
+            return (listing?["items"] as JsonArray ?? [])
+                .Where(pod => $"{pod!["state"]}" == "SANDBOX_READY")
+                .GroupBy(pod => $"{pod!["metadata"]!["name"]}", pod => $"{pod!["id"]}")
+                .ToDictionary(ids => ids.Key, ids => ids.First());
+        }
+        catch (NodeException)
+        {
+            // If the connection is the cause, the next command fails too.
+            return null;
+        }
+    }
+
+    private async Task<List<string>> MissingFilesAsync()
+    {
+        var needed = StaticPods.Of(planned.Role).Select(MachineFacts.ManifestOf).ToList();
+        if (_isFlannel)
+        {
+            var plugins = NodeArtifacts.CniPlugins.Append("flannel");
+            needed.AddRange(plugins.Select(plugin => $"{NodePaths.CniBinaries}/{plugin}"));
+            needed.Add(NodePaths.CniConfig);
+        }
+
+        var folders = needed.Select(path => Path.GetDirectoryName(path)!).Distinct();
+        var listing = await node.RunAsync(new(["find", "-H", .. folders, "-maxdepth", "1"]), _token);
+        return [.. needed.Except(listing.Output.Split('\n'))];
+    }
+
+    private async Task<TimeSpan?> ClockOffsetAsync()
+    {
+        var before = scope.Clock.GetUnshiftedNow().ToUnixTimeSeconds();
+        if (await NumberAsync("date", "+%s") is not { } time)
+            return null;
+
+        var after = scope.Clock.GetUnshiftedNow().ToUnixTimeSeconds();
+        var nearest = Math.Clamp(time, before, Math.Max(before, after));
+        return TimeSpan.FromSeconds(time - nearest);
+    }
+
+    private async Task<long?> NumberAsync(params string[] command)
+    {
+        var result = await node.RunAsync(new(command), _token);
+        var last = result.Output.TrimEnd().Split('\n')[^1];
+        return long.TryParse(last, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+}

@@ -1,0 +1,45 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Notifications;
+
+[assembly: HealthRule(typeof(ExtensionRule), rank: 55)]
+
+namespace Masterplan.Activities.Health.Rules;
+
+/// <summary>The webhooks and APIServices that extend the API have their backends.</summary>
+internal sealed class ExtensionRule : IHealthRule
+{
+    private const string Metrics = "v1beta1.metrics.k8s.io";
+
+    public SnapshotParts Needs => SnapshotParts.Nodes | SnapshotParts.Workloads;
+
+    public IEnumerable<Condition> Judge(ClusterSnapshot snapshot) => [.. OfWebhooks(snapshot), .. OfApiServices(snapshot)];
+
+    private static IEnumerable<Condition> OfWebhooks(ClusterSnapshot snapshot)
+    {
+        if (snapshot.DeadWebhooks.Value is not { } dead)
+            return [ApiServerRule.Unread(snapshot, new("webhooks", "webhook"), snapshot.DeadWebhooks.Reason)];
+
+        var remedy = Remedy.Work(Remedy.WebhookDown, "Repair or delete the webhook.");
+        return
+            from webhook in dead
+            select new Condition($"webhook/{webhook.Name}", "webhook") { Remedies = [remedy] }
+                .Fails("A webhook refuses requests", webhook.Text);
+    }
+
+    private static IEnumerable<Condition> OfApiServices(ClusterSnapshot snapshot)
+    {
+        if (snapshot.DeadApiServices.Value is not { } dead)
+            return [ApiServerRule.Unread(snapshot, new("api-services", "api-service"), snapshot.DeadApiServices.Reason)];
+
+        // metrics-server needs a worker.
+        return
+            from service in dead
+            where service.Name != Metrics || snapshot.Plan.Workers.Count > 0
+            let cause = $"The APIService '{service.Name}' is not available, so no namespace can be deleted: {service.Text}."
+            let advice = $"Repair its backend. If it has none, run `kubectl delete apiservice {service.Name}`."
+            select new Condition($"api-service/{service.Name}", "api-service")
+                .Fails("An APIService is not available", cause)
+                .Advise(advice, Remedy.Work(Remedy.WebhookDown, advice));
+    }
+}

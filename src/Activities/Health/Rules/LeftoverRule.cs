@@ -1,0 +1,83 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records.Claims;
+
+[assembly: HealthRule(typeof(LeftoverRule), rank: 15)]
+
+namespace Masterplan.Activities.Health.Rules;
+
+/// <summary>No run has left a node half built, half removed, or with the wrong version.</summary>
+internal sealed class LeftoverRule : IHealthRule
+{
+    public const string Unbuilt = "unbuilt";
+
+    public SnapshotParts Needs => SnapshotParts.Nodes | SnapshotParts.Records;
+
+    public IEnumerable<Condition> Judge(ClusterSnapshot snapshot) =>
+        [OfUnreplaced(snapshot), OfUnbuilt(snapshot), .. Surplus(snapshot), .. LeftBehind(snapshot)];
+
+    /// <summary>A cancelled run may leave masters without a machine, or with one that has no data.</summary>
+    private static Condition OfUnreplaced(ClusterSnapshot snapshot)
+    {
+        var condition = new Condition("unreplaced", "machine") { Kind = ConditionKind.Machine, IsOfFailedNode = true };
+        var masters = snapshot.Members.Except(snapshot.BuiltMasters).ToList();
+        if (masters.Count == 0)
+            return condition.Holds();
+
+        var names = string.Join(" and ", masters.Select(name => $"'{name}'"));
+        return (condition with { ExplainedBy = snapshot.Runs.FirstOrDefault(MayReplace)?.Id })
+            .Fails("A master is out of service", $"A run has left {names} out of service.")
+            .AdviseCommand($"recover {snapshot.Cluster}", "completes the control plane");
+
+        bool MayReplace(ActiveRun run) => run.Footprint.Reach switch
+        {
+            Reach.Alone or Reach.Final => true,
+            Reach.Disruptive => !run.IsQuiet || masters.Exists(run.IsAt),
+            _ => false,
+        };
+    }
+
+    private static Condition OfUnbuilt(ClusterSnapshot snapshot)
+    {
+        var condition = new Condition(Unbuilt, "machine") { Kind = ConditionKind.Machine, IsOfFailedNode = true };
+        var built = snapshot.Built.Select(node => node.Name).Concat(snapshot.Members);
+        var nodes = snapshot.Plan.AllNodes.Select(node => node.Name).Except(built).ToList();
+        if (nodes.Count == 0)
+            return condition.Holds();
+
+        var builder = snapshot.Runs.FirstOrDefault(run => run.Footprint.Reach is not (Reach.Harmless or Reach.Undeclared));
+        var subject = nodes.Count == 1 ? $"Node '{nodes[0]}' is" : $"{nodes.Count} nodes of the spec are";
+        return (condition with { ExplainedBy = builder?.Id })
+            .Fails("Nodes are missing", $"{subject} not built.")
+            .AdviseCommand($"bootstrap {snapshot.Cluster}", "completes the cluster", Remedy.FilesDiffer);
+    }
+
+    /// <summary>A removal of masters deletes their machines after it has changed the spec.</summary>
+    private static IEnumerable<Condition> Surplus(ClusterSnapshot snapshot)
+    {
+        var plan = snapshot.Plan;
+        return
+            from entry in snapshot.Held
+            where entry is { Kind: ResourceKinds.Instance, IsMade: true } && plan.FindNode(entry.Name) is null
+            where entry.Name.StartsWith($"{plan.Name}-master-", StringComparison.Ordinal)
+            let cause = $"Instance '{entry.Name}' has left the spec, but still costs money and holds the cluster's keys."
+            select new Condition($"surplus/{entry.Name}", "machine", entry.Name) { Kind = ConditionKind.Component }
+                .Fails("A removed master still exists", cause)
+                .AdviseCommand($"master-remove {plan.Name} --masters {plan.Masters.Count}", "deletes it");
+    }
+
+    private static IEnumerable<Condition> LeftBehind(ClusterSnapshot snapshot)
+    {
+        if (snapshot.Upgrade is not { Phase: UpgradePhase.RolledBack } rollback)
+            return [];
+
+        return
+            from node in snapshot.Built.Select(node => node.Name)
+            where snapshot.IsReady(node) && snapshot.FindNode(node)!.KubeletVersion() == rollback.To
+            select new Condition($"version/{node}", "kubelet", node) { Kind = ConditionKind.Component }
+                .Fails("A node has missed a rollback", $"'{node}' still has {rollback.To}.")
+                .AdviseCommand($"rollback {snapshot.Cluster}", $"takes it back to {rollback.From}");
+    }
+}

@@ -1,0 +1,141 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Notifications;
+
+[assembly: HealthRule(typeof(MachineRule), rank: 10)]
+
+namespace Masterplan.Activities.Health.Rules;
+
+/// <summary>Every machine runs and answers, and enough masters do for a quorum.</summary>
+internal sealed class MachineRule : IHealthRule
+{
+    public const string Quorum = "quorum";
+
+    public SnapshotParts Needs => SnapshotParts.Nodes | SnapshotParts.Machines;
+
+    public static string KeyOf(string node) => $"machine/{node}";
+
+    public IEnumerable<Condition> Judge(ClusterSnapshot snapshot)
+    {
+        var lost = snapshot.Plan.Masters.Select(master => master.Name).Where(snapshot.IsLost).ToList();
+        var quorum = OfQuorum(snapshot, lost);
+        if (quorum is not null)
+            yield return quorum;
+
+        foreach (var machine in snapshot.Absent)
+        {
+            var isCovered = machine is { IsMaster: true, IsDeleted: true };
+            yield return Absent(snapshot.Cluster, machine) with { ExplainedBy = isCovered ? quorum?.Key : null };
+        }
+
+        var present = snapshot.Built.Select(node => node.Name).Where(node => !snapshot.IsAbsent(node)).ToList();
+        var isBlind = present.Count > 0 && present.TrueForAll(node => snapshot.FactsOf(node) is null);
+        var ssh = isBlind ? WithoutSsh(snapshot, present[0]) : null;
+        if (ssh is not null)
+            yield return ssh with { ExplainedBy = quorum?.Key };
+
+        foreach (var node in present)
+        {
+            if (snapshot.FactsOf(node) is not null)
+                yield return Of(node).Holds();
+            else if (lost.Contains(node))
+                yield return HangingMaster(snapshot, node, isAlone: lost.Count == 1) with { ExplainedBy = quorum?.Key };
+            else if (snapshot.IsSilent(node) && snapshot.Nodes.Value is not null)
+                yield return Hanging(node, "A worker does not answer");
+            else
+                yield return Unread(snapshot, node) with { ExplainedBy = ssh?.Key };
+        }
+    }
+
+    private static Condition Of(string node) => new(KeyOf(node), "machine", node) { Kind = ConditionKind.Machine };
+
+    private static Condition? OfQuorum(ClusterSnapshot snapshot, List<string> lost)
+    {
+        var cluster = snapshot.Cluster;
+        var isRestoring = snapshot.Runs.Any(run => run is { Workflow: WorkflowIds.Restore, Pace: RunPace.Halted });
+        var lostMembers = snapshot.Members.Count(lost.Contains);
+        var hasLostQuorum = snapshot.Nodes.Value is null && lostMembers > 0 && lostMembers * 2 >= snapshot.Members.Count;
+        if (!hasLostQuorum && !(isRestoring && lost.Count > 0))
+            return null;
+
+        var quorum = new Condition(Quorum, "machine") { Kind = ConditionKind.Machine, IsOfFailedNode = true, IsGrave = true };
+        var names = string.Join(" and ", lost.Select(name => $"'{name}'"));
+        var cause = hasLostQuorum ? $"etcd has no quorum without {names}." : $"The restore cannot continue without {names}.";
+        var areAllSilent = lost.Count == snapshot.Plan.Masters.Count && !lost.Exists(snapshot.IsAbsent);
+        if (areAllSilent)
+            cause = "No master answers, although no instance is known to be off. Check first that `operatorCidrs` allow this host.";
+
+        // Without a node that answers, the fault may be in this host's network.
+        if (areAllSilent && snapshot.Machines.Values.All(machine => machine.Value is null))
+            return quorum.Unknown(cause).AdviseCommand($"doctor {cluster}", "tries the way to each node");
+
+        quorum = quorum.Fails("Too many masters are away", cause);
+        if (isRestoring)
+        {
+            var advice = "Start or restart the instances in Exoscale's portal. "
+                + $"If they are lost, delete them there and run `masterplan restore {cluster}`.";
+            return quorum.Advise(advice, Remedy.OfLostMasters(cluster, hasLostQuorum ? Remedy.MostMastersLost : Remedy.MasterLost));
+        }
+
+        List<Remedy> remedies = [.. Remedy.OfLostQuorum(cluster)];
+        if (lost.Count == snapshot.Plan.Masters.Count && !areAllSilent)
+            remedies.Insert(2, Remedy.DeleteMachine(Remedy.MostMastersLost));
+
+        return quorum.Advise($"`masterplan recover {cluster}` starts or replaces them, and keeps the newest data.", remedies);
+    }
+
+    private static Condition WithoutSsh(ClusterSnapshot snapshot, string first)
+    {
+        var ssh = new Condition("ssh", "ssh") { Kind = ConditionKind.Machine };
+        if (snapshot.Machines.IsEmpty)
+            return ssh.Unknown($"No machine was asked over SSH. {snapshot.Instances.Failure}".TrimEnd());
+
+        var unread = Unread(snapshot, first);
+        return ssh
+            .Unknown($"No machine answers over SSH, so etcd, disks and traffic are unknown. {unread.Cause}")
+            .Advise(unread.Advice, unread.Remedies);
+    }
+
+    private static Condition Unread(ClusterSnapshot snapshot, string node)
+    {
+        var cluster = snapshot.Cluster;
+        var reason = snapshot.Machines.GetValueOrDefault(node).Failure ?? $"'{node}' was not asked yet.";
+        var advice = $"`masterplan doctor {cluster}` tries the way to each node. "
+            + $"`masterplan bootstrap {cluster}` restores the firewall's rules.";
+        return Of(node).Unknown(reason).Advise(advice, Remedy.Run(Remedy.FilesDiffer, $"bootstrap {cluster}"));
+    }
+
+    private static Condition Hanging(string node, string title) =>
+        (Of(node) with { IsOfFailedNode = true })
+            .Fails(title, $"The instance of '{node}' does not answer.")
+            .Advise("Restart it in Exoscale's portal.", Remedy.RestartMachine);
+
+    /// <summary>Without the cloud's word, the machine may be merely powered off.</summary>
+    private static Condition HangingMaster(ClusterSnapshot snapshot, string master, bool isAlone)
+    {
+        var hanging = Hanging(master, "A master does not answer");
+        if (snapshot.Instances.Value is null)
+            return hanging;
+
+        var command = $"master-replace {snapshot.Cluster} {master}";
+        var replace = Remedy.Run(Remedy.MasterLost, command);
+        if (isAlone)
+            return hanging.Advise($"{hanging.Advice} If it is lost, run `masterplan {command}`.", Remedy.RestartMachine, replace);
+
+        var advice = $"{hanging.Advice} If both masters that are away are lost, delete them there and run `masterplan {command}`.";
+        return hanging.Advise(advice, Remedy.RestartMachine, Remedy.DeleteLostMasters, replace);
+    }
+
+    private static Condition Absent(string cluster, AbsentMachine machine)
+    {
+        var name = machine.Node.Name;
+        var absent = Of(name).Fails("A machine does not run", $"{machine}") with { IsOfFailedNode = true };
+        if (!machine.IsDeleted)
+            return absent.Advise("Start it in Exoscale's portal.", Remedy.StartMachine);
+        if (machine.IsMaster)
+            return absent.AdviseCommand($"master-replace {cluster} {name}", "replaces it", Remedy.MasterLost);
+
+        return absent.AdviseCommand($"bootstrap {cluster}", "replaces it", Remedy.WorkerLost);
+    }
+}

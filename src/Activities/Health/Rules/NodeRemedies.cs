@@ -1,0 +1,35 @@
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Activities.Health.Rules;
+
+/// <summary>Commands that act on one node. They start no run, so they work beside a suspended one.</summary>
+internal static class NodeRemedies
+{
+    /// <summary>crictl takes the beginning of an id.</summary>
+    private const int ShortId = 13;
+
+    public static string OnNode(ClusterSnapshot snapshot, string node, string command) =>
+        $"ssh {snapshot.Cluster} {node} -- sudo {command}";
+
+    public static string RestartUnit(ClusterSnapshot snapshot, string node, string unit) =>
+        OnNode(snapshot, node, $"systemctl restart --no-block {Path.GetFileNameWithoutExtension(unit)}");
+
+    /// <summary>The kubelet starts a stopped static pod again. Null if the pod does not run.</summary>
+    public static string? RestartPod(ClusterSnapshot snapshot, string node, string pod)
+    {
+        if (snapshot.FactsOf(node)?.Sandboxes?.GetValueOrDefault($"{pod}-{node}") is not { } id)
+            return null;
+
+        return OnNode(snapshot, node, $"crictl stopp {string.Concat(id.Take(ShortId))}");
+    }
+
+    /// <summary>Advises to try the command first, if there is one.</summary>
+    public static Condition Prepend(Condition condition, string? command, string effect)
+    {
+        if (command is null)
+            return condition;
+
+        var first = condition.AdviseCommand(command, effect, Remedy.UnitFailed);
+        return condition.Advise($"{first.Advice} {condition.Advice}", [.. first.Remedies, .. condition.Remedies]);
+    }
+}

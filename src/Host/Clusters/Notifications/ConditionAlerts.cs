@@ -1,0 +1,55 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Host.Clusters.Notifications;
+
+/// <summary>Turns the conditions of a cluster into notifications.</summary>
+internal static class ConditionAlerts
+{
+    public static IEnumerable<Notice> Of(ClusterStatus status)
+    {
+        foreach (var condition in status.Conditions)
+        {
+            if (condition.Alert is { } subject)
+                yield return NoticeOf(condition, CareOf(status), subject);
+            else if (IsDue(condition, status))
+                yield return NoticeOf(condition, FoundIn(status), $"{condition.Title} in cluster '{status.Cluster}'");
+        }
+
+        Notice NoticeOf(Condition condition, string prefix, string subject) => new(subject, condition.Text)
+        {
+            Cause = prefix + condition.Key,
+            Cluster = status.Cluster,
+            Remedies = condition.Remedies,
+        };
+    }
+
+    /// <summary>Whether the status proves that an open alert, which it no longer raises, is over.</summary>
+    public static bool Resolves(ClusterStatus status, string cause)
+    {
+        if (status.Problem is not null)
+            return false;
+        if (cause.StartsWith(CareOf(status), StringComparison.Ordinal))
+            return true;
+        if (!cause.StartsWith(FoundIn(status), StringComparison.Ordinal))
+            return false;
+
+        var key = cause[FoundIn(status).Length..];
+        if (status.Conditions.FirstOrDefault(condition => condition.Key == key) is { } current)
+            return !current.HarmsHealth && !current.IsUnknown;
+
+        // The subject is gone, unless an unread part or a fault of the same family hides it.
+        var family = $"{key.Split('/')[0]}/";
+        return !status.Conditions.Any(condition => condition.HarmsHealth
+            && (condition.IsUnknown || condition.Key.StartsWith(family, StringComparison.Ordinal)));
+    }
+
+    /// <summary>A drain may interrupt what a user's check asks.</summary>
+    private static bool IsDue(Condition condition, ClusterStatus status) =>
+        condition is { IsFinding: true, IsOfFailedNode: false }
+        && (condition.Kind != ConditionKind.Check || status.Health != HealthVerdict.Changing);
+
+    private static string CareOf(ClusterStatus status) => $"cluster/{status.Cluster}/";
+
+    private static string FoundIn(ClusterStatus status) => $"found/{status.Cluster}/";
+}

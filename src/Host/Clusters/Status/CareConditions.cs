@@ -1,0 +1,89 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Notifications;
+
+namespace Masterplan.Host.Clusters.Status;
+
+/// <summary>The work that a cluster's records show to be due. These conditions are false, and leave it healthy.</summary>
+internal static class CareConditions
+{
+    /// <summary>Renewals begin 30 days before the end, so a certificate that gets this far is not being renewed.</summary>
+    private const int AlertDays = 21;
+
+    public static IEnumerable<Condition> Of(ClusterStatus status) =>
+        [.. OfRecords(status), .. OfBackups(status), .. OfCredentials(status), .. OfLeftovers(status)];
+
+    private static Condition Due(string key, string title, string cause, string? command = null) =>
+        new Condition(key, key.Split('/')[0]).Fails(title, cause) with
+        {
+            Kind = ConditionKind.Care,
+            Remedies = command is null ? [] : [Remedy.Run(Remedy.Always, command)],
+        };
+
+    private static IEnumerable<Condition> Each(string part, string title, IEnumerable<string> causes, string? command = null) =>
+        causes.Select((cause, index) => Due($"{part}/{index + 1}", title, cause, command));
+
+    private static IEnumerable<Condition> OfRecords(ClusterStatus status)
+    {
+        var name = status.Cluster;
+        if (status.Problem is { } problem)
+        {
+            var broken = Due("broken", "The cluster's records cannot be read", problem);
+            yield return broken with { IsGrave = true, Alert = $"The records of cluster '{name}' cannot be read" };
+        }
+
+        if (status is { DisruptionLock: { } holding, Runs: [] })
+        {
+            var unlock = $"maintenance {name} --unlock {DisruptionLock.RunOf(holding.Owner)}";
+            yield return Due("lock", "A lock was not released", "The disruption lock is left.", unlock);
+        }
+
+        if (status.UnappliedSettings is { } unapplied)
+            yield return Due("settings", "Settings are not applied", unapplied, $"bootstrap {name}");
+        if (status.Patches?.Problem is { } patch)
+            yield return Due("patch", "A patch is not installed", patch);
+    }
+
+    private static IEnumerable<Condition> OfBackups(ClusterStatus status)
+    {
+        var (name, backup) = (status.Cluster, status.Backup);
+        if (backup.IsLate)
+        {
+            var late = Due("backup", "Backups are overdue", $"Backups: {backup.Describe()}.")
+                .AdviseCommand($"backup {name}", "takes one, or shows why it cannot");
+            yield return late with { Alert = $"The backup of cluster '{name}' is overdue" };
+        }
+
+        if (backup.DescribeCopyFailure() is { } failure)
+        {
+            var bucket = Due("bucket", "Backups are not copied to the bucket", failure, $"backup {name}");
+            yield return bucket with { IsGrave = true, Alert = $"Backups of cluster '{name}' do not reach their bucket" };
+        }
+
+        if (backup.Drills.DescribeFailure() is { } drill)
+            yield return Due("drill", "A backup failed its drill", drill, $"backup {name} --verify") with { IsGrave = true };
+    }
+
+    private static IEnumerable<Condition> OfCredentials(ClusterStatus status)
+    {
+        if (status.CertificateDays is { } days && CertificateLife.IsShort(days))
+        {
+            var title = days < 0 ? "Certificates have expired" : "Certificates expire soon";
+            var alert = days < AlertDays ? $"Certificates of cluster '{status.Cluster}' expire soon" : null;
+            var expiring = Due("certificates", title, $"Certificates: {CertificateLife.Describe(days)}.")
+                .AdviseCommand($"certificates {status.Cluster} --renew", "renews them");
+            yield return expiring with { IsGrave = days < 0, Alert = alert };
+        }
+
+        if (status.Rotation is { } rotation)
+            yield return Due("rotation", "A rotation of the keys is open", rotation.Text);
+    }
+
+    private static IEnumerable<Condition> OfLeftovers(ClusterStatus status) =>
+    [
+        .. Each("credentials", "Old credentials are in use", status.Rotation?.OldCredentials ?? []),
+        .. Each("instance", "An unknown instance has the cluster's label", status.UnknownMachines),
+        .. Each("drain", "A drain was not cleaned up", status.Leftovers, $"drain-cleanup {status.Cluster}"),
+        .. Each("volume", "A volume has no claim", status.KeptVolumes.Select(volume => $"{volume}")),
+        .. Each("spec", "The spec has a warning", status.Warnings),
+    ];
+}

@@ -1,0 +1,50 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Rotation;
+using Masterplan.Activities.Undeletion;
+
+namespace Masterplan.Host.Clusters.Status;
+
+/// <summary>The live part of a status: a snapshot, and two lists that say nothing about health.</summary>
+internal sealed record ClusterLook(
+    ClusterSnapshot Snapshot,
+    IReadOnlyList<KeptVolume> KeptVolumes,
+    IReadOnlyList<string> OldCredentials)
+{
+    private const SnapshotParts Cheap = SnapshotParts.Nodes | SnapshotParts.Cloud | SnapshotParts.Etcd;
+
+    /// <summary>Pages and metrics look every few seconds, and must not ask every machine or send checks as often.</summary>
+    private static readonly TimeSpan KeptIfWell = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan KeptOtherwise = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+
+    private DateTimeOffset CompleteAt { get; init; }
+
+    /// <summary>Keeps the expensive parts of a recent look.</summary>
+    public static async Task<ClusterLook> TakeAsync(ClusterScope scope, ClusterLook? earlier)
+    {
+        var observer = new ClusterObserver(scope);
+        var age = scope.Clock.GetUtcNow() - earlier?.CompleteAt;
+        if (earlier is not null && age < KeptIfWell)
+        {
+            var quick = await observer.TakeAsync(Cheap, earlier.Snapshot);
+            if (age < KeptOtherwise || !Conditions.Of(quick).Any(condition => condition.HarmsHealth))
+                return earlier with { Snapshot = quick };
+        }
+
+        var snapshot = await observer.TakeAsync(SnapshotParts.Live);
+        var volumes = await observer.ReadApiAsync("The volumes", KeptVolume.ListAsync);
+        var credentials = await Observed.ReadAsync(scope, "The old credentials", Patience,
+            own => OldCredentialsAsync(own, observer.Api));
+        return new(snapshot, [.. volumes.Value ?? []], credentials.Value ?? [credentials.Reason])
+        {
+            CompleteAt = scope.Clock.GetUtcNow(),
+        };
+    }
+
+    private static async Task<IReadOnlyList<string>> OldCredentialsAsync(ClusterScope scope, KubernetesApi? api) =>
+        scope.Secrets.FindRotation(scope.Cluster) is { IsOpen: true, IssuedAt: not null } rotation
+            ? await new OldCredentials(scope, rotation).ListAsync(api)
+            : [];
+}

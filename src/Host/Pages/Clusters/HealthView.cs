@@ -1,0 +1,67 @@
+using Masterplan.Activities.Health;
+using Masterplan.Host.Pages.Parts;
+
+namespace Masterplan.Host.Pages.Clusters;
+
+/// <summary>Something that needs attention. Findings with the same title are shown together.</summary>
+public sealed record Finding(Status Title, string? Cluster, string Detail)
+{
+    /// <summary>The page on which to act, if that is not the cluster's.</summary>
+    public (string Label, string Path)? Link { get; init; }
+
+    internal IReadOnlyList<string> Commands { get; init; } = [];
+
+    /// <summary>The remedies that the detail does not show as buttons already.</summary>
+    internal IEnumerable<CommandButton> Buttons
+    {
+        get
+        {
+            var shown = ProsePiece.Split(Detail).Where(piece => piece.IsCode).Select(piece => CommandButton.Of(piece.Text)?.Label);
+            var buttons = Commands.Select(command => CommandButton.Of(command.Split(' '))).OfType<CommandButton>();
+            return buttons.ExceptBy(shown, button => button.Label);
+        }
+    }
+}
+
+internal static class HealthView
+{
+    public static Status Of(ClusterStatus cluster)
+    {
+        var health = cluster.Health;
+        var tone = health switch
+        {
+            HealthVerdict.Healthy => Tone.Good,
+            HealthVerdict.Changing => Tone.Busy,
+            HealthVerdict.Broken or HealthVerdict.Unreachable => Tone.Bad,
+            _ => Tone.Warn,
+        };
+        return new(tone, char.ToUpperInvariant(health[0]) + health[1..]);
+    }
+
+    public static Status Of(ClusterNode node, ClusterStatus cluster) => node.State switch
+    {
+        "Ready" => Status.Good(node.State),
+        "not launched" => Status.Pending(node.State),
+        "unknown" or "not registered" => cluster.Run is null ? Status.Warn(node.State) : Status.Pending(node.State),
+        _ => node.IsReady ? Status.Warn(node.State) : Status.Bad(node.State),
+    };
+
+    public static string Readiness(ClusterStatus cluster) => $"{cluster.Nodes.Count(node => node.IsReady)} of {cluster.Nodes.Count}";
+
+    public static IEnumerable<Finding> Findings(ClusterStatus cluster)
+    {
+        var conditions = cluster.Conditions.Where(condition => condition.IsFinding || condition.IsDue);
+        var questions = cluster.Approvals.Select(approval => new Finding(Status.Warn("Approval needed"), cluster.Cluster, approval.Subject)
+        {
+            Link = ("Review", $"/approvals#approval-{approval.Id}"),
+        });
+        return conditions.Select(condition => Show(condition, cluster.Cluster)).Concat(questions);
+    }
+
+    private static Finding Show(Condition condition, string cluster)
+    {
+        var title = condition.IsGrave ? Status.Bad(condition.Title) : Status.Warn(condition.Title);
+        var commands = condition.Remedies.SelectMany(remedy => remedy.Commands).Select(words => string.Join(' ', words));
+        return new(title, cluster, condition.Text) { Commands = [.. commands] };
+    }
+}
