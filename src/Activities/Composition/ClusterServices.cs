@@ -56,6 +56,7 @@ public static class ClusterServices
         .AddSingleton<RunCleanup>()
         .AddSingleton<UpgradeReview>()
         .AddSingleton<SettingsReview>()
+        .AddSingleton<IGate, Gates.Gate>()
         .AddSingleton<IWaitDiagnosis, StartFailures>()
         .AddSingleton<HostKeys>()
         .AddSingleton(_ => new CertificateFactory(Surroundings.Current.Clock))

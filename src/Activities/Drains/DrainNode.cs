@@ -19,6 +19,8 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges
         // A drained master is rebooted or deleted next.
         if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
             return needed;
+        if (await scope.Service<IGate>().PrepareDrainAsync(scope, name) is { } preparing)
+            return preparing;
         if (await DrainAdmission.WaitAsync(scope, name) is { } limited)
             return limited;
 

@@ -9,6 +9,7 @@ internal sealed class DrainPreview
     private readonly Dictionary<string, IReadOnlyList<V1Pod>> _leaving = new(StringComparer.Ordinal);
     private readonly HashSet<string> _cordoned = new(StringComparer.Ordinal);
     private ClusterScope? _first;
+    private Task<IReadOnlyDictionary<string, string>>? _cutOff;
 
     /// <summary>The spare workers that take pods meanwhile.</summary>
     public IReadOnlyList<PlannedNode> Spares { get; set; } = [];
@@ -26,6 +27,7 @@ internal sealed class DrainPreview
             return;
         }
 
+        await AvoidCutOffAsync(scope, name);
         var node = await api.NodeAsync(name, scope.CancellationToken);
         if (node is not null || scope.IsAssumed(name))
             await CordonAsync(scope, api, node ?? new() { Metadata = new() { Name = name } });
@@ -70,6 +72,10 @@ internal sealed class DrainPreview
 
         var token = scope.CancellationToken;
         var nodes = await api.NodesAsync(token);
+        var cutOff = await _cutOff!;
+        foreach (var node in nodes.Where(node => cutOff.ContainsKey(node.Name())))
+            (node.Spec ??= new()).Unschedulable = true;
+
         var forecast = DrainForecast.WithSpares(scope.Plan, nodes, _leaving.Keys, Spares, AtOnce);
         var workloads = forecast.Of(await Workload.ReadAllAsync(api, token));
         foreach (var obstacle in WebhookBackend.Obstacles(workloads))
@@ -101,6 +107,19 @@ internal sealed class DrainPreview
         catch (KubernetesException exception)
         {
             return exception.Message;
+        }
+    }
+
+    private async Task AvoidCutOffAsync(ClusterScope scope, string drained)
+    {
+        lock (_lock)
+            _cutOff ??= scope.Service<IGate>().FindCutOffAsync(scope);
+
+        var others = (await _cutOff).Where(worker => worker.Key != drained);
+        foreach (var (worker, warning) in others.Where(worker => !scope.Preview!.Warnings.Contains(worker.Value)))
+        {
+            scope.Warn(warning);
+            await scope.ListAsync(Cordon.Adding(worker), Cordon.Removing(worker));
         }
     }
 

@@ -9,9 +9,17 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        await UncordonAsync(scope, name, onlyOwn: false);
+        return Progress.Done;
+    }
+
+    internal static async Task UncordonAsync(ClusterScope scope, string name, bool onlyOwn)
+    {
         var api = await scope.AnyApiServerAsync();
         if (await api.NodeAsync(name, scope.CancellationToken) is not { } node)
-            return Progress.Done;
+            return;
+        if (onlyOwn && node.GetAnnotation(Cordon.Annotation) != scope.Run)
+            return;
 
         var claims = scope.Service<ClaimBook>();
         var claim = DrainClaim.Of(claims, scope.Cluster).Find(one => one.Node == name && one.IsCordoned);
@@ -21,8 +29,6 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
             isMade => isMade);
         if (scope.Preview is null)
             claim?.End(claims, scope.Cluster);
-
-        return Progress.Done;
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)

@@ -7,6 +7,7 @@ public sealed class GiveRebootLockBack : NodeActivity, IUnplanned, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        await UpdateTrial.JudgeAsync(scope, scope.Run, name, failure: null);
         var memory = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
         if (memory.MachineId is null || memory.RebootBegan is not { } began)
             return Progress.Done;

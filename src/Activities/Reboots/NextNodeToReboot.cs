@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
     "Finds the next node that needs a reboot and whose window is open long enough. "
-    + "Skips and reports nodes that are away.",
+    + "Skips and reports nodes that are away, or whose update has failed on another node.",
     DisplayName = "Next node to reboot")]
 public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
 {
@@ -33,6 +33,8 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
         var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
         var expected = scope.Tempo.ToReal(Expected(rows));
         var due = nodes.FindAll(node => survey.NeedReboot.Contains(node.Name));
+        var stopped = await FailedUpdates.StoppedAsync(scope, due, survey);
+        due.RemoveAll(node => stopped.ContainsKey(node.Name));
         var sparedMasters = 0;
         if (survey.IsMasterAway(scope.Plan))
             sparedMasters = due.RemoveAll(node => node.Role == NodeRole.Master);
@@ -41,6 +43,9 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
             return Found(scope, next.Name, next.Role);
 
         survey.ReportAway(scope);
+        foreach (var group in stopped.GroupBy(node => node.Value, node => node.Key))
+            SkippedNodes.Report(scope, group, $"{group.Key.Describe()} {UpdateTrial.Advice(scope.Cluster)}");
+
         if (sparedMasters > 0)
         {
             var masters = scope.Plan.Masters.Select(master => master.Name);

@@ -30,6 +30,13 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
+    /// <summary>The version that waits for a reboot. Empty if the node does not name one.</summary>
+    internal static async Task<string> NextVersionAsync(INode node, CancellationToken cancellationToken)
+    {
+        var status = await node.RunAsync(new("update_engine_client", "-status"), cancellationToken);
+        return ValueOf(status.Output, "NEW_VERSION") is { } version and not "0.0.0" ? version : "";
+    }
+
     /// <summary>Without a pin, a file that a person has edited stays.</summary>
     private static async Task ConfigureAsync(ClusterScope scope, INode node)
     {

@@ -86,6 +86,8 @@ public sealed class RebootNode : NodeActivity, IPreviewed
             if (await LastApiServer.ObstacleAsync(scope, node.Name) is { } needed)
                 return needed;
 
+            var version = await PinOperatingSystem.NextVersionAsync(node, scope.CancellationToken);
+            await UpdateTrial.BeginAsync(scope, node.Name, version);
             await EtcdLeadership.HandOverAsync(scope, node, node.Name);
             await scope.ChangeAsync([Reboot(node.Name)],
                 () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Lifecycle.Settings;
 
 [Activity("Masterplan", "Nodes",
     "Gives the nodes the flags, kubelet fields, sysctls, modules and files of the spec, one node of each pool first. "
-    + "A node that does not become healthy gets its old settings back, and the step fails.",
+    + "A node that does not become healthy, or fails the gate, gets its old settings back, and the step fails.",
     DisplayName = "Apply settings")]
 public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 {
@@ -86,6 +86,9 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         if (SafePoint.IsAwaited(scope.Context))
             return Progress.NotYet("The run is being cancelled");
 
+        if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { } noting)
+            return noting;
+
         var first = nodes[0];
         if (first.Role == NodeRole.Master && await ObstacleAsync(scope, first.Name) is { } waiting)
             return waiting;
@@ -132,6 +135,9 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
             return Progress.NotYet($"Node '{open.Node}' {aim}: {open.Waiting}", Trial.LookPeriod);
         }
 
+        if (await PassGateAsync(scope, trials) is { } testing)
+            return testing;
+
         await change.EndTurnAsync();
         var passed = trials.Where(trial => trial.Failure is null).Select(trial => scope.Plan.Node(trial.Node));
         foreach (var node in passed)
@@ -147,6 +153,23 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 
         RenewDeadline(scope.Context);
         return Progress.NotYet($"Node '{trials[^1].Node}' is healthy with its new settings", TimeSpan.Zero);
+    }
+
+    /// <summary>Null once the nodes that still have their new settings have passed. Otherwise, all of them go back.</summary>
+    private static async Task<Progress?> PassGateAsync(ClusterScope scope, List<Trial> trials)
+    {
+        var changed = trials.FindAll(trial => trial.Failure is null);
+        if (changed.Count == 0)
+            return null;
+
+        Store(scope, trials);
+        var verdict = await scope.Service<IGate>().TryAsync(scope, changed.ConvertAll(trial => trial.Node));
+        if (verdict.Failure is not { } failure)
+            return verdict.Waiting;
+
+        var returning = changed.Select(trial => new Trial(trial.Node, trial.EarlierPressures) { Failure = failure });
+        Store(scope, returning.UnionBy(trials, trial => trial.Node));
+        return Progress.NotYet($"Node '{changed[0].Node}' did not pass the gate, and gets its old settings back", TimeSpan.Zero);
     }
 
     private static async Task<Trial> LookAsync(ClusterScope scope, AcceptedSettings accepted, Trial trial)

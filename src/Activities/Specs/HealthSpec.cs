@@ -12,6 +12,10 @@ public sealed record HealthSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int ToleranceSeconds { get; init; } = 120;
 
+    [Description("Whether a rolling change stops at the first node that fails its gate.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public bool Gates { get; init; } = true;
+
     [Description("GET requests that must succeed.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public IReadOnlyList<HttpCheckSpec> Http { get; init; } = [];

@@ -18,6 +18,9 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         var version = KubernetesVersion.Parse(scope.Context.Get(TargetVersion) ?? "");
+        if (await scope.Service<IGate>().PrepareDrainAsync(scope, name) is { } preparing)
+            return preparing;
+
         try
         {
             return await AdvanceAsync(scope, name, version);

@@ -29,6 +29,7 @@ internal static class HostServices
         .AddBucketKey()
         .AddMessages(setup.Store)
         .AddSingleton<IWorkflowCancellationHandler, CancellationCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
         .AddSingleton<HealthRequests>()
         .AddSingleton<Activities.Health.IHealthRequests>(provider => provider.GetRequiredService<HealthRequests>())
@@ -40,6 +41,7 @@ internal static class HostServices
         .AddSingleton<WebhookRuns>()
         .AddSingleton(_ => Release.OfProgram())
         .AddSingleton<ShippedWorkflows>()
+        .AddSingleton<IActivitySkipHandler, GateCleanup>()
         .AddSingleton<IActivitySkipHandler, SkipCleanup>();
 
     public static IServiceCollection AddStores(this IServiceCollection services, DataFolder folder, StoreSettings settings,

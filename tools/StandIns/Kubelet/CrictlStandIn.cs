@@ -18,12 +18,12 @@ internal static class CrictlStandIn
                 throw new RefusalException($"no such image \"{image}\" present");
             case ["stopp", ..]:
                 await Task.WhenAll(
-                    PodUnit.All().Where(pod => arguments.Skip(1).Contains(pod.Hash)).Select(pod => PodUnit.StopAsync(pod.Unit)));
+                    PodUnit.All().Where(pod => arguments.Skip(1).Any(pod.Hash.StartsWith)).Select(pod => PodUnit.StopAsync(pod.Unit)));
                 return;
             case ["pods", "--label", var label, "-o", "json"]:
                 var (states, wanted) = (await PodUnit.StatesAsync(), label.Split('='));
                 var ready = PodUnit.All()
-                    .Where(pod => pod.Pod.Text("metadata", "labels", wanted[0]) == wanted[1] && states.TryGetValue(pod.Unit, out var state)
+                    .Where(pod => LabelOf(pod, wanted[0]) == wanted[1] && states.TryGetValue(pod.Unit, out var state)
                         && state.State is not ("inactive" or "failed"));
                 Console.WriteLine(new JsonObject { ["items"] = Json.Array(ready.Select(Item)) }.ToJsonString());
                 return;
@@ -31,6 +31,9 @@ internal static class CrictlStandIn
                 throw new RefusalException($"crictl's stand-in does not know '{string.Join(' ', arguments)}'.");
         }
     }
+
+    private static string? LabelOf(PodUnit pod, string key) =>
+        key == "io.kubernetes.pod.namespace" ? pod.Pod.Namespace() : pod.Pod.Text("metadata", "labels", key);
 
     private static JsonObject Item(PodUnit pod) => new()
     {

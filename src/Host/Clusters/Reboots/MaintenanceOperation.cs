@@ -15,6 +15,13 @@ internal sealed class MaintenanceOperation : Operation
             IsIgnoredOnRejoin = true,
         };
 
+    public static OperationInput RetryUpdate { get; } =
+        new(UpdateTrial.RetryInput, InputKind.Flag, "Also reboot into a version of Flatcar that has failed on another node.")
+        {
+            Option = "--retry-update",
+            IsIgnoredOnRejoin = true,
+        };
+
     public override string Id => WorkflowIds.Maintenance;
 
     public override string Command => "maintenance";
@@ -26,7 +33,7 @@ internal sealed class MaintenanceOperation : Operation
 
     public override int Rank => 60;
 
-    public override IReadOnlyList<OperationInput> Inputs => [IgnoreWindows];
+    public override IReadOnlyList<OperationInput> Inputs => [IgnoreWindows, RetryUpdate];
 
     public override bool ServesAll => true;
 

@@ -102,6 +102,10 @@ internal static class IncidentRemedy
         [nameof(Activities.Upgrades.UpgradeRejectedException)] = new(
             $"Take the upgrade back with `masterplan rollback {Name}`, or decide to be asked again.",
             RollBack),
+        [nameof(Activities.Gates.GateException)] = new(
+            $"Repair what the message names, or take the change back: an upgrade with `masterplan rollback {Name}`, "
+            + "and a spec by cancelling this run and applying the old one. To accept the problem, skip this step.",
+            Remedy.RepairUnit, RepairWebhook, RollBack),
         [nameof(ConfigurationException)] = Spec,
         [nameof(SilentInstanceException)] = new(
             $"If the spec is wrong, use `runs cancel` instead of a retry, then `masterplan apply {Name} --spec FILE`. "
@@ -187,6 +191,9 @@ internal static class IncidentRemedy
             "A master needs free memory and disk for the copy, and must reach the registry of the API server's image.",
             MakeRoom),
         ["Etcd"] = Members,
+        ["Gates"] = new(
+            $"`masterplan status {Name}` names the part that does not answer, and its remedy. To continue without proof, skip this step.",
+            [Compact, .. NodeOrService.Ways]),
         ["Health"] = Api,
         ["Kubernetes"] = Api,
         ["Nodes"] = Machines,

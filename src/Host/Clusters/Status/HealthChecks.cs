@@ -1,3 +1,4 @@
+using Masterplan.Activities.Gates;
 using Masterplan.Activities.Health;
 
 namespace Masterplan.Host.Clusters.Status;
@@ -68,11 +69,13 @@ internal sealed class HealthRequests : IHealthRequests, IDisposable
 internal sealed class HealthJobCleanup(IServiceProvider services, ClusterRegistry registry, ResourceLedger ledger)
     : IWorkflowCancellationHandler
 {
+    private static readonly string[] Starters = [nameof(CheckHealth), nameof(NoteBaseline), nameof(PassGate)];
+
     public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
         var steps = await services.GetRequiredService<IWorkflowInstances>()
             .ExecutionsAsync(instance.Id, isCompleted: false, cancellationToken: cancellationToken);
-        if (!steps.Any(step => step.ActivityType == $"Masterplan.{nameof(CheckHealth)}"))
+        if (!steps.Any(step => Starters.Contains(step.ActivityType.Split('.')[^1])))
             return;
 
         foreach (var cluster in await registry.ListAsync(cancellationToken))

@@ -17,8 +17,9 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         var report = await services.GetRequiredService<UpgradeReview>().ReadAsync(plan, version, cancellationToken);
         await services.GetRequiredService<SettingsReview>().AddToAsync(report, plan, version, cancellationToken);
 
+        var cutOff = await scope.Get<IGate>().FindCutOffAsync(new(services, "", plan, cancellationToken));
         var faults = report.VersionFaults.Select(fault => fault.ToString());
-        List<string> findings = [.. faults, .. report.Obstacles, .. report.Warnings];
+        List<string> findings = [.. faults, .. report.Obstacles, .. report.Warnings, .. cutOff.Values];
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             findings.Add($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}.");
 

@@ -123,7 +123,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         Remedy.BudgetBlocks => scene.Workloads.HasStrictBudget || IsShortOfReplicas(),
         Remedy.WebhookDown => scene.Workloads.HasDeadWebhook || scene.Tenants.HasGate,
         Remedy.QuotaReached => scene.World.World.Faults.IsOn(FaultNames.Quota),
-        Remedy.SpecIsWrong => true,
+        Remedy.SpecIsWrong or Remedy.UpdateIsSound => true,
         Remedy.VersionIsUnwanted => HasUnwantedVersion(),
         _ => false,
     };

@@ -24,7 +24,7 @@ public sealed class CrictlCommand(SimulatedMachine machine)
                 // Only the kubelet removes what is left of a pod.
                 return Ok();
             case ["stopp", .. var ids]:
-                await Task.WhenAll(machine.Containers.Pods.Where(pod => ids.Contains(IdOf(pod))).Select(pod => pod.Stop()));
+                await Task.WhenAll(machine.Containers.Pods.Where(pod => ids.Any(IdOf(pod).StartsWith)).Select(pod => pod.Stop()));
                 return Ok();
             case ["pull", var image] when machine.Containers.Refusal(image, isOfKubelet: false) is { } refusal:
                 return Fail(1, $"FATA[0000] pulling image: {refusal}");
@@ -40,7 +40,8 @@ public sealed class CrictlCommand(SimulatedMachine machine)
 
     private IEnumerable<PodWorker> Find(string label) =>
         machine.Containers.Pods.UnionBy(machine.Containers.Leftovers.Values, pod => pod.Uid)
-            .Where(p => label.Split('=') is [var key, var value] && p.Pod.Text("metadata", "labels", key) == value);
+            .Where(p => label == $"io.kubernetes.pod.namespace={p.Scope}"
+                || (label.Split('=') is [var key, var value] && p.Pod.Text("metadata", "labels", key) == value));
 
     /// <summary>A container exists only once its image is pulled.</summary>
     private IEnumerable<JsonObject> Containers(string label) =>

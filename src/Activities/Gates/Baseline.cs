@@ -1,0 +1,76 @@
+using Masterplan.Activities.Health;
+
+namespace Masterplan.Activities.Gates;
+
+/// <summary>The problems that a cluster had before a run changed it. They stop no gate, so the run may be their fix.</summary>
+internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problems)
+{
+    public const SnapshotParts Parts = SnapshotParts.Live & ~(SnapshotParts.Cloud | SnapshotParts.Etcd);
+
+    /// <summary>The API or SSH did not answer. The next step that needs a baseline tries again.</summary>
+    public bool IsBlind { get; init; }
+
+    /// <summary>The workers that the run has cordoned because they are cut off.</summary>
+    public IReadOnlyList<string> Cordoned { get; init; } = [];
+
+    public static Task<Baseline?> FindAsync(ClusterScope scope) =>
+        scope.Databases.FindDocumentAsync<Baseline>(DocumentOf(scope.Run, scope.Cluster), scope.CancellationToken);
+
+    public static Task ChangeAsync(ClusterScope scope, Func<Baseline, Baseline> change) =>
+        scope.Databases.ChangeDocumentAsync<Baseline>(
+            DocumentOf(scope.Run, scope.Cluster),
+            stored => change(stored ?? new(scope.Cluster, []) { IsBlind = true }),
+            scope.CancellationToken);
+
+    public static async Task AcceptAsync(ClusterScope scope, IReadOnlyList<Condition> problems)
+    {
+        if (problems.Count > 0)
+            await ChangeAsync(scope, stored => stored with { Problems = [.. stored.Problems, .. problems] });
+    }
+
+    /// <summary>Without a cluster, the folder of the run's baselines.</summary>
+    public static string DocumentOf(string run, string cluster = "") => $"baselines/{run}/{cluster}";
+
+    public static Baseline Of(ClusterSnapshot snapshot)
+    {
+        var problems = Conditions.Of(snapshot).Where(condition => condition.HarmsHealth);
+        var hasSsh = snapshot.Machines.Values.Any(machine => machine.Value is not null);
+        return new(snapshot.Cluster, [.. problems]) { IsBlind = snapshot.Nodes.Value is null || !hasSsh };
+    }
+
+    /// <summary>The user's checks have never passed in it.</summary>
+    public static Baseline OfNewCluster(ClusterPlan plan)
+    {
+        var checks = HealthRules.Checks(plan.Spec.Health).Select(item => new Condition(CheckVerdict.KeyOf(item.Check), "check"));
+        return new(plan.Name, [.. checks]);
+    }
+
+    public static bool CutsOff(Condition condition) =>
+        condition is { IsFalse: true, Kind: ConditionKind.Service }
+        && condition.Part is TrafficParts.NodeToNode or TrafficParts.PodNetwork or TrafficParts.Mtu
+            or TrafficParts.KubeProxy or TrafficParts.Conntrack or TrafficParts.Cni;
+
+    public bool Explains(Condition later) => Problems.Any(earlier => Explains(earlier, later));
+
+    /// <summary>Whether one of the user's checks passed, and so can stop a gate.</summary>
+    public bool HasPassingCheck(ClusterSpec spec)
+    {
+        var keys = HealthRules.Checks(spec.Health).Select(item => CheckVerdict.KeyOf(item.Check));
+        return keys.Except(Problems.Select(problem => problem.Key)).Any();
+    }
+
+    /// <summary>A probe of one node may blame another part for the same fault than a probe of all.</summary>
+    private static bool Explains(Condition earlier, Condition later)
+    {
+        if (earlier.Key == later.Key)
+            return earlier.IsFalse || later.IsUnknown || later.Kind == ConditionKind.Check;
+        if (!earlier.IsFalse || !IsOfTraffic(earlier) || !IsOfTraffic(later))
+            return false;
+
+        var overlaps = earlier.Node == later.Node || earlier.Node is null || later.Node is null;
+        return overlaps && (earlier.Part == later.Part || CutsOff(earlier));
+    }
+
+    private static bool IsOfTraffic(Condition condition) =>
+        condition.Key == TrafficParts.Subject(condition.Part, condition.Node).Key;
+}

@@ -1,0 +1,66 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+
+namespace Masterplan.Activities.Gates;
+
+/// <summary>Keeps pods away from workers that are Ready, but whose traffic does not pass.</summary>
+internal static class CutOffWorkers
+{
+    /// <summary>Each with a warning. Empty if all workers are cut off, because pods have no better place then.</summary>
+    public static async Task<Dictionary<string, string>> FindAsync(ClusterScope scope)
+    {
+        var observer = new ClusterObserver(scope.Until(scope.CancellationToken));
+        var snapshot = await observer.TakeAsync(SnapshotParts.Nodes | SnapshotParts.Traffic);
+        var cutOff = Among(scope.Plan, Conditions.Of(snapshot));
+        var others = scope.Plan.Workers.Select(worker => worker.Name).Except(cutOff.Keys);
+        return others.Any(snapshot.IsReady) ? cutOff : [];
+    }
+
+    /// <summary>Probes again, because the run may have fixed a worker.</summary>
+    public static async Task CordonAsync(ClusterScope scope, Baseline baseline, string drained)
+    {
+        if (!baseline.Problems.Any(Baseline.CutsOff))
+            return;
+
+        var cutOff = await FindAsync(scope);
+        cutOff.Remove(drained);
+
+        // From now on, the cordon of the drained node belongs to its drain.
+        await Baseline.ChangeAsync(scope, stored => stored with { Cordoned = [.. stored.Cordoned.Except([drained])] });
+        await ReleaseAsync(scope, [.. baseline.Cordoned.Except([drained, .. cutOff.Keys])]);
+        await CordonAsync(scope, cutOff);
+    }
+
+    /// <summary>A new worker is open to pods before its gate.</summary>
+    public static Task CordonAsync(ClusterScope scope, IEnumerable<Condition> problems) =>
+        CordonAsync(scope, Among(scope.Plan, problems));
+
+    public static async Task ReleaseAsync(ClusterScope scope, IReadOnlyList<string> workers)
+    {
+        foreach (var worker in workers)
+        {
+            await UncordonNode.UncordonAsync(scope, worker, onlyOwn: true);
+            await Baseline.ChangeAsync(scope, stored => stored with { Cordoned = [.. stored.Cordoned.Except([worker])] });
+        }
+    }
+
+    private static Dictionary<string, string> Among(ClusterPlan plan, IEnumerable<Condition> conditions) => conditions
+        .Where(fault => Baseline.CutsOff(fault) && plan.FindNode(fault.Node ?? "")?.Role == NodeRole.Worker)
+        .DistinctBy(fault => fault.Node)
+        .ToDictionary(fault => fault.Node!, fault => $"'{fault.Node}' is cut off, so the run keeps new pods away from it. {fault.Text}");
+
+    private static async Task CordonAsync(ClusterScope scope, Dictionary<string, string> workers)
+    {
+        foreach (var (name, warning) in workers)
+        {
+            var api = await scope.AnyApiServerAsync();
+            if (await api.NodeAsync(name, scope.CancellationToken) is not { } node || node.IsCordoned())
+                continue;
+
+            await Baseline.ChangeAsync(scope, stored => stored with { Cordoned = [.. stored.Cordoned.Union([name])] });
+            await Cordon.AddAsync(scope, api, node);
+            scope.Warn(warning);
+        }
+    }
+}

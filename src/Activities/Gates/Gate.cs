@@ -1,0 +1,62 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Records.Claims;
+
+namespace Masterplan.Activities.Gates;
+
+internal sealed class Gate : IGate
+{
+    private const string PollsProperty = "BaselinePolls";
+    private const string PreparedProperty = "DrainPrepared";
+
+    /// <summary>A recovery never waits for the health that it is meant to restore.</summary>
+    public static async Task<bool> AppliesAsync(ClusterScope scope) =>
+        scope.Plan.Spec.Health.Gates && !(await scope.FootprintAsync()).IsRecovery;
+
+    public async Task<Progress?> NoteBaselineAsync(ClusterScope scope)
+    {
+        if (await Baseline.FindAsync(scope) is { IsBlind: false } || !await AppliesAsync(scope))
+            return null;
+        if (await TakeBaselineAsync(scope) is not { } taken)
+            return Progress.NotYet(JobChecks.Waiting, JobChecks.Pause);
+
+        // Another branch of the run may have been faster, and may have changed its node since.
+        await Baseline.ChangeAsync(scope, stored => stored.IsBlind ? taken : stored);
+        return null;
+    }
+
+    public async Task<Progress?> PrepareDrainAsync(ClusterScope scope, string node)
+    {
+        if (scope.Context.GetProperty<bool>(PreparedProperty))
+            return null;
+        if (await NoteBaselineAsync(scope) is { } waiting)
+            return waiting;
+
+        if (await Baseline.FindAsync(scope) is { } baseline)
+            await CutOffWorkers.CordonAsync(scope, baseline, node);
+
+        scope.Context.SetProperty(PreparedProperty, true);
+        return null;
+    }
+
+    public async Task<IReadOnlyDictionary<string, string>> FindCutOffAsync(ClusterScope scope) =>
+        await AppliesAsync(scope) ? await CutOffWorkers.FindAsync(scope) : [];
+
+    public async Task<GateVerdict> TryAsync(ClusterScope scope, IReadOnlyList<string> nodes) =>
+        await AppliesAsync(scope) ? await new GateLook(scope, nodes, isTrial: true).JudgeAsync() : new();
+
+    /// <summary>Null while the Jobs of the user's checks are running.</summary>
+    private static async Task<Baseline?> TakeBaselineAsync(ClusterScope scope)
+    {
+        var rows = await scope.NodesAsync();
+        if (!rows.Any(row => row.WasConfigured()))
+            return Baseline.OfNewCluster(scope.Plan);
+
+        var polls = int.Parse(scope.Context.GetProperty<string>(PollsProperty) ?? "0", CultureInfo.InvariantCulture);
+        scope.Context.SetProperty(PollsProperty, $"{polls + 1}");
+        if (await JobChecks.RunAsync(scope, "baseline", polls * JobChecks.Pause) is not { } jobs)
+            return null;
+
+        var snapshot = await new ClusterObserver(scope).TakeAsync(Baseline.Parts);
+        return Baseline.Of(snapshot with { Jobs = jobs });
+    }
+}

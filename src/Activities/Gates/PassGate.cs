@@ -1,0 +1,49 @@
+using Masterplan.Activities.Records.Claims;
+
+namespace Masterplan.Activities.Gates;
+
+[Activity("Masterplan", "Health",
+    "Starts a pod on changed nodes, sends traffic through them, and then runs the spec's own checks. "
+    + "A problem that is newer than the run's baseline suspends the run. Put it before 'Uncordon node'.",
+    DisplayName = "Pass gate")]
+public sealed class PassGate : ClusterActivity, IUnplanned
+{
+    [Input(DisplayName = "Nodes", Description = "The changed nodes. Empty tests the whole cluster and its add-ons.")]
+    public Input<List<string>> Nodes { get; set; } = new(new List<string>());
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var nodes = scope.Context.Get(Nodes) ?? [];
+        if (Spent(scope.Context) == TimeSpan.Zero && !await Gate.AppliesAsync(scope))
+            return Progress.Skipped;
+
+        var verdict = await new GateLook(scope, nodes).JudgeAsync();
+        if (verdict.Waiting is { } waiting)
+            return waiting;
+        if (verdict.Failure is { } failure)
+            return await FailAsync(scope, nodes, failure);
+
+        // An earlier attempt may have failed.
+        if (await Baseline.FindAsync(scope) is { } baseline)
+            await CutOffWorkers.ReleaseAsync(scope, [.. baseline.Cordoned.Intersect(nodes)]);
+
+        return Progress.Done;
+    }
+
+    private async Task<Progress> FailAsync(ClusterScope scope, List<string> nodes, string failure)
+    {
+        // A suspended replacement of a master would keep other runs from fixing the problem.
+        if (scope.Context.Get(MayFail) || (await scope.FootprintAsync()).RecoversMasters)
+        {
+            scope.Warn(failure);
+            return Progress.Done;
+        }
+
+        if (nodes.Count > 0)
+            await CutOffWorkers.CordonAsync(scope, GateState.Of(scope.Context).Problems);
+
+        throw new GateException(failure);
+    }
+}
+
+internal sealed class GateException(string message) : MasterplanException(message, isTransient: false, exitCode: 15);
