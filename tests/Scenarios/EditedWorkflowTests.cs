@@ -43,6 +43,19 @@ public sealed class EditedWorkflowTests
     }
 
     [Fact]
+    public async Task A_run_whose_goal_could_not_be_checked_says_so()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await RemoveAsync(stage, "os-maintenance", "Next");
+        await stage.HangAsync("demo-worker-1");
+
+        var ended = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed();
+
+        ended.Summary["warnings"].ShouldContain("The goal of this run could not be checked");
+    }
+
+    [Fact]
     public async Task A_maintenance_that_reboots_no_node_is_no_success()
     {
         await using var stage = new Stage();

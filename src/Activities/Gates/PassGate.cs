@@ -13,8 +13,14 @@ public sealed class PassGate : ClusterActivity, IUnplanned
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var nodes = scope.Context.Get(Nodes) ?? [];
         if (Spent(scope.Context) == TimeSpan.Zero && !await Gate.AppliesAsync(scope))
+            return Progress.Skipped;
+
+        // A node whose launch was skipped has nothing to test. The goal of the run names it.
+        var named = (scope.Context.Get(Nodes) ?? []).ConvertAll(name => scope.Plan.Node(name).Name);
+        var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name);
+        var nodes = named.Intersect(configured).ToList();
+        if (named.Count > 0 && nodes.Count == 0)
             return Progress.Skipped;
 
         var verdict = await new GateLook(scope, nodes).JudgeAsync();

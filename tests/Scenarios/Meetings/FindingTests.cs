@@ -53,6 +53,7 @@ public sealed class FindingTests
         text.ShouldContain("etcd has no quorum without 'demo-master-2' and 'demo-master-3'");
         text.ShouldContain("recover demo");
         text.ShouldNotContain("'demo-master-1' does not answer");
+        (await stage.RunPlainAsync("doctor", "demo")).ShouldExitWith(15).Output.ShouldMatch("(?i)failed +health|health +failed");
     }
 
     [Fact]
@@ -149,6 +150,30 @@ public sealed class FindingTests
 
         (await stage.StatusAsync())["health"].ShouldBe("changing");
         await drill.ExpectAsync("problem", "A master's disk is nearly full in cluster 'demo'");
+    }
+
+    [Fact]
+    public async Task Without_ssh_a_cluster_is_not_healthy_and_its_alerts_stay_open()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        using var drill = new RepairDrill(stage);
+        await drill.ListenAsync();
+        (await stage.MachineAsync("demo-master-1")).IsDiskFull = true;
+        (await stage.RunAsync("schedules", "run", "problem-check:Clusters")).ShouldSucceed();
+        await drill.ExpectAsync("problem", "A master's disk is nearly full in cluster 'demo'");
+
+        var groups = drill.Portal.Cloud.SecurityGroups;
+        foreach (var group in await groups.ListAsync())
+        {
+            foreach (var rule in group.Rules.Where(rule => rule.StartPort == 22))
+                await drill.Portal.FinishAsync(await groups.DeleteRuleAsync(group.Id, rule.Id));
+        }
+
+        (await stage.RunAsync("schedules", "run", "problem-check:Clusters")).ShouldSucceed();
+        (await drill.ExpectAsync("problem", "A part could not be read in cluster 'demo'")).ShouldContain("over SSH");
+        await drill.ExpectNothingMoreAsync();
+        (await stage.StatusAsync())["health"].ShouldBe("degraded");
     }
 
     [Theory]

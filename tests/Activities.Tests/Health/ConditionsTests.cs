@@ -1,0 +1,173 @@
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Records.Claims;
+using static Masterplan.Activities.Tests.Health.Snapshots;
+
+namespace Masterplan.Activities.Tests.Health;
+
+public sealed class ConditionsTests
+{
+    private static readonly Dictionary<string, ClusterSnapshot> Unread = new()
+    {
+        ["nodes"] = Sound with { Nodes = default },
+        ["machines"] = Sound with { Machines = [] },
+        ["a master"] = Sound.WithFacts("demo-master-1", _ => null),
+        ["a disk"] = Sound.WithFacts("demo-master-1", facts => facts with { FreeBytes = null }),
+        ["a clock"] = Sound.WithFacts("demo-master-1", facts => facts with { ClockOffset = null }),
+        ["etcd"] = Sound with { Etcd = Sound.Etcd.Remove("infra") },
+        ["static pods"] = Sound with { UnreadyStaticPods = new(null, "Too slow.") },
+        ["workloads"] = Sound with { Workloads = default },
+        ["webhooks"] = Sound with { DeadWebhooks = default },
+        ["APIServices"] = Sound with { DeadApiServices = default },
+        ["traffic"] = Sound with { Traffic = default },
+        ["everything"] = Sound with
+        {
+            Nodes = default,
+            ReadyApiServers = [],
+            Etcd = [],
+            Machines = Sound.Machines.SetItems(Sound.Built.Select(node => KeyValuePair.Create(node.Name, default(Observed<MachineFacts>)))),
+        },
+    };
+
+    public static TheoryData<string> UnreadParts => [.. Unread.Keys];
+
+    [Fact]
+    public void All_conditions_of_a_sound_cluster_are_true()
+    {
+        Conditions.Of(Sound).ShouldAllBe(condition => condition.IsTrue);
+        Conditions.Of(Sound).ShouldContain(condition => condition.Key == "add-on/coredns");
+    }
+
+    [Theory]
+    [MemberData(nameof(UnreadParts))]
+    public void An_unread_part_is_a_finding_without_a_destructive_remedy(string part)
+    {
+        var findings = Unread[part].Findings();
+
+        findings.ShouldNotBeEmpty();
+        findings.ShouldAllBe(finding => finding.IsUnknown);
+        findings.SelectMany(finding => finding.Remedies)
+            .Select(remedy => remedy.ByHand ?? remedy.Commands[0][0])
+            .ShouldBeSubsetOf(["doctor", "bootstrap"]);
+    }
+
+    [Theory]
+    [InlineData("2", "", "etcd/infra/demo-master-2")]
+    [InlineData("2", "2", "machine/demo-master-2")]
+    [InlineData("123", "", "etcd/infra/quorum")]
+    [InlineData("123", "1", "machine/demo-master-1 etcd/infra/quorum")]
+    [InlineData("123", "12", "machine/demo-master-1 machine/demo-master-2")]
+    public void A_silent_member_is_a_finding_unless_its_master_is_lost(string silent, string lost, string keys)
+    {
+        var snapshot = Sound.WithSilentMembers("infra", silent).WithSilentMembers("kubernetes", lost);
+        foreach (var master in Masters(lost))
+            snapshot = snapshot.WithNotReady(master).WithFacts(master, _ => null);
+
+        snapshot.Keys().ShouldBe(keys);
+    }
+
+    [Theory]
+    [InlineData("Disruptive", RunPace.Working, 1, true)]
+    [InlineData("Disruptive", RunPace.Waiting, 1, false)]
+    [InlineData("Disruptive", RunPace.Halted, 2, true)]
+    [InlineData("Disruptive", RunPace.Halted, 1, false)]
+    [InlineData("Alone", RunPace.Halted, 1, true)]
+    [InlineData("Harmless", RunPace.Working, 1, false)]
+    public void A_run_explains_only_the_members_that_it_may_stop(string reach, RunPace pace, int master, bool explains)
+    {
+        var run = new ActiveRun("1", "", pace, [new($"demo-master-{master}", "")]) { Footprint = new(Enum.Parse<Reach>(reach)) };
+        var snapshot = Sound.WithSilentMembers("infra", "2") with { Runs = [run] };
+
+        snapshot.Keys().ShouldBe(explains ? "" : "etcd/infra/demo-master-2");
+        Conditions.Of(snapshot).ShouldContain(condition => condition.HarmsHealth);
+    }
+
+    [Fact]
+    public void A_master_that_is_cut_off_is_blamed_and_not_one_that_answers_late()
+    {
+        var snapshot = Sound.WithSilentMembers("infra", "3").WithSilentMembers("kubernetes", "3").WithNotReady("demo-master-3")
+            .WithEtcd("kubernetes", etcd => etcd with { CutOff = Masters("3") })
+            .WithFacts("demo-master-1", _ => null);
+
+        var faults = snapshot.Findings().Where(finding => finding.IsFalse);
+
+        faults.Select(fault => $"{fault.Node} {fault.Part}").Distinct().ShouldBe(["demo-master-3 node-network"]);
+    }
+
+    [Fact]
+    public void A_master_that_the_other_etcd_needs_for_its_quorum_is_not_rebooted()
+    {
+        var cutOff = Sound.WithSilentMembers("kubernetes", "3").WithEtcd("kubernetes", etcd => etcd with { CutOff = Masters("3") });
+
+        cutOff.Findings().ShouldContain(finding => finding.Advice.Contains("reboot"));
+        cutOff.WithSilentMembers("infra", "1").Findings().ShouldNotContain(finding => finding.Advice.Contains("reboot"));
+    }
+
+    [Fact]
+    public void A_nearly_full_etcd_says_so_although_its_members_are_healthy()
+    {
+        var snapshot = Sound.WithEtcd("infra", etcd => etcd with { Health = etcd.Health with { Size = EtcdHealth.NearlyFull + 1 } });
+
+        var finding = snapshot.Findings().ShouldHaveSingleItem();
+
+        finding.Text.ShouldContain("nearly full");
+        finding.Text.ShouldContain("`masterplan compact demo`");
+    }
+
+    [Fact]
+    public void Damaged_data_leads_to_a_restore()
+    {
+        var snapshot = Sound.WithEtcd("infra", etcd => etcd with { IsCorrupt = true, HasAlarm = true, Health = etcd.Health with { HasQuorum = false } });
+
+        var finding = snapshot.Findings().ShouldHaveSingleItem();
+
+        finding.Remedies.ShouldHaveSingleItem().Commands.ShouldHaveSingleItem().ShouldBe(["restore", "demo"]);
+    }
+
+    [Theory]
+    [InlineData(2048, 10, "")]
+    [InlineData(2047, 0, "'demo-master-1' has 2047 MiB free in /var/lib")]
+    [InlineData(2048, 11, "The clock of 'demo-master-1' is 11 s ahead of this host's")]
+    [InlineData(2048, -90, "The clock of 'demo-master-1' is 90 s behind this host's")]
+    public void A_short_disk_and_a_wrong_clock_are_found(long freeMib, int offsetSeconds, string beginning)
+    {
+        var snapshot = Sound.WithFacts("demo-master-1", facts => facts with { FreeBytes = freeMib << 20, ClockOffset = TimeSpan.FromSeconds(offsetSeconds) });
+
+        var texts = snapshot.Findings().Select(finding => finding.Text.Split([", ", ". "], StringSplitOptions.None)[0]);
+
+        string.Concat(texts).ShouldBe(beginning);
+    }
+
+    [Theory]
+    [InlineData("containerd", "restart --no-block containerd")]
+    [InlineData("haproxy", "bootstrap demo")]
+    [InlineData("kubelet", "/kubelet.crt differs")]
+    public void A_node_that_is_not_ready_gets_its_cause_and_remedy(string part, string text)
+    {
+        var snapshot = Sound.WithNotReady(Worker).WithFacts(Worker, facts => part switch
+        {
+            "containerd" => facts with { Sandboxes = null },
+            "haproxy" => facts with { MissingFiles = [MachineFacts.ManifestOf("haproxy")] },
+            _ => facts with { ChangedFiles = ["/kubelet.crt"] },
+        });
+
+        var finding = snapshot.Findings().ShouldHaveSingleItem();
+
+        (finding.Node, finding.Part).ShouldBe((Worker, part));
+        finding.Text.ShouldContain(text);
+        finding.Remedies.ShouldHaveSingleItem();
+    }
+
+    [Theory]
+    [InlineData("another", 2, "is missing")]
+    [InlineData(Dns, 0, "is scaled to 0")]
+    [InlineData(Dns, 2, "has 0 of 2 pods")]
+    public void A_node_that_is_not_ready_hides_no_dead_add_on(string title, int wanted, string cause)
+    {
+        var snapshot = Sound.WithNotReady(Worker) with { Workloads = new([new(title, wanted, 0, false)]) };
+
+        snapshot.Keys().ShouldBe($"node/{Worker} add-on/coredns");
+        snapshot.Findings()[1].Cause.ShouldContain(cause);
+    }
+}
