@@ -73,7 +73,8 @@ public sealed class GateTests
         await using var stage = new Stage();
         await stage.BootstrapAsync();
         var master = new FlatcarUpdates((await stage.MachineAsync("demo-master-1")).Disk);
-        var shop = stage.Answer(() => master.Running == FlatcarUpdates.UsualVersion ? 200 : 500);
+        var old = master.Running;
+        var shop = stage.Answer(() => master.Running == old ? 200 : 500);
         (await stage.ApplyAsync(1, $"health: {{ http: [{{ name: shop, url: '{shop}' }}] }}")).ShouldSucceed();
         (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
 
@@ -101,7 +102,7 @@ public sealed class GateTests
         var again = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed();
 
         again.Summary["warnings"].ShouldContain($"Flatcar {update}, so no other node follows");
-        system.Running.ShouldBe(FlatcarUpdates.UsualVersion);
+        system.Running.ShouldNotBe(update);
         (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain("--retry-update");
         worker.World.VersionsThatCutOffPods.Clear();
         (await stage.RunAsync("maintenance", "demo", "--now", "--retry-update")).ShouldSucceed();

@@ -50,6 +50,13 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
         && condition.Part is TrafficParts.NodeToNode or TrafficParts.PodNetwork or TrafficParts.Mtu
             or TrafficParts.KubeProxy or TrafficParts.Conntrack or TrafficParts.Cni;
 
+    /// <summary>A part that has worked since counts again.</summary>
+    public static async Task ForgetHealedAsync(ClusterScope scope, IReadOnlyList<Condition> conditions)
+    {
+        var healed = conditions.Where(condition => condition.IsTrue).Select(condition => condition.Key);
+        await ChangeAsync(scope, stored => stored with { Problems = [.. stored.Problems.ExceptBy(healed, problem => problem.Key)] });
+    }
+
     public bool Explains(Condition later) => Problems.Any(earlier => Explains(earlier, later));
 
     /// <summary>Whether one of the user's checks passed, and so can stop a gate.</summary>

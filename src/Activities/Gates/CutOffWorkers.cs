@@ -8,22 +8,17 @@ namespace Masterplan.Activities.Gates;
 internal static class CutOffWorkers
 {
     /// <summary>Each with a warning. Empty if all workers are cut off, because pods have no better place then.</summary>
-    public static async Task<Dictionary<string, string>> FindAsync(ClusterScope scope)
-    {
-        var observer = new ClusterObserver(scope.Until(scope.CancellationToken));
-        var snapshot = await observer.TakeAsync(SnapshotParts.Nodes | SnapshotParts.Traffic);
-        var cutOff = Among(scope.Plan, Conditions.Of(snapshot));
-        var others = scope.Plan.Workers.Select(worker => worker.Name).Except(cutOff.Keys);
-        return others.Any(snapshot.IsReady) ? cutOff : [];
-    }
+    public static async Task<Dictionary<string, string>> FindAsync(ClusterScope scope) => In(await ProbeAsync(scope));
 
     /// <summary>Probes again, because the run may have fixed a worker.</summary>
     public static async Task CordonAsync(ClusterScope scope, Baseline baseline, string drained)
     {
-        if (!baseline.Problems.Any(Baseline.CutsOff))
+        if (baseline.Cordoned.Count == 0 && !baseline.Problems.Any(Baseline.CutsOff))
             return;
 
-        var cutOff = await FindAsync(scope);
+        var snapshot = await ProbeAsync(scope);
+        await Baseline.ForgetHealedAsync(scope, Conditions.Of(snapshot));
+        var cutOff = In(snapshot);
         cutOff.Remove(drained);
 
         // From now on, the cordon of the drained node belongs to its drain.
@@ -43,6 +38,16 @@ internal static class CutOffWorkers
             await UncordonNode.UncordonAsync(scope, worker, onlyOwn: true);
             await Baseline.ChangeAsync(scope, stored => stored with { Cordoned = [.. stored.Cordoned.Except([worker])] });
         }
+    }
+
+    private static Task<ClusterSnapshot> ProbeAsync(ClusterScope scope) =>
+        new ClusterObserver(scope.Until(scope.CancellationToken)).TakeAsync(SnapshotParts.Nodes | SnapshotParts.Traffic);
+
+    private static Dictionary<string, string> In(ClusterSnapshot snapshot)
+    {
+        var cutOff = Among(snapshot.Plan, Conditions.Of(snapshot));
+        var others = snapshot.Plan.Workers.Select(worker => worker.Name).Except(cutOff.Keys);
+        return others.Any(snapshot.IsReady) ? cutOff : [];
     }
 
     private static Dictionary<string, string> Among(ClusterPlan plan, IEnumerable<Condition> conditions) => conditions

@@ -7,6 +7,9 @@ internal sealed class Gate : IGate
 {
     private const string PollsProperty = "BaselinePolls";
     private const string PreparedProperty = "DrainPrepared";
+    private const string RepeatedProperty = "BaselineRepeated";
+
+    private static readonly TimeSpan Flicker = TimeSpan.FromSeconds(10);
 
     /// <summary>A recovery never waits for the health that it is meant to restore.</summary>
     public static async Task<bool> AppliesAsync(ClusterScope scope) =>
@@ -18,6 +21,15 @@ internal sealed class Gate : IGate
             return null;
         if (await TakeBaselineAsync(scope) is not { } taken)
             return Progress.NotYet(JobChecks.Waiting, JobChecks.Pause);
+
+        // A flicker in the baseline would excuse a real fault of the same part.
+        var mayFlicker = !taken.IsBlind && taken.Problems.Any(problem => problem is { IsFalse: true, Kind: ConditionKind.Service });
+        if (mayFlicker && !scope.Context.GetProperty<bool>(RepeatedProperty))
+        {
+            scope.Context.SetProperty(RepeatedProperty, true);
+            scope.Context.SetProperty(PollsProperty, "0");
+            return Progress.NotYet("Checking whether the cluster's problems last", Flicker);
+        }
 
         // Another branch of the run may have been faster, and may have changed its node since.
         await Baseline.ChangeAsync(scope, stored => stored.IsBlind ? taken : stored);

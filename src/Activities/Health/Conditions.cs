@@ -35,17 +35,20 @@ internal static class Conditions
     {
         var conditions = Rules
             .Where(rule => snapshot.Parts.HasFlag(rule.Needs))
-            .SelectMany(rule => rule.Judge(snapshot));
-        return [.. conditions.Select(condition => Explain(condition, snapshot))];
+            .SelectMany(rule => rule.Judge(snapshot))
+            .ToList();
+        var causes = conditions.FindAll(condition => condition is { IsFalse: true, HarmsHealth: true, DependsOn: [] });
+        return conditions.ConvertAll(condition => Explain(condition, causes, snapshot));
     }
 
-    private static Condition Explain(Condition condition, ClusterSnapshot snapshot)
+    private static Condition Explain(Condition condition, List<Condition> causes, ClusterSnapshot snapshot)
     {
         if (!condition.IsFinding)
             return condition;
 
+        var cause = causes.Find(other => other.Node == condition.Node && condition.DependsOn.Contains(other.Part));
         var run = snapshot.Runs.FirstOrDefault(run => Explains(run, condition, snapshot.LockOwner));
-        return condition with { ExplainedBy = run?.Id };
+        return condition with { ExplainedBy = cause?.Key ?? run?.Id };
     }
 
     /// <summary>Whether the run may cause the condition on purpose. That hides a finding, but makes nothing healthy.</summary>

@@ -13,7 +13,9 @@ public static class FlanneldProgram
             ? Trust.Identity(context.Files.NeedText(certificate), context.Files.NeedKey(flags.Need("etcd-keyfile"))) : null;
         if (flags["iface"] is { } card && !context.Machine.Addresses.Contains(card))
             throw new RefusalException("Failed to find any valid interface to use: no interface with given IP found");
-        while (true)
+        // A restart of the rehearsal is no restart of flanneld.
+        var hasLease = context.IsRestored && context.Machine.Disk.IsFile("/run/flannel/subnet.env");
+        while (!hasLease)
         {
             var changed = context.World.Network.Changed.Next;
             var fault = TryLease(context, flags, prefix, roots, client);

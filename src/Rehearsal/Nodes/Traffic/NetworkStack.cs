@@ -17,6 +17,8 @@ public sealed class NetworkStack(SimulatedMachine machine)
 {
     internal const int UsualMtu = 1500;
 
+    private const string PortFile = "/run/flannel/vxlan-port";
+
     private static readonly string[] Links = ["all", "eth0", "flannel.1", "cni0"];
 
     /// <summary>False while packets of any size between its pods and other nodes are lost.</summary>
@@ -25,7 +27,11 @@ public sealed class NetworkStack(SimulatedMachine machine)
     /// <summary>The cluster that its kubelet joined last.</summary>
     internal ApiCluster? Cluster { get; set; }
 
-    internal int VxlanPort { get; set; } = 8472;
+    internal int VxlanPort
+    {
+        get => int.Parse(machine.Disk.ReadText(PortFile) ?? "8472");
+        set => machine.Disk.WriteText(PortFile, $"{value}");
+    }
 
     internal bool HasRoutes => !Has(NetworkFault.LostRoutes) && (machine.Units.IsActive("flanneld.service") || Runs("cilium-agent"));
 
