@@ -88,7 +88,6 @@ internal sealed class PreviewNode(string name, INode? machine, Preview preview) 
     private static bool OnlyReads(string[] words) => (Path.GetFileName(words[0]), words[1..]) switch
     {
         ("cat" or "find" or "test" or "ss" or "curl", _) => true,
-        ("bash", ["-s", "traffic-probe", ..]) => true,
         ("kubelet", []) => true,
         ("update_engine_client", ["-status"]) => true,
         ("ip", [.., "show", "to", _]) => true,

@@ -119,6 +119,17 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
         return Try(SubjectOf(path).Fails("New pods do not start", cause), Bootstrap, RestartNetwork(path.From));
     }
 
+    public Condition NoAddresses(string node)
+    {
+        // Each file names the sandbox that has the address.
+        const string Release = "pods=$(sudo crictl pods -q) && "
+            + "sudo grep -rLF \"$pods\" --exclude=l* /var/lib/cni/networks/cbr0 | sudo xargs -r rm";
+        var advice = $"`masterplan ssh {plan.Name} {node} -- '{Release}'` releases those of pods that no longer exist.";
+        return Subject(Cni, node)
+            .Fails("New pods do not start", $"All pod addresses of '{node}' are reserved.")
+            .Advise(advice, new Remedy(Remedy.Always, ByHand: null, [["ssh", plan.Name, node, "--", Release]]));
+    }
+
     /// <summary>The median.</summary>
     private static int Usual(TrafficReading reading, Func<NodeNetwork, int> value)
     {
@@ -194,16 +205,16 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
 
     private Condition Firewall(Condition fault, IReadOnlyList<string> rules)
     {
-        var explained = Because(fault, "Rules of iptables on this node drop packets.");
+        var explained = Because(fault, "During the test, iptables rules on this node dropped or untracked packets.");
         var quoted = Names(rules.Select(rule => $"'{rule}'"));
 
         // The text comes from the node, and must not reach a shell unless it is plain.
-        if (!rules.All(rule => rule.All(letter => char.IsAsciiLetterOrDigit(letter) || " -_.,:/".Contains(letter))))
+        if (!rules.All(rule => rule.All(letter => char.IsAsciiLetterOrDigit(letter) || " -_.,:/!".Contains(letter))))
             return explained.Advise($"Delete {quoted}.", Remedy.Work(Remedy.Always, "Delete the node's rules that drop the packets."));
 
         var commands = rules.Select(rule => rule.Split(' ', 2)).Select(rule => On(fault.Node!, $"iptables -t {rule[0]} -D {rule[^1]}"));
         var listed = string.Join(" and ", commands.Select(command => $"`masterplan {command}`"));
-        return explained.Advise($"Run {listed}.", Remedy.Run(Remedy.Always, commands));
+        return explained.Advise($"Unless you need these rules, run {listed}.", Remedy.Run(Remedy.Always, commands));
     }
 
     private bool IsReached(string node, string kind = PathKinds.Node) =>

@@ -97,10 +97,7 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
         try
         {
-            var limited = scope.Preview is { } preview
-                ? new ClusterScope(context: null, preview, either.Token)
-                : new ClusterScope(scope.Service<IServiceProvider>(), scope.Run, scope.Plan, either.Token);
-            await using var node = await limited.OpenAsync(name);
+            await using var node = await scope.Until(either.Token).OpenAsync(name);
             var result = await node.RunAsync(new(command, Script), either.Token);
             return new(tests, result.Output);
         }
@@ -128,6 +125,8 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
                 return path;
             if (pods.Find(pod => !remaining.Contains(pod.Uid())) is { } ended)
                 return path.Skipped($"The pod '{ended.Name()}' ended during the test.");
+            if (path.Kind is PathKinds.Dns or PathKinds.Ingress && targets.HasAbsentBackend)
+                return path.Skipped("A backend is on a node that does not answer.");
 
             // No policy keeps a node from its own pods.
             if (path.Kind is not (PathKinds.DnsServer or PathKinds.NewEndpoint) && pods.Find(guarded.Contains) is { } selected)

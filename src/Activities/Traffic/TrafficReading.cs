@@ -55,6 +55,8 @@ internal static class PathKinds
 /// <summary>The facts about a node that explain failing traffic.</summary>
 internal sealed record NodeNetwork
 {
+    private const int AddressesPerNode = 253;
+
     public bool IsSilent { get; init; }
 
     /// <summary>The interface that leads to the other nodes.</summary>
@@ -65,6 +67,9 @@ internal sealed record NodeNetwork
     /// <summary>The number of flannel's routes to other nodes.</summary>
     public int Routes { get; init; }
 
+    /// <summary>The CNI plugin host-local has reserved every address of the node's subnet.</summary>
+    public bool LacksPodAddresses { get; init; }
+
     public int Connections { get; init; }
 
     public int MostConnections { get; init; }
@@ -74,7 +79,7 @@ internal sealed record NodeNetwork
     /// <summary>The folders below net/ipv4/conf in which forwarding is off.</summary>
     public IReadOnlyList<string> NotForwarding { get; init; } = [];
 
-    /// <summary>The iptables rules that dropped packets during failing tests, as in "raw PREROUTING -j DROP".</summary>
+    /// <summary>The iptables rules that dropped or untracked packets during failing tests, as in "raw PREROUTING -j DROP".</summary>
     public IReadOnlyList<string> DroppingRules { get; init; } = [];
 
     public static NodeNetwork Of(ILookup<string, string> lines)
@@ -84,6 +89,7 @@ internal sealed record NodeNetwork
             Link = lines["link"].FirstOrDefault(""),
             Mtu = Number("mtu"),
             Routes = Number("routes"),
+            LacksPodAddresses = Number("addresses") >= AddressesPerNode,
             Connections = Number("connections"),
             MostConnections = Number("most-connections"),
             LacksKubeProxy = lines.Contains("kube-proxy"),

@@ -19,7 +19,7 @@ internal sealed class TrafficTargets
     private readonly List<string> _ringOfPods;
 
     public TrafficTargets(
-        ClusterPlan plan, IEnumerable<V1Node> nodes, IReadOnlyList<V1Pod> probes, IEnumerable<V1Pod> dns, IEnumerable<V1Pod> ingress)
+        ClusterPlan plan, IEnumerable<V1Node> nodes, IReadOnlyList<V1Pod> probes, IReadOnlyList<V1Pod> dns, IReadOnlyList<V1Pod> ingress)
     {
         _plan = plan;
         _nodes = nodes.ToDictionary(node => node.Name());
@@ -32,11 +32,15 @@ internal sealed class TrafficTargets
         _ring = [.. _nodes.Keys.Order(StringComparer.Ordinal)];
         _ringOfPods = _ring.FindAll(_pods.ContainsKey);
         Probes = probes;
+        HasAbsentBackend = dns.Concat(ingress).Any(pod => ProbePods.Runs(pod) && !IsUsable(pod) && pod.Spec.HostNetwork != true);
 
         bool IsUsable(V1Pod pod) => ProbePods.Runs(pod) && _nodes.ContainsKey(pod.Spec.NodeName);
     }
 
     public IReadOnlyList<V1Pod> Probes { get; }
+
+    /// <summary>Services lead to the pods of a failed node until Kubernetes notices the failure.</summary>
+    public bool HasAbsentBackend { get; }
 
     public IEnumerable<string> Nodes => _ring;
 

@@ -3,6 +3,7 @@
 # Arguments: traffic-probe NODE_ADDRESS POD_UID POD_ADDRESS DNS_NAME KIND,ADDRESS,TARGET...
 # Output: lines of a key and a value. The key of a test is its argument, and the value is its exit code and error.
 export LC_ALL=C
+shopt -s nullglob
 node_address=$2 pod_uid=$3 pod_address=$4 dns_name=$5
 shift 5
 in_pod=()
@@ -88,11 +89,11 @@ retry() {
 # Each line has the rule's counters, its table and the rule. Those of the cluster's own programs are left out.
 dropping_rules() {
     iptables-save -c | awk '/^\*/ { table = substr($0, 2) }
-        /-j (DROP|REJECT)/ && !/KUBE-|CILIUM|169\.254\.169\.254/ { $2 = table; print }'
+        /-j (DROP|REJECT|NOTRACK|CT --notrack)/ && !/KUBE-|CILIUM|169\.254\.169\.254/ { $2 = table; print }'
 }
 
 describe_network() {
-    local link name routes settings=/proc/sys/net
+    local link name routes settings=/proc/sys/net addresses=(/var/lib/cni/networks/cbr0/[0-9]*)
     read -r _ link _ < <(ip -4 -o address show to "$node_address")
     echo "link $link"
     echo "mtu $(<"/sys/class/net/$link/mtu")"
@@ -100,6 +101,7 @@ describe_network() {
     echo "most-connections $(<$settings/netfilter/nf_conntrack_max)"
     mapfile -t routes < <(ip -4 route show dev flannel.1)
     echo "routes ${#routes[@]}"
+    echo "addresses ${#addresses[@]}"
 
     # The bridge is created with the node's first pod, and takes the default then.
     for name in all "$link" flannel.1 cni0; do

@@ -40,6 +40,7 @@ public sealed class TrafficDiagnosisTests
         Remedy("full-size worker-1 worker-2", Sound with { Mtu = 1300 }).ShouldBe("ip link set eth0 mtu 1500");
         Remedy("", Sound with { NotForwarding = ["flannel.1"] }).ShouldBe("sysctl -q -w net.ipv4.conf.flannel/1.forwarding=1");
         Remedy("", Sound with { Connections = 99 }).ShouldBe("sysctl -q -w net.netfilter.nf_conntrack_max=131072");
+        Remedy("", Sound with { LacksPodAddresses = true }).ShouldContain("/var/lib/cni/networks");
 
         static string Remedy(string failures, NodeNetwork facts) =>
             string.Join(' ', Faults(failures, facts).Single().Remedies[0].Commands[0]).Replace($"ssh demo {Worker} -- sudo ", "");
