@@ -40,7 +40,7 @@ internal static class BootstrapBench
         await program.SetSpeedAsync(SecondSpeed);
         var second = await program.BootstrapAsync(SecondSpeed);
         var plan = await program.PlanAsync(SecondSpeed);
-        return [Row(size, "from nothing", speed, first), Row(size, "unchanged", SecondSpeed, second), Row(size, "plan", SecondSpeed, plan)];
+        return [Row(size, "from nothing", speed, first), Row(size, "unchanged", SecondSpeed, second), Row(size, "plan", SecondSpeed, plan with { Start = TimeSpan.Zero })];
     }
 
     /// <summary>Without the plan, which earlier releases did not make from a look at the cluster.</summary>
@@ -53,6 +53,7 @@ internal static class BootstrapBench
         return
         [
             ($"{size} from nothing, wall s", first.Wall.TotalSeconds),
+            ($"{size} from nothing, start s", first.Start.TotalSeconds),
             ($"{size} from nothing, waits s", first.Chain.TotalSeconds),
             ($"{size} from nothing, cpu s", (first.Cpu + first.RehearsalCpu).TotalSeconds),
             ($"{size} unchanged, wall s", second.Wall.TotalSeconds),
@@ -65,8 +66,9 @@ internal static class BootstrapBench
         ["bootstrap"] = what,
         ["speed"] = speed,
         ["wall s"] = measured.Wall.TotalSeconds,
+        ["start s"] = measured.Start.TotalSeconds,
         ["waits s"] = measured.Chain.TotalSeconds,
-        ["ratio"] = measured.Chain > TimeSpan.Zero ? measured.Wall / measured.Chain : 0.0,
+        ["ratio"] = measured.Chain > TimeSpan.Zero ? (measured.Wall - measured.Start) / measured.Chain : 0.0,
         ["changes"] = measured.Changes,
         ["peak MiB"] = measured.PeakMemory,
         ["cpu s"] = measured.Cpu.TotalSeconds,

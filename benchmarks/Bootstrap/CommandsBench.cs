@@ -24,8 +24,8 @@ internal static class CommandsBench
             await own.BootstrapAsync(Speed);
             await other.BootstrapAsync(Speed);
             var rounds = parsed.GetValue(Alternation.Rounds);
-            var rows = await Alternation.CompareAsync(program, peer, rounds, one => TimesAsync(one == program ? own : other));
-            Report.Write([.. rows], parsed.GetValue(Report.Json));
+            var rows = await Alternation.CompareAsync(own, other, rounds, TimesAsync);
+            Report.Write(rows.WithLimit("status NAME", 1.5), parsed.GetValue(Report.Json));
         });
         return command;
     }

@@ -25,6 +25,20 @@ internal sealed class MeasuredProgram : IAsyncDisposable
 
     public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", ["--spec", spec], speed, summary => summary.GetProperty("steps").GetArrayLength());
 
+    /// <summary>One reading of the cluster. A reading that gives up on nodes would look cheap, so the cluster must be healthy.</summary>
+    public async Task<Measurement> StatusAsync()
+    {
+        var before = await RehearsalCpuAsync();
+        var (measured, summary) = await WatchAsync(["status", Cluster, "--data", Data, "--json"]);
+        if (summary.GetProperty("health").GetString() != "healthy")
+            throw new InvalidOperationException($"The cluster is not healthy: {summary}");
+
+        return measured with { RehearsalCpu = await RehearsalCpuAsync() - before };
+    }
+
+    /// <summary>A command that starts the host, but reads no cluster.</summary>
+    public async Task<Measurement> StartOnlyAsync() => (await WatchAsync(["runs", "--data", Data, "--json"])).Measured;
+
     /// <summary>One history of 400 days, with the number of its events.</summary>
     public async Task<(Measurement History, int Events)> SimulateAsync(int seed)
     {
@@ -62,14 +76,15 @@ internal sealed class MeasuredProgram : IAsyncDisposable
     {
         var started = Stopwatch.GetTimestamp();
         using var process = Start(arguments);
-        var output = LastLineAsync(process.StandardOutput);
+        TimeSpan? start = null;
+        var output = LastLineAsync(process.StandardOutput, onLine: () => start ??= Stopwatch.GetElapsedTime(started));
         var errors = process.StandardError.ReadToEndAsync();
         var (peak, cpu) = await ProcessFacts.WatchAsync(process);
         var wall = Stopwatch.GetElapsedTime(started);
         var summary = JsonElement.Parse(await output is { Length: > 0 } line ? line : "{}");
         if (process.ExitCode != 0)
             throw new InvalidOperationException($"The {arguments[0]} ended with code {process.ExitCode}: {summary} {await errors}");
-        return (new(wall, TimeSpan.Zero, 0, peak, cpu, TimeSpan.Zero), summary);
+        return (new(wall, TimeSpan.Zero, 0, peak, cpu, TimeSpan.Zero) { Start = start ?? wall }, summary);
     }
 
     /// <summary>Stops the rehearsal at a new speed, so that the next measurement does not pay for it.</summary>
@@ -108,11 +123,15 @@ internal sealed class MeasuredProgram : IAsyncDisposable
         return Process.Start(start)!;
     }
 
-    private static async Task<string?> LastLineAsync(StreamReader reader)
+    private static async Task<string?> LastLineAsync(StreamReader reader, Action? onLine = null)
     {
         string? last = null;
         while (await reader.ReadLineAsync() is { } line)
+        {
+            onLine?.Invoke();
             last = line;
+        }
+
         return last;
     }
 }

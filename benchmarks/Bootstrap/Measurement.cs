@@ -7,4 +7,8 @@ namespace Masterplan.Bench.Bootstrap;
 /// <param name="PeakMemory">The most memory that the process had resident (VmHWM), in MiB.</param>
 /// <param name="Cpu">Processor time of the process.</param>
 /// <param name="RehearsalCpu">Processor time of the rehearsal meanwhile.</param>
-internal sealed record Measurement(TimeSpan Wall, TimeSpan Chain, int Changes, double PeakMemory, TimeSpan Cpu, TimeSpan RehearsalCpu);
+internal sealed record Measurement(TimeSpan Wall, TimeSpan Chain, int Changes, double PeakMemory, TimeSpan Cpu, TimeSpan RehearsalCpu)
+{
+    /// <summary>The part of the wall time before the first line of output. For an operation, that line announces its run.</summary>
+    public TimeSpan Start { get; init; }
+}

@@ -8,6 +8,7 @@ namespace Masterplan.Bench.Labs;
 internal static class UpgradeBench
 {
     private const string Cluster = "bench";
+    private const string Duration = "upgrade, s";
 
     private static readonly Argument<FileInfo> Spec = new("spec") { Description = "The cluster's spec, with the version to begin at." };
     private static readonly Option<string> Version = new("--to") { Description = "The Kubernetes version to reach.", Required = true };
@@ -24,7 +25,7 @@ internal static class UpgradeBench
         {
             var (own, peer) = (parsed.GetRequiredValue(LabProgram.Option), parsed.GetRequiredValue(Against).FullName);
             var rows = await Alternation.CompareAsync(own, peer, parsed.GetValue(Alternation.Rounds), lab => TimesAsync(parsed, new(lab)));
-            Report.Write(rows, parsed.GetValue(Report.Json));
+            Report.Write(rows.WithLimit(Duration, 1.15), parsed.GetValue(Report.Json));
         });
         return command;
     }
@@ -35,8 +36,13 @@ internal static class UpgradeBench
         {
             await lab.RunAsync("bootstrap", Cluster, parsed.GetRequiredValue(Spec).FullName, "--artifacts", parsed.GetRequiredValue(Artifacts).FullName);
             var began = Stopwatch.GetTimestamp();
-            await lab.RunAsync("run", Cluster, "upgrade", Cluster, "--to", parsed.GetRequiredValue(Version));
-            return [("upgrade, s", Stopwatch.GetElapsedTime(began).TotalSeconds)];
+            var (_, peak) = await lab.RunAsync("run", Cluster, "upgrade", Cluster, "--to", parsed.GetRequiredValue(Version));
+            var upgrade = Stopwatch.GetElapsedTime(began);
+
+            began = Stopwatch.GetTimestamp();
+            await lab.RunAsync("run", Cluster, "status", Cluster);
+            var status = Stopwatch.GetElapsedTime(began);
+            return [(Duration, upgrade.TotalSeconds), ("status NAME, s", status.TotalSeconds), (Report.PeakMemory, peak)];
         }
         finally
         {

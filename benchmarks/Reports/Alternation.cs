@@ -10,8 +10,8 @@ internal static class Alternation
     public static Option<int> Rounds { get; } = new("--rounds") { Description = "Turns of each program.", DefaultValueFactory = _ => 3 };
 
     /// <summary>Returns a row for each time that <paramref name="measure"/> names: both medians, and their ratio.</summary>
-    public static async Task<List<Dictionary<string, object>>> CompareAsync(
-        string program, string peer, int rounds, Func<string, Task<IEnumerable<(string What, double Time)>>> measure)
+    public static async Task<List<Dictionary<string, object>>> CompareAsync<T>(
+        T program, T peer, int rounds, Func<T, Task<IEnumerable<(string What, double Time)>>> measure)
     {
         List<(string What, double Time)> own = [], other = [];
         for (var round = 0; round < rounds; round++)
@@ -21,6 +21,15 @@ internal static class Alternation
         }
 
         return [.. own.Select(one => one.What).Distinct().Select(what => Row(what, Median(own, what), Median(other, what)))];
+    }
+
+    /// <summary>Adds a column with the highest ratio that one of the rows should have.</summary>
+    public static List<Dictionary<string, object>> WithLimit(this List<Dictionary<string, object>> rows, string what, double limit)
+    {
+        foreach (var row in rows)
+            row["limit"] = what.Equals(row["what"]) ? limit : "";
+
+        return rows;
     }
 
     private static Dictionary<string, object> Row(string what, double own, double other) =>

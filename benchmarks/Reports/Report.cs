@@ -6,6 +6,8 @@ namespace Masterplan.Bench.Reports;
 /// <summary>Rows of figures: a plain table for people, one JSON object a line for machines.</summary>
 internal static class Report
 {
+    public const string PeakMemory = "host's peak, MiB (limit: 381, or 400 MB)";
+
     public static Option<bool> Json { get; } = new("--json") { Description = "Print one JSON object a line." };
 
     public static Dictionary<string, object> Figure(string what, double figure, string unit) => new() { ["what"] = what, ["figure"] = figure, ["unit"] = unit };
