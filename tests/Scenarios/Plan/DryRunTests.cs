@@ -173,6 +173,20 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    public async Task A_plan_names_a_required_input_that_is_blank()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await EditAsync(stage, "bootstrap-finish", "PublishServices",
+            Step("Forget", "Masterplan.DeleteNodeObject", ("node", " ")), "Done",
+            Step("Drain", "Masterplan.DrainNode", ("node", "demo-worker-1")));
+
+        var plan = await stage.RunAsync("plan", "demo");
+
+        plan.Texts("obstacles").ShouldHaveSingleItem().ShouldContain("The required input 'Node' is empty");
+    }
+
+    [Fact]
     public async Task A_dry_run_refuses_what_a_start_refuses_and_names_what_would_stop_the_run()
     {
         await using var stage = new Stage();

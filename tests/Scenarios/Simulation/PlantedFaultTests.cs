@@ -103,6 +103,28 @@ public sealed class PlantedFaultTests
         Simulating.Shipped("cluster-teardown").Without("Verify"),
         Simulating.Shipped("teardown-cloud-resources").Without("DeleteElasticIps"));
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task Upgrade_that_gathers_the_DNS_servers_on_one_worker_is_found()
+    {
+        var history = Script.Of(masters: 1, "upgrade");
+        var twoWorkers = history.Spec with { Workers = history.Spec.Workers with { Count = 2 } };
+        var upgrade = Simulating.Shipped("cluster-upgrade");
+        var lateDrains =
+            from node in (string[])["master-1", "worker-2"]
+            from activity in (string[])["DrainNode", "UncordonNode"]
+            select new JsonObject
+            {
+                ["id"] = $"{activity}-{node}",
+                ["type"] = $"Masterplan.{activity}",
+                ["node"] = new JsonObject { ["typeName"] = "String", ["expression"] = Literal($"demo-{node}") },
+            };
+        upgrade.Step("SpreadAddOns").ReplaceWith(
+            new JsonObject { ["id"] = "SpreadAddOns", ["type"] = "Elsa.Sequence", ["activities"] = new JsonArray([.. lateDrains]) });
+
+        return ShouldBreakAsync(Promise.Success, "all pods of CoreDNS", history with { Spec = twoWorkers }, upgrade);
+    }
+
     private static JsonObject Literal(JsonNode value) => new() { ["type"] = "Literal", ["value"] = value };
 
     private static IEnumerable<History> Histories(int days) =>

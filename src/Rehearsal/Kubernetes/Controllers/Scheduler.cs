@@ -21,12 +21,21 @@ public sealed class Scheduler(ApiCluster cluster)
         if (spec.Map("nodeSelector").Any(s => node.Text("metadata", "labels", s.Key) != s.Value))
             return false;
         var terms = spec.Items("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms").ToList();
-        return terms.Count == 0 || terms.Exists(t =>
-            t.Items("matchExpressions")
-                .All(e => Selectors.Holds(node.At("metadata", "labels") as JsonObject, e.Text("key") ?? "", e.Text("operator") ?? "",
-                    [.. e.Texts("values")]))
-            && t.Items("matchFields").All(f => f.Texts("values").Contains(node.Name())));
+        return terms.Count == 0 || terms.Exists(term => Matches(term, node));
     }
+
+    private static bool Matches(JsonNode? term, JsonObject node)
+    {
+        var labels = node.At("metadata", "labels") as JsonObject;
+        return term.Items("matchFields").All(field => field.Texts("values").Contains(node.Name()))
+            && term.Items("matchExpressions")
+                .All(e => Selectors.Holds(labels, e.Text("key") ?? "", e.Text("operator") ?? "", [.. e.Texts("values")]));
+    }
+
+    private static long Preference(JsonObject pod, JsonObject node) =>
+        pod.Items("spec", "affinity", "nodeAffinity", "preferredDuringSchedulingIgnoredDuringExecution")
+            .Where(term => Matches(term["preference"], node))
+            .Sum(term => term.Number("weight") ?? 0);
 
     private static bool Tolerates(JsonObject toleration, string? key, string? effect, string? value) =>
         (toleration.Text("effect") is null || toleration.Text("effect") == effect)
@@ -47,6 +56,7 @@ public sealed class Scheduler(ApiCluster cluster)
         var chosen = cluster.Objects.List("nodes").Where(n => !isUnbound && Fits(pod["spec"], n))
             .Where(n => ports.Count == 0 || pods[n.Name()].All(p => !HostPorts(p).Overlaps(ports)))
             .OrderBy(n => Aversion(pod, n))
+            .ThenByDescending(n => Preference(pod, n))
             .ThenBy(n => pods[n.Name()].Count(p => owner is not null && p.Owners().FirstOrDefault().Text("uid") == owner))
             .ThenBy(n => pods[n.Name()].Count()).FirstOrDefault();
         cluster.Objects.Change("pods", pod, value =>
