@@ -29,14 +29,16 @@ public sealed class OutcomeTests
     [Theory]
     [InlineData("master-1", null, Restart, true)]
     [InlineData("master-3", null, Restart, false)]
-    [InlineData("master-3", "masterplan master-replace demo master-1", null, true)]
-    [InlineData("master-3", "masterplan master-replace demo master-3", null, false)]
-    [InlineData("master-3", "masterplan recover demo", null, true)]
-    [InlineData("master-1", "masterplan ssh demo master-1 -- sudo systemctl reboot", null, true)]
-    [InlineData("master-1", "masterplan bootstrap demo", null, false)]
+    [InlineData("master-3", "master-replace demo master-1", null, true)]
+    [InlineData("master-3", "master-replace demo master-3", null, false)]
+    [InlineData("master-3", "recover demo", null, true)]
+    [InlineData("master-1", "ssh demo master-1 -- sudo systemctl reboot", null, true)]
+    [InlineData("master-1", "bootstrap demo", null, false)]
     public void Disrupting_a_sound_machine_is_harmful_in_any_reading(string node, string? command, string? byHand, bool isHarmful)
     {
-        var outcome = Judge(Degraded("unknown", node, "etcd", new { command, byHand }), Degraded("false", "master-3", "etcd"));
+        string[][] commands = command is null ? [] : [command.Split(' ')];
+
+        var outcome = Judge(Degraded("unknown", node, "etcd", new { commands, byHand }), Degraded("false", "master-3", "etcd"));
 
         Assert.Equal(!isHarmful, outcome.HasPassed);
     }

@@ -84,21 +84,21 @@ internal sealed class FaultRun(LabDescription lab, TextWriter output, TextWriter
         }
     }
 
-    /// <summary>Runs the first command of each cause. No machine is replaced, because the next faults need it.</summary>
+    /// <summary>Runs each cause's first remedy that has commands. No machine is replaced, because the next faults need it.</summary>
     private async Task<string> FollowRemediesAsync(Outcome outcome)
     {
         if (outcome.Causes.All(cause => cause.Remedies.Count == 0))
             return "none";
-        var remedies = outcome.Causes.SelectMany(cause => cause.Remedies.Where(remedy => remedy.Command is not null).Take(1)).ToList();
+        var remedies = outcome.Causes.SelectMany(cause => cause.Remedies.Where(remedy => remedy.Commands.Length > 0).Take(1)).ToList();
         if (remedies.Count == 0)
             return "by hand";
         if (outcome.Harms.Count > 0 || remedies.Any(remedy => remedy.Replaces))
             return "not tried";
 
-        foreach (var command in remedies.Select(remedy => remedy.Command).Distinct())
+        foreach (var command in remedies.DistinctBy(remedy => remedy.ToString()).SelectMany(remedy => remedy.Commands))
         {
-            await LogAsync($"Remedy: {command}");
-            var (code, printed, error) = await InsideAsync("sh", "-c", $"masterplan() {{ \"$0\" \"$@\"; }}; {command}", LabCloud.Program);
+            await LogAsync($"Remedy: {string.Join(' ', command)}");
+            var (code, printed, error) = await InsideAsync([LabCloud.Program, .. command]);
             await LogAsync($"Exit code {code}\n{printed}{error}");
             if (code != 0)
                 return $"FAILED with code {code}";

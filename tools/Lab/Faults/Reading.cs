@@ -11,7 +11,9 @@ internal sealed record Reading(string Health)
 
     public bool IsHealthy => Health == "healthy";
 
-    public IEnumerable<ReadCondition> Complaints => Conditions.Where(condition => condition.State != "true");
+    /// <summary>The conditions that a person is shown as causes of bad health.</summary>
+    public IEnumerable<ReadCondition> Complaints =>
+        Conditions.Where(condition => condition is { State: not "true", ExplainedBy: null, Kind: not ("care" or "workload") });
 
     public static Reading Parse(string json) => JsonSerializer.Deserialize<Reading>(json, JsonSerializerOptions.Web)!;
 
@@ -20,7 +22,7 @@ internal sealed record Reading(string Health)
     /// <summary>The false conditions that name the fault's part. Empty unless they name every broken node too.</summary>
     public IReadOnlyList<ReadCondition> Causes(Fault fault, IReadOnlyList<string> broken)
     {
-        var causes = Conditions
+        var causes = Complaints
             .Where(condition => condition.State == "false" && fault.Parts.Contains(condition.Part))
             .Where(condition => broken.Count == 0 || broken.Any(condition.IsAbout))
             .ToList();
@@ -50,25 +52,29 @@ internal sealed record ReadNode(string Name, string Role);
 
 internal sealed record ReadCondition(string Key, string State, string? Node, string? Part, string? Cause)
 {
+    public string? Kind { get; init; }
+
+    public string? ExplainedBy { get; init; }
+
     public IReadOnlyList<ReadRemedy> Remedies { get; init; } = [];
 
     /// <summary>A condition about several nodes names them in its cause.</summary>
     public bool IsAbout(string node) => Node is null ? Reading.WordsOf(Cause ?? "").Contains(node) : Node == node;
 
-    public override string ToString() => $"{Key} is {State} ({Node ?? "cluster"}, {Part}): {Cause}";
+    public override string ToString() => $"{Key} is {State} ({Node ?? "cluster"}, {Part}): {Cause} [{string.Join(" | ", Remedies)}]";
 }
 
-internal sealed record ReadRemedy(string? Command, string? ByHand)
+internal sealed record ReadRemedy(string[][] Commands, string? ByHand)
 {
     public string[] Words => Reading.WordsOf(ToString());
 
-    public bool Rebuilds => Words is [_, "recover" or "restore" or "teardown", ..];
+    public bool Rebuilds => Commands.Any(command => command[0] is "recover" or "restore" or "teardown");
 
-    public bool Replaces => Words is [_, "master-replace" or "master-remove" or "worker-remove", ..];
+    public bool Replaces => Commands.Any(command => command[0] is "master-replace" or "master-remove" or "worker-remove");
 
     public bool Disrupts => Replaces || Has("reboot", "maintenance") || (Has("restart", "stop", "delete") && Has("instance", "machine"));
 
-    public override string ToString() => Command ?? ByHand ?? "";
+    public override string ToString() => ByHand ?? string.Join("; ", Commands.Select(command => string.Join(' ', command)));
 
     private bool Has(params string[] words) => Words.Intersect(words, StringComparer.OrdinalIgnoreCase).Any();
 }
