@@ -19,6 +19,14 @@ public sealed class OutcomeTests
         Assert.Equal(isNamed, Judge(Degraded(state, node, part)).IsNamed);
 
     [Fact]
+    public void Cause_that_also_lists_a_sound_node_names_no_fault()
+    {
+        var vague = new ReadCondition("quorum", "false", null, "etcd", "One of 'master-1', 'master-3' is down.");
+
+        Assert.False(Judge(Degraded("false", null, "etcd") with { Conditions = [vague] }).IsNamed);
+    }
+
+    [Fact]
     public void Fault_of_two_nodes_needs_both_names()
     {
         var outcome = Judge(Degraded("false", "master-3", "etcd")) with { Broken = ["master-2", "master-3"] };

@@ -6,9 +6,12 @@ namespace Masterplan.Lab.Commands;
 /// <summary>Breaks a lab's cluster with one fault after another, and judges the output of <c>status</c>.</summary>
 internal sealed class FaultRun(LabDescription lab, TextWriter output, TextWriter log, CancellationToken stop)
 {
+    /// <summary>One a second. A remedy may have rebooted the node.</summary>
+    private const int ConnectionAttempts = 120;
+
     /// <summary>Kubernetes itself needs about a minute to notice a silent node.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan Recovery = TimeSpan.FromMinutes(6);
+    private static readonly TimeSpan Recovery = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan BetweenReadings = TimeSpan.FromSeconds(2);
 
     /// <exception cref="LabException">A name is unknown.</exception>
@@ -104,7 +107,7 @@ internal sealed class FaultRun(LabDescription lab, TextWriter output, TextWriter
                 return $"FAILED with code {code}";
         }
 
-        var readings = await ReadUntilAsync(reading => reading.IsHealthy, Patience);
+        var readings = await ReadUntilAsync(reading => reading.IsHealthy, Recovery);
         return readings[^1].IsHealthy ? Outcome.Helped : "DID NOT HELP";
     }
 
@@ -141,7 +144,7 @@ internal sealed class FaultRun(LabDescription lab, TextWriter output, TextWriter
     private async Task RunScriptAsync(IReadOnlyList<string> nodes, string script)
     {
         string[] shell = ["sh", "-c", script];
-        foreach (var command in nodes.Select(node => lab.Ssh(node, shell)).DefaultIfEmpty(shell))
+        foreach (var command in nodes.Select(node => lab.Ssh(node, shell, ConnectionAttempts)).DefaultIfEmpty(shell))
         {
             var (code, _, error) = await InsideAsync(command);
             if (code != 0)

@@ -81,10 +81,11 @@ internal sealed record LabDescription(string Name, int Process, string Network)
     }
 
     /// <summary>The command line that runs a command on a node as root, from inside the lab's network.</summary>
-    public string[] Ssh(string node, string[] command) =>
+    public string[] Ssh(string node, string[] command, int attempts = 1) =>
     [
         "ssh", "-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR", "-i", Key,
-        $"core@{Nodes[node]}", "sudo", "-n", "--", .. command.Select(Activities.Nodes.Ssh.Shell.Quote),
+        "-o", $"ConnectionAttempts={attempts}", $"core@{Nodes[node]}",
+        "sudo", "-n", "--", .. command.Select(Activities.Nodes.Ssh.Shell.Quote),
     ];
 
     /// <summary>It holds the credentials of the simulated cloud, so only root may read it.</summary>

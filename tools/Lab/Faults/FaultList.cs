@@ -179,10 +179,14 @@ internal static class FaultList
         },
     ];
 
+    /// <summary>A node's network namespace outlives a reboot, so a unit removes the rule at shutdown.</summary>
     private static Fault Rule(string name, Place place, string rule, params string[] parts) => new(name, place, parts)
     {
-        Break = $"iptables -t raw -I PREROUTING {rule}",
-        Undo = $"iptables -t raw -D PREROUTING {rule}",
+        Break = $"""
+            systemd-run --unit lab-fault --remain-after-exit --property "ExecStop=-/usr/sbin/iptables -t raw -D PREROUTING {rule}" true
+            iptables -t raw -I PREROUTING {rule}
+            """,
+        Undo = "systemctl stop lab-fault",
     };
 
     private static Fault Objects(string name, string part, string manifest) => new(name, Place.Cluster, part)

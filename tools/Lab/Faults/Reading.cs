@@ -22,9 +22,10 @@ internal sealed record Reading(string Health)
     /// <summary>The false conditions that name the fault's part. Empty unless they name every broken node too.</summary>
     public IReadOnlyList<ReadCondition> Causes(Fault fault, IReadOnlyList<string> broken)
     {
+        var sound = Nodes.Select(node => node.Name).Except(broken).ToList();
         var causes = Complaints
             .Where(condition => condition.State == "false" && fault.Parts.Contains(condition.Part))
-            .Where(condition => broken.Count == 0 || broken.Any(condition.IsAbout))
+            .Where(condition => broken.Count == 0 || (broken.Any(condition.IsAbout) && !sound.Any(condition.IsAbout)))
             .ToList();
         return broken.All(node => causes.Any(cause => cause.IsAbout(node))) ? causes : [];
     }
