@@ -7,7 +7,6 @@ namespace Masterplan.Rehearsal.Nodes;
 public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog latencies, FaultPlan faults, RehearsalAddresses? cloud = null)
     : IMachines, IAsyncDisposable
 {
-    private const string ApiServer = "kube-apiserver";
 
     private readonly ConcurrentDictionary<Guid, SimulatedMachine> _machines = new();
 
@@ -38,10 +37,14 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
         var restored = running.Select(m => _machines.GetOrAdd(m.Id, _ => new SimulatedMachine(World, m))).ToList();
         foreach (var machine in restored.Where(m => m.State.Phase == MachineState.Phases.Off))
             machine.PowerOn(isDead: false);
-        var serving = restored.Where(m =>
-            m.IsUp && m.State.Look(s => s.Containers.Keys.Any(key => key.EndsWith($"/{ApiServer}", StringComparison.Ordinal)))).ToList();
+
+        // Until its containers are back, a sound cluster would look broken.
+        var containers = restored
+            .Where(m => m.IsUp)
+            .SelectMany(m => m.State.Look(s => s.Containers.Keys.Select(key => (Machine: m, Name: key.Split('/')[^1])).ToList()))
+            .ToList();
         restored.ForEach(m => m.Resume());
-        await Task.WhenAny(Task.WhenAll(serving.Select(m => m.Containers.WhenReady(ApiServer))),
+        await Task.WhenAny(Task.WhenAll(containers.Select(c => c.Machine.Containers.WhenReady(c.Name))),
             Task.Delay(TimeSpan.FromSeconds(3), World.Pace.Clock, cancellationToken));
     }
 
