@@ -123,7 +123,7 @@ public static class ClusterScopeExtensions
         var stored = scope.Service<ClusterSecrets>();
         var secrets = scope.Preview is not null && stored.FindSshKey(scope.Cluster) is not null ? stored : scope.Secrets;
         var target = NodeTarget.Of(scope.Plan, entry, held.Where(one => !scope.IsAssumed(one.Name)), secrets);
-        return await scope.Service<INodeConnector>().OpenAsync(target, scope.CancellationToken);
+        return await scope.Service<INodeConnector>().OpenAsync(target with { IsForReading = scope.IsReading }, scope.CancellationToken);
     }
 
     /// <summary>Acts on nodes side by side, and on all of them even if some fail. Waits for those that are not done.</summary>

@@ -204,6 +204,9 @@ public sealed record NodeTarget(string Cluster, string Name, string Address, Ssh
     /// <summary>Those through which a node without a public address is reached. Empty for other nodes.</summary>
     public IReadOnlyList<NodeTarget> Masters { get; init; } = [];
 
+    /// <summary>A reading of health gets a second connection while the first is in use, as during a long backup.</summary>
+    public bool IsForReading { get; init; }
+
     public static IReadOnlyList<NodeTarget> MastersOf(ClusterPlan plan, IEnumerable<LedgerEntry> held, ClusterSecrets secrets)
     {
         var masters = held.AddressesOf(plan.Masters).ToList();

@@ -70,7 +70,10 @@ public sealed class ClusterScope
     internal IDbContextFactory<ClusterDatabase> Databases => Service<IDbContextFactory<ClusterDatabase>>();
 
     /// <summary>For a reading with its own deadline. It sees the cluster as it is, also in a preview.</summary>
-    internal ClusterScope Until(CancellationToken deadline) => new(Service<IServiceProvider>(), Run, Plan, deadline);
+    internal ClusterScope Until(CancellationToken deadline) =>
+        new(Service<IServiceProvider>(), Run, Plan, deadline) { IsReading = true };
+
+    internal bool IsReading { get; private init; }
 
     internal T Service<T>() where T : notnull =>
         _services is null ? Context.GetRequiredService<T>() : _services.GetRequiredService<T>();

@@ -7,7 +7,6 @@ namespace Masterplan.Rehearsal.Nodes;
 public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog latencies, FaultPlan faults, RehearsalAddresses? cloud = null)
     : IMachines, IAsyncDisposable
 {
-
     private readonly ConcurrentDictionary<Guid, SimulatedMachine> _machines = new();
 
     public World World { get; } = new(stateFolder, pace, latencies, faults) { Cloud = cloud };

@@ -40,7 +40,12 @@ internal sealed class AddOnRule : IHealthRule
         const string Title = "An add-on is down";
         var bootstrap = $"bootstrap {snapshot.Cluster}";
         if (live is null)
-            return addOn.Fails(Title, $"{expected.Title} is missing.").AdviseCommand(bootstrap, "installs it");
+        {
+            // With its own key, a new add-on's absence from a baseline does not excuse its failure.
+            var missing = addOn with { Key = $"{addOn.Key}/missing" };
+            return missing.Fails(Title, $"{expected.Title} is missing.").AdviseCommand(bootstrap, "installs it");
+        }
+
         if (live.Wanted == 0)
             return addOn.Fails(Title, $"{live.Title} is scaled to 0.").AdviseCommand(bootstrap, "restores its pods");
 

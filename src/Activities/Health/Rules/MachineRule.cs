@@ -10,8 +10,6 @@ namespace Masterplan.Activities.Health.Rules;
 /// <summary>Every machine runs and answers, and enough masters do for a quorum.</summary>
 internal sealed class MachineRule : IHealthRule
 {
-    public const string Quorum = "quorum";
-
     public SnapshotParts Needs => SnapshotParts.Nodes | SnapshotParts.Machines;
 
     public static string KeyOf(string node) => $"machine/{node}";
@@ -59,7 +57,12 @@ internal sealed class MachineRule : IHealthRule
         if (!hasLostQuorum && !(isRestoring && lost.Count > 0))
             return null;
 
-        var quorum = new Condition(Quorum, "machine") { Kind = ConditionKind.Machine, IsOfFailedNode = true, IsGrave = true };
+        var quorum = new Condition("quorum", "machine", lost is [var only] ? only : null)
+        {
+            Kind = ConditionKind.Machine,
+            IsOfFailedNode = true,
+            IsGrave = true,
+        };
         var names = string.Join(" and ", lost.Select(name => $"'{name}'"));
         var cause = hasLostQuorum ? $"etcd has no quorum without {names}." : $"The restore cannot continue without {names}.";
         var areAllSilent = lost.Count == snapshot.Plan.Masters.Count && !lost.Exists(snapshot.IsAbsent);

@@ -15,6 +15,8 @@ internal sealed class SshConnection(NodeTarget target, Func<CancellationToken, T
     private readonly SemaphoreSlim _turn = new(1, 1);
     private ISshSession? _session;
 
+    public bool IsInUse => _turn.CurrentCount == 0;
+
     public async Task EnterAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);

@@ -134,9 +134,14 @@ public sealed class SshConnector(HostKeys hostKeys, TimeProvider clock) : INodeC
     public async Task<INode> OpenAsync(NodeTarget target, CancellationToken cancellationToken = default)
     {
         _masters[Key(target)] = target.Masters;
-        var connection = _connections.GetOrAdd(Key(target), _ => new(target, token => ConnectAsync(target, token), clock));
+        var connection = _connections.GetOrAdd(Key(target), Create);
+        if (target.IsForReading && connection.IsInUse)
+            connection = _connections.GetOrAdd($"{Key(target)} reading", Create);
+
         await connection.EnterAsync(cancellationToken);
         return new SshNode(target.Name, connection);
+
+        SshConnection Create(string key) => new(target, token => ConnectAsync(target, token), clock);
     }
 
     public void Dispose()

@@ -115,6 +115,9 @@ internal sealed class RehearsalConnector(CloudEndpoint cloud, HostKeys hostKeys)
     public async Task<INode> OpenAsync(NodeTarget target, CancellationToken cancellationToken = default)
     {
         var turn = _turns.GetOrAdd(target.Address, _ => new(1, 1));
+        if (target.IsForReading && turn.CurrentCount == 0)
+            turn = _turns.GetOrAdd($"{target.Address} reading", _ => new(1, 1));
+
         await turn.WaitAsync(cancellationToken);
         var through = string.Join(',', target.Masters.Select(master => master.Address));
         return new RehearsalNode(_http, target.Name, target.Address, target.Key.PublicKey,
