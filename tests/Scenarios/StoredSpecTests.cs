@@ -35,7 +35,7 @@ public sealed class StoredSpecTests
     {
         await using var stage = new Stage();
         var asInFormat1 = stage.Write(
-            $"masters: &pool {{ count: 1, reserveBySize: false }}\nworkers: *pool\n{Few}\nsettingsVersion: 1");
+            $"masters: &pool {{ count: 1, reserveBySize: false }}\nworkers: *pool\n{Few.Replace(" }", ", trafficProbe: false }")}\nsettingsVersion: 1");
         (await stage.RunAsync("bootstrap", "demo", "--spec", asInFormat1)).ShouldSucceed();
         var file = stage.Spec(more: $"{Few}\nkubernetes: {{ version: v1.30.1 }}");
         Execute(stage, "UPDATE Clusters SET SpecYaml = $value, Resolved = NULL", await File.ReadAllTextAsync(file));

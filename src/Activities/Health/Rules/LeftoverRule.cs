@@ -26,10 +26,11 @@ internal sealed class LeftoverRule : IHealthRule
         if (masters.Count == 0)
             return condition.Holds();
 
+        var command = $"recover {snapshot.Cluster}";
         var names = string.Join(" and ", masters.Select(name => $"'{name}'"));
         return (condition with { ExplainedBy = snapshot.Runs.FirstOrDefault(MayReplace)?.Id })
             .Fails("A master is out of service", $"A run has left {names} out of service.")
-            .AdviseCommand($"recover {snapshot.Cluster}", "completes the control plane");
+            .Advise($"Run `masterplan {command}`.", Remedy.Run(Remedy.Always, command));
 
         bool MayReplace(ActiveRun run) => run.Footprint.Reach switch
         {
