@@ -118,5 +118,7 @@ internal sealed class Internet(Scene scene)
         Inbox.Add(notice);
         if (notice.Kind != "resolved")
             scene.Story.Note($"Notification: {notice.Subject}.");
+        else
+            Checks.Traffic.CheckResolved(scene, notice.Cause);
     }
 }

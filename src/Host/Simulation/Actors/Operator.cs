@@ -3,6 +3,7 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Actors;
@@ -14,6 +15,8 @@ internal sealed class Operator(Scene scene, Pacer pacer)
     private bool _hasVisited;
 
     public DateTimeOffset? NextVisit { get; private set; }
+
+    private HashSet<string> CuttingVersions => scene.World.World.VersionsThatCutOffPods;
 
     /// <summary>
     /// The first visit is after 20 minutes to 10 hours, and later ones are 4 to 24 hours apart.
@@ -29,6 +32,12 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         foreach (var approval in status?.Approvals ?? [])
             await TypeAsync(["approvals", _random.Chance(0.7) ? "approve" : "reject", approval.Id]);
         var advice = status?.Advice ?? [];
+        if (HasBadUpdate() && advice.SelectMany(one => one.Remedies).Any(remedy => remedy.When == Remedy.UpdateIsSound))
+        {
+            await PinAnotherVersionAsync(advice);
+            return;
+        }
+
         var notices = scene.Internet.OpenProblems
             .Where(notice => notice.Run is null || advice.All(one => one.Run != notice.Run))
             .ToLookup(IsAboutNode, notice => notice.Remedies ?? []);
@@ -62,6 +71,20 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         var first = remedies.FirstOrDefault(remedy => remedy.ByHand is null && Applies(remedy.When));
         foreach (var command in first?.Commands ?? [])
             await TypeAsync([.. command.Select(Fill)]);
+    }
+
+    private bool HasBadUpdate() => Nodes(node => CuttingVersions.Contains(new FlatcarUpdates(node.Machine.Disk).AfterReboot)).Any();
+
+    /// <summary>This advice is only in the text, because a person has to choose the version.</summary>
+    private async Task PinAnotherVersionAsync(IEnumerable<StatusAdvice> advice)
+    {
+        foreach (var run in advice.Select(one => one.Run).OfType<string>())
+            await TypeAsync(["runs", "cancel", run]);
+
+        var spec = CorrectedSpec();
+        var pinned = spec with { OperatingSystem = spec.OperatingSystem with { Pinned = true } };
+        await TypeAsync(["bootstrap", scene.Name, "--spec", scene.Terminal.Write(pinned, "pinned.yaml")]);
+        await TypeAsync(["maintenance", scene.Name, "--now"]);
     }
 
     private async Task TypeAsync(IReadOnlyList<string> command)
@@ -104,7 +127,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
     private bool HasUnwantedVersion()
     {
         var running = scene.World.Nodes().SelectMany(node => new[] { node.Kubelet, node.ApiServer });
-        var unwanted = scene.Injuries.BadKubelets.Concat(scene.Internet.VersionsThatBreakShop);
+        var unwanted = scene.Injuries.BadKubelets.Concat(scene.Internet.VersionsThatBreakShop).Concat(CuttingVersions);
         return running.Intersect(unwanted).Any();
     }
 
@@ -123,7 +146,8 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         Remedy.BudgetBlocks => scene.Workloads.HasStrictBudget || IsShortOfReplicas(),
         Remedy.WebhookDown => scene.Workloads.HasDeadWebhook || scene.Tenants.HasGate,
         Remedy.QuotaReached => scene.World.World.Faults.IsOn(FaultNames.Quota),
-        Remedy.SpecIsWrong or Remedy.UpdateIsSound => true,
+        Remedy.SpecIsWrong => true,
+        Remedy.UpdateIsSound => !HasBadUpdate(),
         Remedy.VersionIsUnwanted => HasUnwantedVersion(),
         _ => false,
     };
@@ -201,6 +225,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
     {
         var (spec, original) = (scene.Plan.Spec, scene.History.Spec);
         spec = spec with { Charts = [.. spec.Charts.Where(chart => chart.Name != Tenants.Release)] };
+        spec = spec with { Workers = spec.Workers with { Sysctls = original.Workers.Sysctls } };
         return spec with { Kubernetes = spec.Kubernetes with { ApiServer = original.Kubernetes.ApiServer } };
     }
 }

@@ -78,10 +78,11 @@ internal sealed class Terminal(Scene scene)
         using var leave = new CancellationTokenSource();
         await using var output = new Screen(leave);
         await using var errors = new StringWriter();
+        var own = arguments.TakeWhile(argument => argument != "--").ToList();
         var exitCode = await VirtualProgram.RunAsync(
             scene.NewProcess(),
             new(scene.Host.Variables(), output, errors),
-            () => scene.Setup.Program([.. arguments, "--json"], leave.Token));
+            () => scene.Setup.Program([.. own, "--json", .. arguments.Skip(own.Count)], leave.Token));
         var shown = string.Join(' ', arguments.Select(WithoutFolder));
         return new(arguments, $"`masterplan {shown}`", output.Run is null ? exitCode : ExitCodes.Success)
         {

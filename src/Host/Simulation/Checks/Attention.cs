@@ -24,6 +24,7 @@ internal sealed class Attention(Scene scene)
             return;
         CheckFailedNodes();
         await CheckStatusAsync();
+        await Traffic.CheckCauseAsync(scene);
     }
 
     private void CheckFailedNodes()

@@ -23,6 +23,7 @@ internal static class Differences
         return missing.Select(name => $"'{name}' has no machine")
             .Concat(nodes.Select(node => OfNode(scene, node)).OfType<string>())
             .Concat(OfEtcd(scene, nodes))
+            .Concat(Traffic.Faults(scene).Select(fault => fault.Text))
             .Concat(OfReplicas(scene));
     }
 
@@ -50,6 +51,8 @@ internal static class Differences
             return "a scheduler does not start";
         if (scene.Workloads.HasDeadWebhook)
             return "a webhook refuses every new pod";
+        if (Traffic.Faults(scene).ToList() is [var fault, ..])
+            return fault.Text;
         return scene.Internet.IsShopDown ? "the spec's own health check fails" : null;
     }
 

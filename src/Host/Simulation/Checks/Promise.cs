@@ -35,6 +35,11 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Status { get; } =
         new("status", "The status does not keep saying healthy while the cluster is not.");
 
+    public static Promise Cause { get; } =
+        new("cause", "Failing traffic is blamed on the right node and part, for as long as it fails.");
+
+    public static Promise Gate { get; } = new("gate", "A bad change stops at its first node.");
+
     public static Promise Care { get; } = new("care", "Every failed node is repaired or notified.");
 
     public static Promise Recovery { get; } =

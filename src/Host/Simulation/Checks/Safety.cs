@@ -16,6 +16,7 @@ internal sealed class Safety
     private readonly Unattended _unattended;
     private readonly Possessions _possessions;
     private readonly Successors _successors;
+    private readonly Traffic _traffic;
     private readonly Dictionary<(Guid, string), DateTimeOffset> _badSince = [];
     private IReadOnlyList<NodeState> _nodes = [];
     private TypedCommand? _removal;
@@ -31,6 +32,7 @@ internal sealed class Safety
         _unattended = new(scene);
         _possessions = new(scene);
         _successors = new(scene);
+        _traffic = new(scene);
         Goals.Watch(scene);
         scene.Terminal.Accepted += typed =>
         {
@@ -55,6 +57,7 @@ internal sealed class Safety
         if (_scene.IsEnding)
             return;
         NoticeRelapses();
+        _traffic.CheckSpread(_nodes);
         var changes = before
             .Select(old => new NodeChange(old, _nodes.FirstOrDefault(node => node.Id == old.Id)))
             .ToList();

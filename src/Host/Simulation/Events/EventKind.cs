@@ -11,7 +11,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     }
 
     public static IReadOnlyList<EventKind> All => field ??=
-        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All, .. Tinkering];
+        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All, .. Tinkering, .. TrafficEvents.All];
 
     /// <summary>People work on nodes in their own ways.</summary>
     public static IReadOnlyList<EventKind> Tinkering => field ??=

@@ -39,10 +39,10 @@ public sealed class NetworkStack(SimulatedMachine machine)
 
     internal bool HasServiceRules => Runs("kube-proxy") && !Has(NetworkFault.LostServiceRules);
 
-    internal IEnumerable<string> NotForwarding => Links.Where(link =>
+    public IEnumerable<string> NotForwarding => Links.Where(link =>
         new KernelCommands(machine).ValueOf($"net.ipv4.conf.{link.Replace('.', '/')}.forwarding") == "0");
 
-    private bool HasBrokenVersion => machine.World.VersionsThatCutOffPods.Any(version =>
+    public bool HasBrokenVersion => machine.World.VersionsThatCutOffPods.Any(version =>
         version == new FlatcarUpdates(machine.Disk).Running || version == $"v{machine.Artifacts.VersionOf("/opt/bin/kubelet")}");
 
     public bool Has(NetworkFault fault) => machine.Disk.IsFile(FileOf(fault));

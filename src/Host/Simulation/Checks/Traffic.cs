@@ -1,0 +1,106 @@
+using Masterplan.Host.Simulation.Events;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Traffic;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>Failing traffic is blamed on the right node and part, and a change that cuts off pods does not spread.</summary>
+internal sealed class Traffic
+{
+    private readonly Scene _scene;
+    private readonly HashSet<Guid> _spoiled = [];
+    private readonly HashSet<string> _victims = new(StringComparer.Ordinal);
+
+    /// <summary>The check runs after every change of the world, so it saves its work until then.</summary>
+    private readonly DateTimeOffset _firstEvent;
+
+    public Traffic(Scene scene)
+    {
+        _scene = scene;
+        var first = scene.History.Episodes.FirstOrDefault(episode => TrafficEvents.All.Contains(episode.Lead?.Kind));
+        _firstEvent = first?.At ?? DateTimeOffset.MaxValue;
+
+        // A person may repeat a stopped change. Unattended runs get no further node.
+        scene.Terminal.Accepted += typed =>
+        {
+            if (typed.IsNewRun)
+                _victims.Clear();
+        };
+    }
+
+    /// <summary>The faults that exist, each with the key of the condition that should name it.</summary>
+    public static IEnumerable<(string Key, string Text)> Faults(Scene scene)
+    {
+        foreach (var node in scene.World.Nodes().Where(node => node.IsReady))
+        {
+            if (BrokenPart(node) is { } part)
+                yield return ($"traffic/{part}/{node.Name}", $"'{node.Name}' has a fault of its {part}");
+        }
+
+        var objects = scene.World.Cluster?.Objects;
+        var corefile = objects?.Find("configmaps", "kube-system", "coredns").Text("data", "Corefile") ?? "";
+        var replicas = objects?.Find("deployments", "kube-system", "coredns").Number("spec", "replicas");
+        if (replicas == 0 || corefile.Contains(TrafficEvents.WrongDomain, StringComparison.Ordinal))
+            yield return ("traffic/dns", "DNS fails");
+    }
+
+    /// <summary>Only a single fault among three or more working nodes has exactly one right answer.</summary>
+    public static async Task CheckCauseAsync(Scene scene)
+    {
+        if (!IsCalm() || Faults(scene).ToList() is not [var fault] || await scene.Terminal.StatusAsync() is not { } status)
+            return;
+
+        var named = status.Conditions
+            .Where(condition => condition.IsFalse && condition.Key.StartsWith("traffic/", StringComparison.Ordinal))
+            .Where(condition => condition.Key == fault.Key || condition.Node is not null)
+            .Select(condition => condition.Key);
+        var keys = string.Join(" and ", named.DefaultIfEmpty("no cause"));
+        if (keys != fault.Key && IsCalm() && Faults(scene).Contains(fault))
+            scene.Break(Promise.Cause, $"`masterplan status {scene.Name}` names {keys}, although {fault.Text}.");
+
+        bool IsCalm() => !scene.Runs.IsAnyWorking && scene.World.Nodes() is { Count: > 2 } nodes && nodes.All(scene.IsWell);
+    }
+
+    public static void CheckResolved(Scene scene, string? cause)
+    {
+        foreach (var fault in Faults(scene).Where(fault => cause == $"found/{scene.Name}/{fault.Key}"))
+            scene.Break(Promise.Cause, $"A notification calls the problem resolved, although {fault.Text}.");
+    }
+
+    public void CheckSpread(IReadOnlyList<NodeState> nodes)
+    {
+        if (_scene.Now < _firstEvent)
+            return;
+
+        foreach (var node in nodes.Where(node => node.IsUp))
+        {
+            if (!IsSpoiled(node))
+                _spoiled.Remove(node.Id);
+            else if (_spoiled.Add(node.Id) && _scene.IsExpectedToWork(node))
+                _victims.Add(node.Name);
+
+            // A worker that is cut off serves nobody, so its cordon takes nothing away.
+            if (!_scene.IsMaster(node) && BrokenPart(node) is not null)
+                _scene.Injuries.Excuse(node);
+        }
+
+        if (_victims.Count <= _scene.Plan.Spec.Maintenance.MaxUnavailable)
+            return;
+
+        var names = string.Join("' and '", _victims);
+        _scene.Break(Promise.Gate, $"One change has cut off the pods of '{names}'.");
+    }
+
+    private static bool IsSpoiled(NodeState node) => node.Machine.Network.HasBrokenVersion || node.Machine.Network.NotForwarding.Any();
+
+    private static string? BrokenPart(NodeState node)
+    {
+        var network = node.Machine.Network;
+        if (IsSpoiled(node) || network.Has(NetworkFault.LostRoutes) || network.Has(NetworkFault.DroppedVxlan))
+            return "pod-network";
+        if (network.Has(NetworkFault.SmallMtu))
+            return "mtu";
+        return network.Has(NetworkFault.LostServiceRules) ? "kube-proxy" : null;
+    }
+}

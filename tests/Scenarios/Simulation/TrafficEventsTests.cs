@@ -1,0 +1,40 @@
+using Masterplan.Host.Simulation.Checks;
+
+namespace Masterplan.Scenarios.Simulation;
+
+public sealed class TrafficEventsTests
+{
+    [Fact]
+    public Task Each_fault_gets_its_cause_and_a_remedy_that_helps() => PlayAsync(
+        "routes-lost; vxlan-dropped; small-mtu; service-rules-lost; dns-typo; dns-stopped",
+        "restart flanneld", "iptables -t raw -D", "mtu 1500", "-x kube-proxy", "masterplan bootstrap");
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("bad-sysctl", "corrected.yaml")]
+    [InlineData("cutting-upgrade", "masterplan rollback")]
+    [InlineData("cutting-os-update", "pinned.yaml")]
+    public Task A_bad_change_stops_at_its_first_node_and_is_taken_back(string episode, string remedy) => PlayAsync(episode, remedy);
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task An_upgrade_passes_a_worker_that_is_cut_off() => PlayAsync("vxlan-dropped#1 upgrade", "iptables -t raw -D");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task An_upgrade_without_its_gate_is_found()
+    {
+        var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, "cutting-upgrade"), Simulating.Shipped("node-upgrade").Without("Gate"));
+
+        outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(Promise.Gate, outcome.Told());
+    }
+
+    private static async Task PlayAsync(string episodes, params string[] remedies)
+    {
+        var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, episodes));
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        foreach (var remedy in remedies)
+            outcome.Story.Any(line => line.Text.StartsWith("The operator") && line.Text.Contains(remedy)).ShouldBeTrue(outcome.Told());
+    }
+}
