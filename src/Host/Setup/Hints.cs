@@ -31,7 +31,10 @@ internal sealed partial class Hints(CalledName name, Lazy<ParseResult> call)
             return hint.Groups["prose"].Success ? hint.Value : $"{name}{arguments}";
         var options = Carried(command, words[0]).Where(option => !words.Contains(option.Name))
             .Select(option => $" {option.Name} {CalledName.Quote(option.Value)}");
-        return $"{name}{arguments}{string.Concat(options)}";
+
+        // The words after -- belong to the command on a node.
+        var own = arguments.Split(" -- ")[0];
+        return $"{name}{own}{string.Concat(options)}{arguments[own.Length..]}";
     }
 
     /// <summary>The options of this call without which the pasted command would work on other clusters.</summary>

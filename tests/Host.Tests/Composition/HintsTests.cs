@@ -7,6 +7,7 @@ public sealed class HintsTests
 {
     [Theory]
     [InlineData("Run `masterplan bootstrap demo` first.", "Run `mp bootstrap demo --data /d` first.")]
+    [InlineData("Run `masterplan ssh demo n -- sudo ip link`.", "Run `mp ssh demo n --data /d -- sudo ip link`.")]
     [InlineData("Take one with: ./masterplan backup demo", "Take one with: mp backup demo --data /d")]
     [InlineData("Next: masterplan restore demo --backup 7", "Next: mp restore demo --backup 7 --data /d")]
     [InlineData("Next: masterplan upgrade demo --to v1.37.1. Then wait.", "Next: mp upgrade demo --to v1.37.1 --data /d. Then wait.")]
