@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Traffic;
 
 namespace Masterplan.Activities.Gates;
 

@@ -1,5 +1,6 @@
 using k8s.Models;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Health;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using k8s.Models;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Exoscale.Instances;
 

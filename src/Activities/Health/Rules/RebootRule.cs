@@ -19,7 +19,11 @@ internal sealed class RebootRule : IHealthRule
     private static Condition OfUpdate(ClusterSnapshot snapshot)
     {
         var update = new Condition("os-update", "operating-system") { Kind = ConditionKind.Care };
-        if (snapshot.UpdateTrials is not [.., { Failure: not null } trial] || snapshot.Runs.Any(run => run.IsAt(trial.Node)))
+        if (snapshot.UpdateTrials is not [.., { Failure: not null } trial])
+            return update.Holds();
+
+        // The gate may still pass.
+        if (snapshot.Runs.Any(run => run.Pace != RunPace.Halted && run.IsAt(trial.Node)))
             return update.Holds();
 
         var retry = Remedy.Run(Remedy.UpdateIsSound, UpdateTrial.RetryCommand(snapshot.Cluster));

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes.AddOns;
 
 [assembly: HealthRule(typeof(TrafficRule), rank: 60)]

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Undeletion;
 

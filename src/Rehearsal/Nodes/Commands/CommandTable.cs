@@ -63,22 +63,8 @@ public sealed class CommandTable
                 return Ok(name == "kubelet" ? $"Kubernetes v{version}\n" : $"{name} version {version}\n");
             if (name.StartsWith("kubelet", StringComparison.Ordinal) && _machine.Artifacts.VersionOf(argv[0]) is { } ofKubelet)
                 _ = new KubeletOptions(StartOf("kubelet", argv[1..], ofKubelet));
-            if (argv is ["cp", var source, var target] && source.EndsWith(SnapshotFiles.Database, StringComparison.Ordinal))
-                return SnapshotFiles.Copy(_machine, source, target);
-            if (argv is ["bash", "-s", "traffic-probe", _, var sandbox, _, var dnsName, .. var tests])
-                return new ProbeCommand(_machine, sandbox, dnsName).Run(tests);
-            if (_machine.Network.Run(argv) is { } ofNetwork)
-                return ofNetwork;
-            if (argv is ["pkill", "-KILL", "-x", var killed])
-                return (await Task.WhenAll(_machine.Containers.Pods.Select(one => one.Kill(killed)))).Contains(true) ? Ok() : Fail(1, "");
-            if (argv is ["awk", _, "/var/log/kubernetes/audit/audit.log"])
-                return Ok(string.Join('\n', _machine.Audit.Lines()));
-            if (argv is ["sh", "-c", _, "pod-logs", var pod, var since, var count])
-                return Ok(string.Concat(LogOfPod(pod, DateTimeOffset.Parse($"{since}Z")).TakeLast(int.Parse(count))));
-            if (argv is ["find", .. var sysctls, "-type", "f", "-writable", "-exec", "grep", "-H", "^", "{}", "+"])
-                return new KernelCommands(_machine).Grep(sysctls);
-            if (argv is ["cat", "/proc/meminfo"])
-                return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
+            if (await RunWholeLineAsync(argv) is { } answer)
+                return answer;
             if (_programs.TryGetValue(name, out var program))
                 return await program(new Invocation(argv[1..], input, cancellationToken));
             return argv[0].StartsWith('/') && _machine.Disk.IsFile(argv[0]) ? Ok() : Fail(127, $"{argv[0]}: command not found");
@@ -97,6 +83,29 @@ public sealed class CommandTable
         {
             return Fail(1, $"{name}: {e.Message}");
         }
+    }
+
+    /// <summary>Null unless the command is one that is known only with exactly these arguments.</summary>
+    private async Task<CommandResult?> RunWholeLineAsync(string[] argv)
+    {
+        if (argv is ["cp", var source, var target] && source.EndsWith(SnapshotFiles.Database, StringComparison.Ordinal))
+            return SnapshotFiles.Copy(_machine, source, target);
+        if (argv is ["bash", "-s", "traffic-probe", _, var sandbox, _, var dnsName, .. var tests])
+            return new ProbeCommand(_machine, sandbox, dnsName).Run(tests);
+        if (_machine.Network.Run(argv) is { } ofNetwork)
+            return ofNetwork;
+        if (argv is ["pkill", "-KILL", "-x", var killed])
+            return (await Task.WhenAll(_machine.Containers.Pods.Select(one => one.Kill(killed)))).Contains(true) ? Ok() : Fail(1, "");
+        if (argv is ["awk", _, "/var/log/kubernetes/audit/audit.log"])
+            return Ok(string.Join('\n', _machine.Audit.Lines()));
+        if (argv is ["sh", "-c", _, "pod-logs", var pod, var since, var count])
+            return Ok(string.Concat(LogOfPod(pod, DateTimeOffset.Parse($"{since}Z")).TakeLast(int.Parse(count))));
+        if (argv is ["find", .. var sysctls, "-type", "f", "-writable", "-exec", "grep", "-H", "^", "{}", "+"])
+            return new KernelCommands(_machine).Grep(sysctls);
+        if (argv is ["cat", "/proc/meminfo"])
+            return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
+
+        return null;
     }
 
     /// <summary>A simulated command ends with its request, so the lock is always free.</summary>

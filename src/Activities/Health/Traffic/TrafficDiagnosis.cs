@@ -1,6 +1,6 @@
-using static Masterplan.Activities.Health.TrafficParts;
+using static Masterplan.Activities.Health.Traffic.TrafficParts;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>Names the node and the part from the pattern of failing paths. A mere consequence of a fault gets no condition.</summary>
 internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)

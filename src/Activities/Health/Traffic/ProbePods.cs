@@ -4,7 +4,7 @@ using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Drain;
 using static Masterplan.Activities.Kubernetes.AddOns.TrafficProbeAddOn;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>Shows whether new pods are admitted, and whether they start.</summary>
 internal static class ProbePods

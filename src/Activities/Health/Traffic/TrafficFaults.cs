@@ -1,7 +1,7 @@
 using Masterplan.Activities.Notifications;
-using static Masterplan.Activities.Health.TrafficParts;
+using static Masterplan.Activities.Health.Traffic.TrafficParts;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>The cause and the remedies of each fault that traffic shows.</summary>
 internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)

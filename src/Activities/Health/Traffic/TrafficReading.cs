@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>The result of one round of test traffic.</summary>
 internal sealed record TrafficReading(IReadOnlyList<TrafficPath> Paths)

@@ -2,7 +2,7 @@ using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>The nodes and pods that test traffic can use, and the tests of each node.</summary>
 internal sealed class TrafficTargets

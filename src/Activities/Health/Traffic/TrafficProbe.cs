@@ -4,7 +4,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>Sends test traffic with one command on each node, and changes nothing.</summary>
 internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, TrafficTargets targets)

@@ -1,8 +1,9 @@
 using k8s.Models;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Tests.Traffic;
+namespace Masterplan.Activities.Tests.Health;
 
 public sealed class TrafficDiagnosisTests
 {
