@@ -72,8 +72,14 @@ internal static class ClusterObjects
                where !IsReady(pod) && pod["metadata"]!["deletionTimestamp"] is null
                let since = ConditionOf(pod, "Ready")?["lastTransitionTime"] ?? pod["metadata"]!["creationTimestamp"]
                let node = (string?)pod["spec"]!["nodeName"]
-               select new UnreadyPod(node, WaitForAddOns.Why([pod]), now - (DateTimeOffset)since),
+               select new UnreadyPod(node, WaitForAddOns.Why([pod]), now - (DateTimeOffset)since, IsOutOfMemory(pod)),
         ];
+    }
+
+    private static bool IsOutOfMemory(JsonObject pod)
+    {
+        var containers = pod["status"]?["containerStatuses"] as JsonArray ?? [];
+        return containers.Any(container => $"{container?["lastState"]?["terminated"]?["reason"]}" == "OOMKilled");
     }
 
     private static string NameOf(JsonObject item) => $"{item["metadata"]!["name"]}";

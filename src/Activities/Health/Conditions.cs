@@ -66,10 +66,17 @@ internal static class Conditions
         {
             Reach.Alone or Reach.Final => true,
             Reach.Disruptive when run.Pace == RunPace.Halted => isEtcd && isAtNode,
-            Reach.Disruptive => isAtNode || !run.IsQuiet || run.BusyNodes.Count == 0,
+            Reach.Disruptive => isAtNode || !run.IsQuiet || ChangesMasters(),
             // Such a run takes the lock only to defragment, and each member is silent during its turn.
             Reach.Harmless => isEtcd && run.Id == lockOwner,
             _ => false,
         };
+
+        // One long step changes masters under the lock, without a child run that would name its node.
+        bool ChangesMasters() =>
+            (isEtcd || StaticPods.ControlPlane.Contains(condition.Part))
+            && run.BusyNodes.Count == 0
+            && lockOwner is not null
+            && DisruptionLock.IsOf(run.Id, lockOwner);
     }
 }

@@ -28,4 +28,4 @@ internal sealed record WorkloadPods(string Title, long Wanted, long Available, b
 }
 
 /// <summary>The obstacle is empty, or a remark in parentheses. A pod that is not scheduled has no node.</summary>
-internal sealed record UnreadyPod(string? Node, string Obstacle, TimeSpan For);
+internal sealed record UnreadyPod(string? Node, string Obstacle, TimeSpan For, bool IsOutOfMemory);

@@ -105,6 +105,37 @@ public sealed class ConditionsTests
     }
 
     [Fact]
+    public void An_API_server_is_restarted_only_if_its_kubelet_calls_it_unready_too()
+    {
+        var slow = Sound with { ReadyApiServers = Masters("12") };
+        var broken = slow with { UnreadyStaticPods = new(["kube-apiserver-demo-master-3"]) };
+
+        slow.Findings().ShouldHaveSingleItem().Advice.ShouldNotContain("crictl");
+        broken.Findings().ShouldHaveSingleItem().Advice.ShouldContain("crictl");
+    }
+
+    [Fact]
+    public void An_add_on_that_is_out_of_memory_is_not_left_to_a_bootstrap()
+    {
+        var dns = new WorkloadPods(Dns, 2, 1, false) { Unready = [new(Worker, " (CrashLoopBackOff)", default, IsOutOfMemory: true)] };
+
+        var finding = (Sound with { Workloads = new([dns]) }).Findings().ShouldHaveSingleItem();
+
+        finding.Node.ShouldBe(Worker);
+        finding.Remedies.ShouldHaveSingleItem().ByHand!.ShouldContain("kubectl set resources");
+    }
+
+    [Fact]
+    public void A_run_that_has_been_waiting_or_was_interrupted_hides_no_finding()
+    {
+        var broken = Sound.WithSilentMembers("infra", "2") with { Workloads = new([new(Dns, 2, 0, false)]) };
+        var waiting = broken with { Runs = [new("1", "", RunPace.Waiting, [])] };
+
+        waiting.Keys().ShouldBe("etcd/infra/demo-master-2 add-on/coredns");
+        (waiting with { LockOwner = "1/demo-master-2" }).Keys().ShouldBe("add-on/coredns");
+    }
+
+    [Fact]
     public void A_nearly_full_etcd_says_so_although_its_members_are_healthy()
     {
         var snapshot = Sound.WithEtcd("infra", etcd => etcd with { Health = etcd.Health with { Size = EtcdHealth.NearlyFull + 1 } });

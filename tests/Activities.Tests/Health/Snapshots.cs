@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Tests.Health;
 internal static class Snapshots
 {
     public const string Worker = "demo-worker-1";
-    public const string Dns = "Deployment 'kube-system/coredns'";
+    public const string Dns = "Deployment kube-system/coredns";
 
     private static readonly ClusterPlan Plan = TestPlans.Plan("""
         workers: {count: 1}

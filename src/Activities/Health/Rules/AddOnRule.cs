@@ -56,10 +56,17 @@ internal sealed class AddOnRule : IHealthRule
         var node = stuck is [{ Node: { } only }] ? only : null;
         var place = node is null ? "" : $", and its pod on '{node}' is not ready";
         var obstacle = live.Unready.Select(pod => pod.Obstacle).Max();
-        var advice = $"`kubectl describe pod` shows more. `masterplan {bootstrap}` restores the fields that Masterplan sets.";
-        return (addOn with { Node = node })
-            .Fails(live.Available == 0 ? Title : "An add-on lacks pods", $"{live.Summary}{place}{obstacle}.")
-            .Advise(advice, Remedy.Run(Remedy.FilesDiffer, bootstrap));
+        var title = live.Available == 0 ? Title : "An add-on lacks pods";
+        var fault = addOn.Fails(title, $"{live.Summary}{place}{obstacle}.") with { Node = node };
+        if (live.Unready.Any(pod => pod.IsOutOfMemory))
+        {
+            const string Raise = "It runs out of memory. Raise its limit with `kubectl set resources`.";
+            return fault.Advise(Raise, Remedy.Work(Remedy.Always, Raise));
+        }
+
+        var advice = "`kubectl describe pod` shows more. "
+            + $"`masterplan {bootstrap}` restores the fields that Masterplan sets, except changed resources.";
+        return fault.Advise(advice, Remedy.Run(Remedy.FilesDiffer, bootstrap));
     }
 
     /// <summary>A pod on a NotReady node adds nothing to the finding of that node.</summary>

@@ -29,8 +29,9 @@ internal sealed class ApiServerRule : IHealthRule
 
         server = server.AdviseCommand($"bootstrap {snapshot.Cluster}", "restores its files and the firewall's rules");
 
-        // If this host reaches no API server, the fault may be on the way.
-        var restart = snapshot.ReadyApiServers.Count > 0 ? NodeRemedies.RestartPod(snapshot, master, StaticPods.ApiServer) : null;
+        // Unless its kubelet agrees, the server may only be slow, or out of this host's reach.
+        var isConfirmed = snapshot.UnreadyStaticPods.Value?.Contains($"{StaticPods.ApiServer}-{master}") == true;
+        var restart = isConfirmed ? NodeRemedies.RestartPod(snapshot, master, StaticPods.ApiServer) : null;
         return NodeRemedies.Prepend(server, restart, "restarts it");
     }
 

@@ -49,9 +49,9 @@ internal sealed class LeftoverRule : IHealthRule
             return condition.Holds();
 
         var builder = snapshot.Runs.FirstOrDefault(run => run.Footprint.Reach is not (Reach.Harmless or Reach.Undeclared));
-        var subject = nodes.Count == 1 ? $"Node '{nodes[0]}' is" : $"{nodes.Count} nodes of the spec are";
+        var subject = nodes.Count == 1 ? $"Node '{nodes[0]}' is" : $"Node '{nodes[0]}' and {nodes.Count - 1} more are";
         return (condition with { ExplainedBy = builder?.Id })
-            .Fails("Nodes are missing", $"{subject} not built.")
+            .Fails("Nodes are not ready", $"{subject} not built.")
             .AdviseCommand($"bootstrap {snapshot.Cluster}", "completes the cluster", Remedy.FilesDiffer);
     }
 

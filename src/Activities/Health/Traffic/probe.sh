@@ -7,6 +7,7 @@ shopt -s nullglob
 node_address=$2 pod_uid=$3 pod_address=$4 dns_name=$5
 shift 5
 in_pod=()
+seconds=1
 
 # The control group names the pod. Unlike crictl, this works while containerd hangs.
 find_pod() {
@@ -115,7 +116,7 @@ main() {
     local -A started
     [[ $pod_uid ]] && find_pod
     for test; do
-        seconds=1 run_test "$test" >/dev/null &
+        run_test "$test" >/dev/null &
         started[$test]=$!
     done
     describe_network
@@ -130,7 +131,7 @@ main() {
     done
     wait
     dropping_rules | grep -vxF "$rules" | sed 's/^[^ ]*/drops/'
-    seconds=1 connects 127.0.0.1 10256 || echo "kube-proxy stopped"
+    connects 127.0.0.1 10256 || echo "kube-proxy stopped"
 }
 
 main "$@" </dev/null 2>/dev/null
