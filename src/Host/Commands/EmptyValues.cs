@@ -5,8 +5,8 @@ namespace Masterplan.Host.Commands;
 /// <summary>An unset shell variable must not count as an option that was left out, whose default may be "all".</summary>
 internal static class EmptyValues
 {
-    /// <summary>These select nothing: free text, the faults of a rehearsal, and the words of a remote command.</summary>
-    private static readonly string[] Allowed = ["--reason", "--search", "--faults", "command"];
+    /// <summary>These select nothing to change: free text, filters, a webhook, faults, and a remote command.</summary>
+    private static readonly string[] Allowed = ["--reason", "--search", "--cluster", "--status", "--webhook", "--faults", "command"];
 
     public static void Refuse(CommandResult command)
     {
