@@ -305,6 +305,8 @@ health:
   watchMinutes: 30
   # How many seconds a problem must last before it counts, 0 to 3600.
   toleranceSeconds: 120
+  # Whether a rolling change stops at the first node that fails its gate.
+  gates: true
   # GET requests that must succeed.
   http: []
   # Prometheus queries whose values must be within limits. A query without data fails.
