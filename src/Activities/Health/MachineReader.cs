@@ -32,6 +32,8 @@ internal sealed record MachineFacts
 
     public string? FirstInactiveUnit => Units.FirstOrDefault(unit => unit.State != "active").Name;
 
+    public bool IsStopped(string name) => Units.Any(unit => unit.Name == name && unit.State is "inactive" or "failed");
+
     public static string ManifestOf(string pod) => $"{NodePaths.Manifests}/{pod}.yaml";
 }
 
@@ -117,6 +119,8 @@ internal sealed class MachineReader(ClusterScope scope, PlannedNode planned, INo
         List<string> units = [NodeUnits.Containerd, NodeUnits.Kubelet];
         if (_isFlannel)
             units.Add(NodeUnits.Flanneld);
+        if (planned.Role == NodeRole.Master)
+            units.Add(NodeUnits.InfraEtcd);
 
         var result = await node.RunAsync(new(["systemctl", "is-active", .. units]), _token);
         var states = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);

@@ -136,6 +136,16 @@ public sealed class ConditionsTests
     }
 
     [Fact]
+    public void A_lost_quorum_names_the_masters_whose_member_is_stopped()
+    {
+        var snapshot = Sound.WithSilentMembers("infra", "123");
+        foreach (var master in Masters("23"))
+            snapshot = snapshot.WithFacts(master, facts => facts with { Units = [("infra-etcd.service", "inactive")] });
+
+        snapshot.Findings().ShouldHaveSingleItem().Cause.ShouldEndWith("stopped on 'demo-master-2', 'demo-master-3'.");
+    }
+
+    [Fact]
     public void A_nearly_full_etcd_says_so_although_its_members_are_healthy()
     {
         var snapshot = Sound.WithEtcd("infra", etcd => etcd with { Health = etcd.Health with { Size = EtcdHealth.NearlyFull + 1 } });

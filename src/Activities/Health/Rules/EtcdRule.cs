@@ -83,10 +83,18 @@ internal sealed class EtcdRule : IHealthRule
         if (cause is not null)
             return quorum with { ExplainedBy = cause };
 
-        var names = string.Join(", ", running.Select(master => $"'{master}'"));
-        var text = $"{id}-etcd has no quorum, although these masters run: {names}. At least one of their members is down.";
-        return Restore(quorum with { Cause = text }, snapshot.Cluster, id, "MASTER");
+        var stopped = running.FindAll(master => IsStopped(id, snapshot.FactsOf(master)));
+        var text = stopped.Count > 0
+            ? $"{id}-etcd has no quorum. Its member is stopped on {Names(stopped)}."
+            : $"{id}-etcd has no quorum, although these masters run: {Names(running)}. At least one of their members is down.";
+        return Restore(quorum with { Cause = text }, snapshot.Cluster, id, stopped.FirstOrDefault("MASTER"));
+
+        static string Names(List<string> masters) => string.Join(", ", masters.Select(master => $"'{master}'"));
     }
+
+    private static bool IsStopped(string id, MachineFacts? facts) => id == EtcdCluster.Infra.Id
+        ? facts?.IsStopped(NodeUnits.InfraEtcd) == true
+        : facts?.MissingFiles.Contains(MachineFacts.ManifestOf(StaticPods.Etcd)) == true;
 
     /// <summary>A member that is no master of the spec raises the majority, and never counts for it.</summary>
     private static Condition? OfStrangers(ClusterSnapshot snapshot, string id, EtcdReading etcd)

@@ -63,7 +63,7 @@ internal sealed class NodeRule : IHealthRule
         /// <summary>etcd and the API server are asked directly, by their own rules.</summary>
         public IEnumerable<Condition> Judge() =>
         [
-            .. facts.Units.Select(unit => OfUnit(unit.Name, unit.State)),
+            .. facts.Units.Where(unit => unit.Name != NodeUnits.InfraEtcd).Select(unit => OfUnit(unit.Name, unit.State)),
             .. StaticPods.Of(planned.Role).Except([StaticPods.Etcd, StaticPods.ApiServer]).Select(OfStaticPod),
             OfPlugins(),
             OfSysctls(),
