@@ -1,5 +1,6 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Records.Claims;
 using static Masterplan.Activities.Tests.Health.Snapshots;
@@ -143,6 +144,14 @@ public sealed class ConditionsTests
             snapshot = snapshot.WithFacts(master, facts => facts with { Units = [("infra-etcd.service", "inactive")] });
 
         snapshot.Findings().ShouldHaveSingleItem().Cause.ShouldEndWith("stopped on 'demo-master-2', 'demo-master-3'.");
+    }
+
+    [Fact]
+    public void A_node_whose_probe_does_not_end_has_one_finding()
+    {
+        var paths = new[] { PathKinds.Pod, PathKinds.Dns }.Select(kind => new TrafficPath(Worker, "", kind, "").Unknown("Too slow."));
+
+        (Sound with { Traffic = new(new([.. paths])) }).Findings().ShouldHaveSingleItem().IsUnknown.ShouldBeTrue();
     }
 
     [Fact]

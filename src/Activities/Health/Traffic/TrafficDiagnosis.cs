@@ -113,11 +113,17 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)
 
     private IEnumerable<TrafficPath> Failing(string part) => _failing.Where(path => PartOf(path) == part);
 
+    /// <summary>One reason gives one finding, however many parts of the node it leaves untested.</summary>
     private IEnumerable<Condition> Unknowns() =>
         from path in reading.Paths
         where path.IsUnknown
-        let subject = SubjectOf(path)
-        select subject.Unknown(subject.Node is null ? path.Detail : $"Traffic from '{path.From}' was not tested. {path.Detail}");
+        group SubjectOf(path) by ReasonOf(path) into alike
+        let first = alike.First().Key
+        from subject in alike
+        select subject.Unknown(alike.Key) with { ExplainedBy = subject.Key == first ? null : first };
+
+    private static string ReasonOf(TrafficPath path) =>
+        path.From.Length == 0 ? path.Detail : $"Traffic from '{path.From}' was not tested. {path.Detail}";
 
     private IEnumerable<Condition> Holding()
     {

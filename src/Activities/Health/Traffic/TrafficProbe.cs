@@ -11,8 +11,8 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
 {
     private const int NodesAtOnce = 32;
 
-    /// <summary>Failing tests take four seconds.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(12);
+    /// <summary>Failing tests take four seconds, and much longer on an overloaded node.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
 
     private static readonly string Script = ReadScript();
 
@@ -171,7 +171,7 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         {
             var path = new TrafficPath(test.From, test.To, test.Kind, TrafficPath.Works);
             if (output is null)
-                return path.Unknown("The node does not answer over SSH.");
+                return path.Unknown("The node did not answer over SSH in time.");
             if (test.Kind == PathKinds.Api && !_lines.Contains("pod"))
                 return path.Unknown("The pod that should send it does not run.");
 
