@@ -55,6 +55,8 @@ public sealed class IncidentRemedyTests
         }
 
         await stage.UntilAsync(async () => (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary["health"] != "healthy");
+        if (name == "demo-worker-1")
+            (await stage.KubectlAsync("wait", $"node/{name}", "--for=condition=Ready=Unknown", "--timeout=120s")).ShouldSucceed();
 
         using var running = stage.Start("upgrade", "demo", "--to", "v1.37.1");
         (await running.NextAsync(line => line.Event == "Waiting" && line["message"].Contains(heading, StringComparison.Ordinal))).ShouldNotBeNull();
