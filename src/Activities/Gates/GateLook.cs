@@ -43,7 +43,9 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
             var problems = await TestAsync(baseline);
 
             // A service or a check may need the pods that wait for this node.
-            if ((hasChecks || problems.Count > 0) && problems.TrueForAll(problem => problem is { Node: null, IsFalse: true }))
+            var mayNeedPods = hasChecks || problems.Count > 0;
+            var nodesAreSound = problems.TrueForAll(problem => problem is { Node: null, IsFalse: true });
+            if (mayNeedPods && nodesAreSound)
                 await UncordonAsync();
             if (problems.Count > 0)
                 return await ObjectAsync(problems);
@@ -53,7 +55,9 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
 
         if (!hasChecks)
             return Pass();
-        if (await JobChecks.RunAsync(scope, $"{string.Join(' ', nodes)} {_state.Looks}", _state.ForJobs) is not { } jobs)
+
+        var names = string.Join(' ', nodes);
+        if (await JobChecks.RunAsync(scope, $"{names} {_state.Looks}", _state.ForJobs) is not { } jobs)
             return Wait(_state with { ForJobs = _state.ForJobs + JobChecks.Pause }, JobChecks.Waiting, JobChecks.Pause);
 
         var snapshot = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Nodes | SnapshotParts.Checks);
@@ -95,7 +99,10 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
 
         // The fault of a neighbour is not one of this change, but the next drain must know it.
         await Baseline.AcceptAsync(scope, [.. others]);
-        foreach (var old in found[true].Where(condition => condition.IsFinding && (condition.Node is not null || nodes.Count == 0)))
+        var remaining = found[true]
+            .Where(condition => condition.IsFinding)
+            .Where(condition => condition.Node is not null || nodes.Count == 0);
+        foreach (var old in remaining)
             scope.Warn($"This problem is older than the run, and remains: {old.Text}");
 
         return [];
@@ -151,7 +158,11 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
         if (Since(state.FailingSince) >= Tolerance(problems) || isUnproven)
         {
             state.Store(scope.Context);
-            return new(Failure: isTrial ? causes : $"{Subject} did not pass the gate. {Describe(problems, problem => problem.Text)}");
+            if (isTrial)
+                return new(Failure: causes);
+
+            var findings = Describe(problems, problem => problem.Text);
+            return new(Failure: $"{Subject} did not pass the gate. {findings}");
         }
 
         var pause = Math.Clamp(Since(state.WaitingSince).Ticks / 3, ShortestPause.Ticks, LongestPause.Ticks);
@@ -181,27 +192,4 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
         new GateState().Store(scope.Context);
         return new();
     }
-}
-
-/// <summary>Its times are those that the step has spent, so an outage of the host does not count.</summary>
-internal sealed record GateState
-{
-    private const string Property = "Gate";
-
-    public bool IsAtChecks { get; init; }
-
-    public int Looks { get; init; }
-
-    public TimeSpan ForJobs { get; init; }
-
-    public TimeSpan? WaitingSince { get; init; }
-
-    public TimeSpan? FailingSince { get; init; }
-
-    public IReadOnlyList<Condition> Problems { get; init; } = [];
-
-    public static GateState Of(ActivityExecutionContext context) =>
-        context.GetProperty<string>(Property) is { } json ? JsonSerializer.Deserialize<GateState>(json)! : new();
-
-    public void Store(ActivityExecutionContext context) => context.SetProperty(Property, JsonSerializer.Serialize(this));
 }
