@@ -74,10 +74,13 @@ public sealed class GateTests
         await stage.BootstrapAsync();
         var master = new FlatcarUpdates((await stage.MachineAsync("demo-master-1")).Disk);
         var old = master.Running;
-        var shop = stage.Answer(() => master.Running == old ? 200 : 500);
+        var flickers = 0;
+        var shop = stage.Answer(() => flickers-- <= 0 && master.Running == old ? 200 : 500);
         (await stage.ApplyAsync(1, $"health: {{ http: [{{ name: shop, url: '{shop}' }}] }}")).ShouldSucceed();
         (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
 
+        // One bad answer in the baseline must not switch the check off.
+        flickers = 1;
         var ended = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldExitWith(3);
 
         ended.Incidents.ShouldHaveSingleItem().ShouldContain("Check 'shop' failed");

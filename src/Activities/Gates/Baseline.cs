@@ -58,6 +58,25 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
         await ChangeAsync(scope, stored => stored with { Problems = [.. stored.Problems.ExceptBy(healed, problem => problem.Key)] });
     }
 
+    /// <summary>The nodes from which no traffic has reached a pod or a Service.</summary>
+    public static List<string> Unproven(IEnumerable<string> nodes, IEnumerable<Condition> conditions)
+    {
+        var proofs = conditions
+            .Where(condition => condition.IsTrue && IsOfTraffic(condition))
+            .Where(condition => condition.Part is TrafficParts.PodNetwork or TrafficParts.KubeProxy);
+        return [.. nodes.Except(proofs.Select(proof => proof.Node ?? ""))];
+    }
+
+    /// <summary>A part that could not be read before the change is no proof that the change did no harm.</summary>
+    public bool Excuses(Condition later, IReadOnlyList<string> unproven)
+    {
+        var hidesTraffic = later.IsUnknown && unproven.Any(node => later.Node is null || later.Node == node);
+        if (!hidesTraffic)
+            return Explains(later);
+
+        return Problems.Any(earlier => earlier.IsFalse && Explains(earlier, later));
+    }
+
     public bool Explains(Condition later) => Problems.Any(earlier => Explains(earlier, later));
 
     /// <summary>Whether one of the user's checks passed, and so can stop a gate.</summary>

@@ -23,7 +23,7 @@ internal sealed class Gate : IGate
             return Progress.NotYet(JobChecks.Waiting, JobChecks.Pause);
 
         // A flicker in the baseline would excuse a real fault of the same part.
-        var mayFlicker = !taken.IsBlind && taken.Problems.Any(problem => problem is { IsFalse: true, Kind: ConditionKind.Service });
+        var mayFlicker = !taken.IsBlind && taken.Problems.Any(MayFlicker);
         if (mayFlicker && !scope.Context.GetProperty<bool>(RepeatedProperty))
         {
             scope.Context.SetProperty(RepeatedProperty, true);
@@ -32,7 +32,10 @@ internal sealed class Gate : IGate
         }
 
         // Another branch of the run may have been faster, and may have changed its node since.
-        await Baseline.ChangeAsync(scope, stored => stored.IsBlind ? taken : stored);
+        await Baseline.ChangeAsync(scope, stored => stored.IsBlind ? taken with { Cordoned = stored.Cordoned } : stored);
+        foreach (var check in taken.Problems.Where(problem => problem.Kind == ConditionKind.Check))
+            scope.Warn($"{check.Cause} That was before the change, so the check stops no gate of this run.");
+
         return null;
     }
 
@@ -55,6 +58,9 @@ internal sealed class Gate : IGate
 
     public async Task<GateVerdict> TryAsync(ClusterScope scope, IReadOnlyList<string> nodes) =>
         await AppliesAsync(scope) ? await new GateLook(scope, nodes, isTrial: true).JudgeAsync() : new();
+
+    private static bool MayFlicker(Condition problem) =>
+        problem is { IsFalse: true, Kind: ConditionKind.Service } or { Kind: ConditionKind.Check };
 
     /// <summary>Null while the Jobs of the user's checks are running.</summary>
     private static async Task<Baseline?> TakeBaselineAsync(ClusterScope scope)

@@ -61,9 +61,10 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
             return Wait(_state with { ForJobs = _state.ForJobs + JobChecks.Pause }, JobChecks.Waiting, JobChecks.Pause);
 
         var snapshot = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Nodes | SnapshotParts.Checks);
-        var failed = Conditions.Of(snapshot with { Jobs = jobs })
-            .Where(condition => condition is { Kind: ConditionKind.Check, IsTrue: false } && !baseline.Explains(condition))
+        var checks = Conditions.Of(snapshot with { Jobs = jobs })
+            .Where(condition => condition.Kind == ConditionKind.Check)
             .ToList();
+        var failed = checks.FindAll(check => !check.IsTrue && !baseline.Explains(check));
         return failed.Count == 0 ? Pass() : await ObjectAsync(failed);
     }
 
@@ -90,10 +91,13 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
 
         var parts = nodes.Count == 0 ? OfNodes | SnapshotParts.Workloads : OfNodes;
         var snapshot = await new ClusterObserver(scope) { Focus = nodes }.TakeAsync(parts);
-        var found = Conditions.Of(snapshot).Where(Counts).ToLookup(IsTested);
+        var conditions = Conditions.Of(snapshot);
+        var unproven = Baseline.Unproven(nodes, conditions);
+        var found = conditions.Where(Counts).ToLookup(IsTested);
         var others = found[false].Where(condition => Baseline.CutsOff(condition) && !baseline.Explains(condition));
 
-        List<Condition> problems = [.. found[true].Where(condition => !baseline.Explains(condition)), .. starting];
+        var problems = found[true].Where(condition => !baseline.Excuses(condition, unproven)).ToList();
+        problems.AddRange(starting);
         if (problems.Count > 0)
             return problems;
 
@@ -104,6 +108,8 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
             .Where(condition => condition.Node is not null || nodes.Count == 0);
         foreach (var old in remaining)
             scope.Warn($"This problem is older than the run, and remains: {old.Text}");
+        foreach (var node in unproven)
+            scope.Warn($"The gate saw no traffic on '{node}', so the change is not proven there.");
 
         return [];
 
