@@ -85,7 +85,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
     /// <summary>The bookmark is stored before the question, so that no decision can come too early.</summary>
     private async Task<Progress> ListenAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
+        await EnterAsync(context, cancellationToken);
         List<ConfigurationFault> faults = [];
         if (string.IsNullOrWhiteSpace(context.Get(Subject)))
             faults.Add(new("subject", "Say what is to be approved."));

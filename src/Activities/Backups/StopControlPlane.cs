@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Etcd.Backups;
     "Stops the control plane and both etcd members of a master, until it is configured again. "
     + "Retired: 'Restore etcd' does this itself.",
     DisplayName = "Stop control plane")]
-public sealed class StopControlPlane : NodeActivity
+public sealed class StopControlPlane : NodeActivity, IDisruptsNode
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

@@ -18,13 +18,13 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var hasChanged = await IssueAsync(scope, scope.Context.Get(Node) ?? "", scope.Context.Get(RenewBefore));
+        var hasChanged = await IssueAsync(scope, scope.OptionalNode(Node), scope.Context.Get(RenewBefore));
         return hasChanged ? Progress.Done : Progress.Skipped;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        var node = scope.Context.Get(Node) ?? "";
+        var node = scope.OptionalNode(Node);
         if (scope.Preview!.Closed.ContainsKey(node))
             return Task.CompletedTask;
 

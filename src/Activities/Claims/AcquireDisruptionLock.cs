@@ -12,6 +12,8 @@ public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        await Freeze.PassAsync(scope);
+
         var isFirstOfRun = scope.Run == scope.Context.WorkflowExecutionContext.Id;
         if (isFirstOfRun && await scope.SupersedeAsync() is { } cancelling)
             return cancelling;

@@ -28,6 +28,10 @@ internal static class ScopeClaims
     public static async Task<LockHolding> TakeLockAsync(this ClusterScope scope, string owner, string purpose)
     {
         var (locks, token) = (scope.DisruptionLock, scope.CancellationToken);
+        var isHeldUp = scope.IsInStep && Freeze.Holds(scope.Context);
+        if (isHeldUp || !await locks.IsHeldByAsync(scope.Run, token))
+            await Freeze.PassAsync(scope);
+
         var holding = await locks.TakeAsync(scope.Cluster, owner, purpose, token);
         if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
             return holding;

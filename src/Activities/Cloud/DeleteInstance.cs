@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them.",
     DisplayName = "Delete node's instance")]
-public sealed class DeleteInstance : CloudNodeActivity, IPreviewed
+public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNode
 {
     private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(1);
 

@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes", "Keeps new pods off a node. Does nothing if the node is not registered.",
     DisplayName = "Cordon node")]
-public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges
+public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

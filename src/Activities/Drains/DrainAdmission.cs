@@ -24,6 +24,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         if (await api.NodeAsync(name, scope.CancellationToken) is not { } node)
             return null;
 
+        await Freeze.PassAsync(scope, name);
         if (await new DrainAdmission(scope, api, node).ClaimAsync() is { } refusal)
             return Progress.NotYet(refusal);
 

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 [Activity("Masterplan", "Kubernetes",
     "Cordons a node and drains it without breaking a PodDisruptionBudget. The node stays cordoned.",
     DisplayName = "Drain node")]
-public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges
+public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
 {
     [Input(
         DisplayName = "For good",

@@ -13,6 +13,9 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
         return Progress.Done;
     }
 
+    private protected override bool CleansUpAfter(ClusterScope scope, string name) =>
+        DrainClaim.Of(scope.Service<ClaimBook>(), scope.Cluster).Exists(claim => claim.Node == name);
+
     internal static async Task UncordonAsync(ClusterScope scope, string name, bool onlyOwn)
     {
         var api = await scope.AnyApiServerAsync();

@@ -166,7 +166,7 @@ public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var cluster = Nodes.Files.EtcdCluster.Parse(scope.Context.Get(EtcdCluster) ?? "");
-        var except = scope.Context.Get(Except) is { Length: > 0 } name ? name : null;
+        var except = scope.OptionalNode(Except) is { Length: > 0 } name ? name : null;
         if (except is not null && await LostMasters.MayReplaceTogetherAsync(scope, cluster, except))
             return Progress.Done;
 

@@ -17,7 +17,7 @@ public sealed class PassGate : ClusterActivity, IUnplanned
             return Progress.Skipped;
 
         // A node whose launch was skipped has nothing to test. The goal of the run names it.
-        var named = (scope.Context.Get(Nodes) ?? []).ConvertAll(name => scope.Plan.Node(name).Name);
+        var named = scope.NodesNamed(Nodes);
         var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name);
         var nodes = named.Intersect(configured).ToList();
         if (named.Count > 0 && nodes.Count == 0)

@@ -11,6 +11,10 @@ public sealed class DeleteNodeObject : NodeActivity, IPreviewed, IOnlyChanges
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    private protected override bool CleansUpAfter(ClusterScope scope, string name) =>
+        name.StartsWith($"{scope.Cluster}-", StringComparison.Ordinal)
+        && scope.Plan.FindNode($"{scope.Cluster}-{name}") is null;
 }
 
 [Activity("Masterplan", "Kubernetes", "Deletes Node objects that the plan no longer has, such as those of workers removed since a backup.",

@@ -20,7 +20,7 @@ public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
     protected override Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var manifest = scope.Context.Get(Manifest) ?? "";
-        var node = scope.Context.Get(Node) ?? "";
+        var node = scope.OptionalNode(Node);
         if (node.Length > 0)
             return ToNodeAsync(scope, manifest, node);
         return AddOnInstaller.AdvanceAsync(scope, AddOn.Named(manifest));

@@ -14,7 +14,7 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var named = scope.Context.Get(Nodes) ?? [];
+        var named = scope.NodesNamed(Nodes);
         var wanted = named.Count > 0 ? named : [.. scope.Plan.AllNodes.Select(node => node.Name)];
         var restarted = await RestartedKubelets.FindAsync(scope);
         var nodes = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
@@ -62,7 +62,7 @@ public sealed class WaitForApiServer : ClusterActivity, IUnplanned
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var name = scope.Context.Get(Node) ?? "";
+        var name = scope.OptionalNode(Node);
         var masters = name.Length > 0 ? [name] : scope.Plan.Masters.Select(master => master.Name).ToList();
         var missing = new List<string>();
         foreach (var master in masters)

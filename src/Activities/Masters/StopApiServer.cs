@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Lifecycle.Masters;
     "Stops the API server, controller manager and scheduler of a master. "
         + "Clients get time to change to another master. A bootstrap starts them again.",
     DisplayName = "Stop API server")]
-public sealed class StopApiServer : NodeActivity, IPreviewed
+public sealed class StopApiServer : NodeActivity, IPreviewed, IDisruptsNode
 {
     private static readonly string[] Pods =
         [StaticPods.ApiServer, StaticPods.ControllerManager, StaticPods.Scheduler];

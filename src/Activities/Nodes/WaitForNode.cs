@@ -108,13 +108,12 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
     protected override async Task<Progress> ExpireAsync(ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause,
         CancellationToken cancellationToken)
     {
-        var memory = await context.GetRequiredService<ClusterRegistry>()
-            .NodeAsync(ClusterOf(context), context.Get(Node) ?? "", cancellationToken);
+        var scope = await EnterAsync(context, cancellationToken);
+        var memory = await scope.NodeAsync(NodeOf(scope));
         if (memory.HostKey is not null)
             return await base.ExpireAsync(context, last, deadline, cause, cancellationToken);
 
-        var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
-        await KeepFirstAsync(new(context, plan, cancellationToken), memory.Name);
+        await KeepFirstAsync(scope, memory.Name);
         context.Set(Answered, false);
         return Progress.Done;
     }

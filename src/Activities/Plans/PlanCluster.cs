@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Lifecycle;
 public sealed class PlanCluster : NamedClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Spec", UIHint = InputUIHints.MultiLine,
-        Description = "The spec as YAML. Empty keeps the current spec, or takes all defaults for a new cluster.")]
+        Description = "The spec as YAML. Empty keeps the current spec. A new cluster needs one, such as {}.")]
     public Input<string> Spec { get; set; } = new("");
 
     [Input(DisplayName = "Workers", Description = "The workers' total; 0 leaves it to the spec.", DefaultValue = 0)]
@@ -45,6 +45,9 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         var name = ClusterOf(context);
         var registry = context.GetRequiredService<ClusterRegistry>();
         var known = await registry.FindAsync(name, cancellationToken);
+        if (known is null && !TakesSpec(context))
+            throw await registry.UnknownAsync(name, cancellationToken);
+
         var next = Revise(context, known);
         if (AsksForChange(context))
         {
@@ -59,8 +62,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (known is not null && StoredSpec.SupportWarning(name, known.Version) is { } warning)
             context.AddExecutionLogEntry("Warning", warning);
 
-        var plan = await registry.PlanAsync(name, cancellationToken);
-        await AnswerAsync(new(context, plan, cancellationToken), known);
+        await AnswerAsync(await EnterAsync(context, cancellationToken), known);
         return Progress.Done;
     }
 
@@ -76,6 +78,10 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
 
         await AnswerAsync(new(context, preview, scope.CancellationToken), known);
     }
+
+    /// <summary>A bootstrap passes its own input, and an empty one asks for the defaults.</summary>
+    private bool TakesSpec(ActivityExecutionContext context) =>
+        context.Get(Spec) is { Length: > 0 } || Spec?.Expression?.Type is not (null or "Literal");
 
     private bool AsksForChange(ActivityExecutionContext context) =>
         context.Get(Spec) is { Length: > 0 } || context.Get(Workers) != 0 || context.Get(AdoptDefaults);

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Lifecycle;
 [Activity("Masterplan", "Nodes",
     "Reboots a node that needs it, and waits until all its units run again.",
     DisplayName = "Reboot node")]
-public sealed class RebootNode : NodeActivity, IPreviewed
+public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
 {
     /// <summary>update-engine creates it when a new version waits for a reboot. It is in memory, so a boot clears it.</summary>
     public const string Flag = "/run/reboot-required";

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Takes locksmith's reboot semaphore in infra-etcd for a node; waits while another machine holds it.",
     DisplayName = "Take reboot lock")]
-public sealed class TakeRebootLock : NodeActivity, IUnplanned
+public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

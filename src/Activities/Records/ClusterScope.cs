@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records.Claims;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Records;
@@ -82,7 +83,26 @@ public sealed class ClusterScope
 
     /// <summary>A step with the retired input "Node" means one node. An empty value is an error, and never means all.</summary>
     internal IReadOnlyList<PlannedNode> NamedOrAll(Input<string>? node, IEnumerable<PlannedNode> all) =>
-        node is null ? [.. all] : [Plan.Node(Context.Get(node) ?? "")];
+        node is null ? [.. all] : [NodeNamed(Context.Get(node) ?? "")];
+
+    /// <summary>Takes demo-worker-1 or worker-1. Throws if the cluster has no such node.</summary>
+    public PlannedNode NodeNamed(string name)
+    {
+        var typed = name.Trim();
+        if ((Plan.FindNode(typed) ?? Plan.FindNode($"{Cluster}-{typed}")) is { } node)
+            return node;
+
+        var problem = $"It does not exist. `masterplan status {Cluster}` lists the nodes.";
+        throw new ConfigurationException($"Node '{name}'", "", problem);
+    }
+
+    /// <summary>The full name of the node that an optional input names. Empty if it names none.</summary>
+    internal string OptionalNode(Input<string> input) =>
+        Context.Get(input) is { Length: > 0 } name ? NodeNamed(name).Name : "";
+
+    /// <summary>The full names of the nodes that an input lists.</summary>
+    internal List<string> NodesNamed(Input<List<string>> input) =>
+        (Context.Get(input) ?? []).ConvertAll(name => NodeNamed(name).Name);
 
     public Task ChangeAsync(IReadOnlyCollection<Change> changes, Func<Task> make) => ChangeAsync(
         changes,
@@ -154,6 +174,19 @@ public abstract class NamedClusterActivity : DurableActivity
         context.Get(Cluster) is { Length: > 0 } named ? named
         : Cluster?.Expression?.Type is null or "Literal" && context.TryGetWorkflowInput<string>("Cluster", out var input) ? input ?? ""
         : "";
+
+    /// <summary>Throws if the cluster is unknown. From now on, the run is listed under it.</summary>
+    private protected async Task<ClusterScope> EnterAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var registry = context.GetRequiredService<ClusterRegistry>();
+        var plan = await registry.PlanAsync(ClusterOf(context), cancellationToken);
+        var scope = new ClusterScope(context, plan, cancellationToken);
+        if (scope.FindService<IUsersRuns>() is { } runs)
+            await runs.RecordClusterAsync(scope.Run, scope.Cluster, cancellationToken);
+
+        return scope;
+    }
 }
 
 public abstract class ClusterActivity : NamedClusterActivity
@@ -162,12 +195,21 @@ public abstract class ClusterActivity : NamedClusterActivity
 
     protected sealed override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        var plan = await context.GetRequiredService<ClusterRegistry>().PlanAsync(ClusterOf(context), cancellationToken);
-        var scope = new ClusterScope(context, plan, cancellationToken);
-        var progress = await AttemptAsync(scope);
-        return progress.IsDone && this is IOnlyChanges && !scope.HasChanged ? Progress.Skipped : progress;
+        var scope = await EnterAsync(context, cancellationToken);
+        try
+        {
+            var progress = await AttemptAsync(scope);
+            return progress.IsDone && this is IOnlyChanges && !scope.HasChanged ? Progress.Skipped : progress;
+        }
+        catch (NotYetException reason) when (Freeze.Holds(context))
+        {
+            return Freeze.Wait(reason, context.Get(Deadline));
+        }
     }
 }
+
+/// <summary>A step that takes its node out of service. A scheduled run begins none in a freeze.</summary>
+internal interface IDisruptsNode;
 
 public abstract class NodeActivity : ClusterActivity
 {
@@ -177,7 +219,23 @@ public abstract class NodeActivity : ClusterActivity
 
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope, string name);
 
-    protected sealed override Task<Progress> AttemptAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
+    protected sealed override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var name = NodeOf(scope);
+        var isBeginning = Spent(scope.Context) == TimeSpan.Zero || Freeze.Holds(scope.Context);
+        if (this is IDisruptsNode && isBeginning)
+            await Freeze.PassAsync(scope, name);
 
-    private protected string NodeOf(ClusterScope scope) => scope.Context.Get(Node) ?? "";
+        return await AttemptAsync(scope, name);
+    }
+
+    /// <summary>Whether the step cleans up after this node, which the spec may no longer have.</summary>
+    private protected virtual bool CleansUpAfter(ClusterScope scope, string name) => false;
+
+    private protected string NodeOf(ClusterScope scope)
+    {
+        var typed = scope.Context.Get(Node) ?? "";
+        string[] spellings = [typed, $"{scope.Cluster}-{typed}"];
+        return Array.Find(spellings, name => CleansUpAfter(scope, name)) ?? scope.NodeNamed(typed).Name;
+    }
 }

@@ -7,6 +7,9 @@ public interface IOperations
     Task<OperationStart> StartAsync(OperationRequest request, CancellationToken cancellationToken);
 
     Task<OperationResult> ReadAsync(string run, CancellationToken cancellationToken);
+
+    /// <summary>Whether a scheduled start of this operation waits in a freeze.</summary>
+    bool Disrupts(string operation) => true;
 }
 
 /// <summary>The caller is for the audit log.</summary>

@@ -26,4 +26,5 @@ public static class WorkflowIds
     public const string WorkerAdd = "worker-add";
     public const string WorkerRemove = "worker-remove";
     public const string WorkerRepair = "worker-repair";
+    public const string WorkerReplace = "worker-replace";
 }

@@ -12,14 +12,14 @@ public sealed class SaveJournal : NodeActivity
     {
         var journals = scope.Service<SavedJournals>();
         if ((await journals.ListAsync(scope.Cluster, scope.CancellationToken)).Any(saved => saved.Run == scope.Run && saved.Node == name))
-            return Progress.Done;
+            return Progress.Skipped;
 
         var logs = new List<NodeLog>();
         var failure = await new BrokenWorker(scope, name).TryAsync(node => ReadAsync(scope, node, logs));
         if (logs.Count == 0)
         {
             scope.Warn($"The journal of '{name}' cannot be read now. {failure}");
-            return Progress.Done;
+            return Progress.Skipped;
         }
 
         await journals.AddAsync(scope.Cluster, new(name, scope.Run, scope.Clock.GetUtcNow(), logs), scope.CancellationToken);

@@ -4,7 +4,7 @@ using Masterplan.Exoscale.Instances;
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair", "Powers a worker off, so that nothing writes to its volumes.", DisplayName = "Stop instance")]
-public sealed class StopInstance : CloudNodeActivity
+public sealed class StopInstance : CloudNodeActivity, IDisruptsNode
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
         await new BrokenWorker(scope, node.Name).FindInstanceAsync() switch

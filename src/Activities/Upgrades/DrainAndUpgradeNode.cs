@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
     "Drains a node without breaking a PodDisruptionBudget, replaces its static pods except etcd meanwhile, and upgrades its kubelet. "
         + "The node stays cordoned.",
     DisplayName = "Drain and upgrade node")]
-public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
+public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
 {
     private const string NotReadySinceProperty = "NotReadySince";
     private static readonly TimeSpan UntilSkipped = TimeSpan.FromMinutes(10);

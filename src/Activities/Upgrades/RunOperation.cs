@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records.Claims;
+
 namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Clusters", "Starts an operation as a run of its own, as soon as no other run of the cluster is in its way, and "
@@ -43,8 +45,14 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
         var workflow = context.WorkflowExecutionContext;
         var request = new OperationRequest(
             context.Get(Operation) ?? "", ClusterOf(context), InputsOf(context), $"{workflow.Id}/{context.Id}", $"run {workflow.Id}");
+        var scope = await IsForNewClusterAsync(context, request, cancellationToken)
+            ? null
+            : await EnterAsync(context, cancellationToken);
         try
         {
+            if (scope is not null && operations.Disrupts(request.Operation))
+                await Freeze.PassAsync(scope);
+
             var start = await operations.StartAsync(request, cancellationToken);
             if (start.Run is null)
                 return Progress.NotYet(start.Obstacle);
@@ -54,6 +62,10 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
         catch (ConfigurationException refused)
         {
             return End(context, "", refused.Message);
+        }
+        catch (NotYetException reason)
+        {
+            return Freeze.Wait(reason, context.Get(Deadline));
         }
     }
 
@@ -66,6 +78,15 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
     }
 
     void ISucceedsInPreview.Succeed(ActivityExecutionContext context) => End(context, "", "");
+
+    /// <summary>Without a spec, a misspelt name would build a cluster from the defaults.</summary>
+    private static async Task<bool> IsForNewClusterAsync(
+        ActivityExecutionContext context, OperationRequest request, CancellationToken cancellationToken)
+    {
+        var registry = context.GetRequiredService<ClusterRegistry>();
+        var hasSpec = request.Inputs.Any(input => SpecSpellings.AreSameField(input.Key, "spec"));
+        return hasSpec && await registry.FindAsync(request.Cluster, cancellationToken) is null;
+    }
 
     private static string Working(string run) => $"Run '{run}' is under way";
 
@@ -97,7 +118,7 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
         context.Set(Succeeded, problem.Length == 0);
         context.Set(Problem, problem);
         context.Set(RunId, run);
-        return Progress.Done;
+        return run.Length == 0 ? Progress.Skipped : Progress.Done;
     }
 
     private JsonObject InputsOf(ActivityExecutionContext context)

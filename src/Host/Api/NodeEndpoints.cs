@@ -79,8 +79,6 @@ internal static class NodeEndpoints
         await guards.SecretsAsync();
 
         var scope = await new OperationScope(services, input, token).OfClusterAsync();
-        var planned = scope.Plan.FindNode(node) ?? scope.Plan.FindNode($"{cluster}-{node}")
-            ?? throw new ConfigurationException($"Node '{node}'", "", $"It does not exist. `masterplan status {cluster}` lists the nodes.");
-        return (scope, planned);
+        return (scope, scope.NodeNamed(node));
     }
 }

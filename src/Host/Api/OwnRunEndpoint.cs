@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Elsa.Runs;
 
@@ -21,8 +22,9 @@ internal static class OwnRunEndpoint
         await checks.SameCloudAsync();
         await checks.SecretsAsync();
 
+        var entry = await services.GetRequiredService<ScheduleBoard>().EntryOfAsync(workflow, token);
         var start = await services.GetRequiredService<Starter>()
-            .PrepareAsync(workflow.DefinitionId, new(CorrelationId: name, null, null, null, inputs, null), context)
+            .PrepareAsync(workflow.DefinitionId, new(CorrelationId: name, entry, null, null, inputs, null), context)
             ?? throw new ConfigurationException($"The workflow '{request.Workflow}'", "", "It was just retracted.");
         var same = await FindSameAsync(services.GetRequiredService<IWorkflowInstances>(), start, token);
         var id = same ?? await services.GetRequiredService<IWorkflowRuntime>().StartAsync(start, token);

@@ -14,20 +14,20 @@ internal sealed class WorkflowNames(
         if (shipped.Has(run.Definition))
             return run;
         var workflow = (await AllAsync(cancellationToken)).GetValueOrDefault(run.Definition);
-        var cluster = run.Cluster ?? await InputOfAsync(run, cancellationToken) ?? workflow?.Cluster;
+        var cluster = await ClusterOfAsync(run, cancellationToken);
         return run with { Workflow = workflow?.Name, Cluster = cluster };
     }
 
-    /// <summary>A filter for a cluster then also finds its scheduled runs, and those of users' workflows that name it.</summary>
+    /// <summary>A filter for a cluster then also finds its scheduled runs, and users' runs that worked on it.</summary>
     public async Task<InstanceFilter> WidenAsync(InstanceFilter filter, CancellationToken cancellationToken)
     {
         if (filter.CorrelationId is not { } cluster)
             return filter;
-        var naming = (await AllAsync(cancellationToken)).Where(workflow => workflow.Value.Cluster == cluster);
         var unfinished = filter.HasIncidents is null ? [] : await active.LinesAsync(cluster, cancellationToken);
         return filter with
         {
-            CorrelatedDefinitionIds = [.. naming.Select(workflow => workflow.Key)],
+            CorrelationId = null,
+            CorrelationIdOrTag = cluster,
             RootDefinitionIds = ClusterWorkflows.Ids,
             SuspendedIds = [.. unfinished.Where(run => run.Incidents > 0).Select(run => run.Id)],
         };
@@ -64,8 +64,14 @@ internal sealed class WorkflowNames(
             ? References.Text(expression["value"])
             : null;
 
-    private async Task<string?> InputOfAsync(RunLine run, CancellationToken cancellationToken) =>
-        await instances.FindAsync(run.Id, cancellationToken) is { } instance ? RunDetail.Input(instance, RunInput.ClusterName) : null;
+    private async Task<string?> ClusterOfAsync(RunLine run, CancellationToken cancellationToken)
+    {
+        if (await instances.FindAsync(run.Id, cancellationToken) is not { } instance)
+            return run.Cluster;
+
+        var recorded = RunLine.ClusterOf(instance with { CorrelationId = run.Cluster });
+        return recorded ?? RunDetail.Input(instance, RunInput.ClusterName);
+    }
 
     private sealed record KnownWorkflows(long Changes, IReadOnlyDictionary<string, KnownWorkflow> ById);
 }

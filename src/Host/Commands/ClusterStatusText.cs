@@ -139,7 +139,10 @@ internal static class ClusterStatusText
     {
         var held = $"Disruption lock: held by run {holding.Owner} for {holding.Purpose}.";
         var run = holding.Owner.Split('/')[0];
-        return status.Runs.Count > 0 ? held : $"{held} To release it, use `masterplan maintenance {status.Cluster} --unlock {run}`.";
+        if (status.Runs.Any(active => active.MayUse(holding)))
+            return held;
+
+        return $"{held} To release it, use `masterplan maintenance {status.Cluster} --unlock {run}`.";
     }
 
     private static void WriteRuns(ClusterStatus status)

@@ -79,9 +79,18 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
     /// <summary>An ending run cannot wait for pods and instances, so a run of its own removes what is left.</summary>
     private async Task UndoDrainsAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
+        var instances = services.GetRequiredService<IWorkflowInstances>();
+        if (UsersRuns.Includes(instance))
+            instance = await instances.GetAsync(instance.Id, cancellationToken);
+
+        foreach (var cluster in instance.Tags.Append(instance.CorrelationId).OfType<string>().Distinct())
+            await UndoDrainsAsync(instance, cluster, cancellationToken);
+    }
+
+    private async Task UndoDrainsAsync(
+        WorkflowInstance instance, string cluster, CancellationToken cancellationToken)
+    {
         var id = Operation.Of<DrainCleanupOperation>().Id;
-        if (instance.CorrelationId is not { } cluster)
-            return;
         var isUndone = await Leftovers.TryUndoAsync(cluster, instance.Id, cancellationToken);
         var mayHaveCancelledCleanup = ClusterWorkflows.FootprintOf(instance.DefinitionId).Takes != Parts.None;
         if (isUndone && !(mayHaveCancelledCleanup && await Leftovers.HasSparesAsync(cluster, cancellationToken)))
@@ -89,7 +98,7 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
         await services.GetRequiredService<IWorkflowRuntime>().StartAsync(new(id)
         {
             Input = { [RunInput.ClusterName] = cluster }, CorrelationId = cluster, Name = $"{id} {cluster}",
-            IdempotencyKey = $"{id} after {instance.Id}",
+            IdempotencyKey = $"{id} {cluster} after {instance.Id}",
         }, cancellationToken);
     }
 
@@ -102,11 +111,12 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
         if (!input.TryGetValue("Node", out var node) || !input.TryGetValue(RunInput.ClusterName, out var cluster))
             return;
 
-        await Leftovers.UndoDrainAsync($"{cluster}", $"{node}", cancellationToken);
+        var name = NodeNames.InFull($"{cluster}", $"{node}");
+        await Leftovers.UndoDrainAsync($"{cluster}", name, cancellationToken);
         if (!input.TryGetValue("Run", out var run))
             return;
 
-        await Leftovers.UncordonAsync($"{cluster}", $"{run}", $"{node}", cancellationToken);
+        await Leftovers.UncordonAsync($"{cluster}", $"{run}", name, cancellationToken);
         await Cleanup.ReleaseRebootLockAsync($"{cluster}", $"{run}", cancellationToken);
     }
 

@@ -81,6 +81,7 @@ internal static class HostServices
     private static IServiceCollection AddRuns(this IServiceCollection services) => services
         .AddSingleton<ClusterRuns>()
         .AddSingleton<UsersRuns>()
+        .AddSingleton<IUsersRuns>(provider => provider.GetRequiredService<UsersRuns>())
         .AddSingleton<ActiveRuns>()
         .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ActiveRuns>())
         .AddSingleton<IOperations, WorkflowOperations>()

@@ -17,8 +17,7 @@ public sealed record InstanceFilter
 
     public string? CorrelationId { get; init; }
 
-    /// <summary>The runs of these definitions match <see cref="CorrelationId"/> too, if they have none.</summary>
-    public IReadOnlyCollection<string> CorrelatedDefinitionIds { get; init; } = [];
+    public string? CorrelationIdOrTag { get; init; }
 
     public WorkflowStatus? Status { get; init; }
 
@@ -116,7 +115,8 @@ internal static class InstanceSelection
         if (filter.ExceptDefinitionId is { } other) rows = rows.Where(row => row.DefinitionId != other);
         if (filter.DefinitionVersionId is { } version) rows = rows.Where(row => row.DefinitionVersionId == version);
         if (filter.Version is { } number) rows = rows.Where(row => row.Version == number);
-        if (filter.CorrelationId is { } correlation) rows = Correlated(rows, correlation, filter.CorrelatedDefinitionIds);
+        if (filter.CorrelationId is { } correlation) rows = rows.Where(row => row.CorrelationId == correlation);
+        if (filter.CorrelationIdOrTag is { } name) rows = CorrelatedOrTagged(context, rows, name);
         if (filter.Status is { } status) rows = rows.Where(row => row.Status == status);
         if (filter.Statuses.Count > 0) rows = rows.Where(row => filter.Statuses.Contains(row.Status));
         if (filter.SubStatuses.Count > 0) rows = rows.Where(row => filter.SubStatuses.Contains(row.SubStatus));
@@ -163,10 +163,13 @@ internal static class InstanceSelection
             ? rows.Where(row => row.ParentInstanceId == null)
             : rows.Where(row => row.ParentInstanceId == null || definitions.Contains(row.DefinitionId));
 
-    private static IQueryable<InstanceRow> Correlated(IQueryable<InstanceRow> rows, string id, IReadOnlyCollection<string> definitions) =>
-        definitions.Count == 0
-            ? rows.Where(row => row.CorrelationId == id)
-            : rows.Where(row => row.CorrelationId == id || (row.CorrelationId == null && definitions.Contains(row.DefinitionId)));
+    private static IQueryable<InstanceRow> CorrelatedOrTagged(
+        RuntimeDbContext context, IQueryable<InstanceRow> rows, string name)
+    {
+        var key = PartKeys.TagPrefix + name;
+        var tagged = context.Parts.Where(part => part.Key == key).Select(part => part.InstanceId);
+        return rows.Where(row => row.CorrelationId == name || tagged.Contains(row.Id));
+    }
 
     private static IQueryable<InstanceRow> WithIncidents(
         RuntimeDbContext context, IQueryable<InstanceRow> rows, bool hasIncidents, InstanceFilter filter)

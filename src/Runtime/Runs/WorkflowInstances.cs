@@ -17,6 +17,7 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
         {
             Input = Values(parts, PartKeys.Input),
             Output = Values(parts, PartKeys.Output),
+            Tags = TagsAmong(parts.Select(part => part.Key)),
             Variables = parts.Where(part => part.Key.StartsWith(PartKeys.VariablePrefix, StringComparison.Ordinal))
                 .GroupBy(part => PartKeys.SplitVariable(part.Key).VariableId)
                 .ToDictionary(group => group.Key, group => RuntimeJson.Deserialize<object?>(group.First().Json)),
@@ -45,6 +46,35 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
         var rows = await InstanceSelection.OrderBy(context.Instances.AsNoTracking().Where(row => ids.Contains(row.Id)), filter)
             .ToListAsync(cancellationToken);
         return new Page<WorkflowInstance>(rows.ConvertAll(row => row.ToInstance()), total);
+    }
+
+    public Task<bool> TagAsync(string instanceId, string tag)
+    {
+        const string Insert = """
+            INSERT INTO InstanceParts (InstanceId, Key, Json) VALUES (@p0, @p1, 'true') ON CONFLICT DO NOTHING
+            """;
+        return store.WriteAsync(session => session.Execute(Insert, instanceId, PartKeys.TagPrefix + tag) > 0);
+    }
+
+    public async Task<IReadOnlyList<WorkflowInstance>> ListTaggedAsync(CancellationToken cancellationToken)
+    {
+        await using var context = store.Read();
+        var unfinished = context.Instances
+            .Where(row => row.Status == WorkflowStatus.Running)
+            .Select(row => row.Id);
+        var ids = await context.Parts
+            .Where(part => unfinished.Contains(part.InstanceId) && part.Key.StartsWith(PartKeys.TagPrefix))
+            .Select(part => part.InstanceId)
+            .ToListAsync(cancellationToken);
+
+        var runs = new List<WorkflowInstance>();
+        foreach (var id in ids.Distinct())
+        {
+            if (await FindAsync(id, cancellationToken) is { FinishedAt: null } run)
+                runs.Add(run);
+        }
+
+        return [.. runs.OrderBy(run => run.CreatedAt)];
     }
 
     public async Task<Page<JournalEntry>> JournalAsync(
@@ -141,6 +171,12 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
         return found;
     }
 
+    private static List<string> TagsAmong(IEnumerable<string> keys) => keys
+        .Where(key => key.StartsWith(PartKeys.TagPrefix, StringComparison.Ordinal))
+        .Select(key => key[PartKeys.TagPrefix.Length..])
+        .Order(StringComparer.Ordinal)
+        .ToList();
+
     private static int Delete(WriteSession session, string id)
     {
         if (session.Execute("DELETE FROM Instances WHERE Id=@p0 AND Status=1", id) == 0)
@@ -161,6 +197,12 @@ public interface IWorkflowInstances
     Task<WorkflowInstance> GetAsync(string instanceId, CancellationToken cancellationToken = default);
 
     Task<Page<WorkflowInstance>> ListAsync(InstanceFilter filter, CancellationToken cancellationToken = default);
+
+    /// <summary>False if the run has the tag already. Its workflow cannot see or change tags.</summary>
+    Task<bool> TagAsync(string instanceId, string tag);
+
+    /// <summary>The unfinished runs that have tags, with their tags. Oldest first.</summary>
+    Task<IReadOnlyList<WorkflowInstance>> ListTaggedAsync(CancellationToken cancellationToken);
 
     Task<Page<JournalEntry>> JournalAsync(
         string instanceId, JournalFilter? filter = null, int skip = 0, int take = 1000, CancellationToken cancellationToken = default);

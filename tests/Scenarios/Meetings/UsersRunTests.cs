@@ -93,8 +93,10 @@ public sealed class UsersRunTests
         await using var stage = await StageAsync(Drain, Uncordon, Pause);
 
         var run = await LeavePausingAsync(stage, "demo-worker-1");
+        var second = (await stage.RunAsync(Swap("demo-worker-2"))).ShouldSucceed();
 
-        (await stage.RunPlainAsync("status", "demo")).ShouldSucceed().Output.ShouldNotContain(run);
+        second.Run.ShouldNotBe(run);
+        second.Output.ShouldNotContain("waits for the return of");
     }
 
     private static string[] Swap(string node) => ["run", "swap", "demo", "--input", $"Node={node}"];

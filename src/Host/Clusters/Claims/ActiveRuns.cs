@@ -62,11 +62,13 @@ internal sealed class ActiveRuns(
         services.GetRequiredService<HostSetup>().IsServing
         || services.GetRequiredService<FollowedRuns>().Contains(run);
 
-    /// <summary>Oldest first, and backups last.</summary>
+    /// <summary>Oldest first, and backups last. Includes users' runs that claim nothing.</summary>
     public async Task<IReadOnlyList<RunLine>> LinesAsync(string? cluster, CancellationToken cancellationToken)
     {
+        var claiming = await ListAsync(cluster, cancellationToken);
+        var ofUsers = await usersRuns.WorkingOnAsync(cluster, cancellationToken);
         var lines = new List<RunLine>();
-        foreach (var run in await ListAsync(cluster, cancellationToken))
+        foreach (var run in claiming.UnionBy(ofUsers, run => (run.Id, run.CorrelationId)))
         {
             var incidents = await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken);
             lines.Add(RunLine.Of(run, incidents.Count));
@@ -192,11 +194,12 @@ internal sealed class ActiveRuns(
         var unfinished = tree.FindAll(member => member.FinishedAt is null);
 
         // The runtime names a child run after its input "Node". The outermost one says what happens to the node.
+        var cluster = run.CorrelationId ?? "";
         var busy = unfinished
             .Skip(1)
             .Where(child => child.Name is not null)
             .DistinctBy(child => child.Name)
-            .Select(child => new BusyNode(child.Name!, child.DefinitionId));
+            .Select(child => new BusyNode(NodeNames.InFull(cluster, child.Name!), child.DefinitionId));
 
         var described = ClusterWorkflows.RunOf(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
         if (unfinished.Exists(member => member.IsPaused || member.IncidentCount > 0))

@@ -1,10 +1,92 @@
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Host.Clusters.LoadBalancers;
+using Masterplan.Runtime.Activities.Scheduling;
 
 namespace Masterplan.Host.Clusters.Claims;
 
-/// <summary>A user's own workflow declares no footprint, so its runs are found by their claims.</summary>
-internal sealed class UsersRuns(IWorkflowInstances instances, DisruptionLock disruptionLock, ClaimBook claims)
+/// <summary>
+/// A user's own workflow declares neither a footprint nor a cluster. The arbiter finds its runs by their
+/// claims. People find them by their tags, which name the clusters that they have worked on.
+/// </summary>
+internal sealed class UsersRuns(
+    IServiceProvider services, IWorkflowInstances instances, DisruptionLock disruptionLock, ClaimBook claims)
+    : IUsersRuns
 {
+    private const int MostKept = 2_000;
+
+    /// <summary>Every attempt of every step reports its cluster.</summary>
+    private readonly ConcurrentDictionary<(string Run, string Cluster), bool> _recorded = new();
+
+    public static bool Includes(WorkflowInstance run) =>
+        !ClusterWorkflows.Ids.Contains(run.DefinitionId)
+        && !RunLine.MayIdle.Contains(run.DefinitionId)
+        && run.DefinitionId != ServiceWatch.DefinitionId;
+
+    /// <summary>A person's own input of this name is a string.</summary>
+    public static bool IsScheduled(WorkflowInstance run) =>
+        run.Input.GetValueOrDefault(ScheduleFiring.InputKey) is IDictionary<string, object?>;
+
+    public async Task RecordClusterAsync(string run, string cluster, CancellationToken cancellationToken)
+    {
+        if (_recorded.ContainsKey((run, cluster)))
+            return;
+
+        var line = await WithAncestorsAsync(run, cancellationToken);
+        if (line is [.., var root] && Includes(root))
+        {
+            // A child that nobody waits for may outlive its root.
+            if (line.Count > 1 && Includes(line[0]))
+                await instances.TagAsync(run, cluster);
+            if (await instances.TagAsync(root.Id, cluster))
+                await AuditAsync(root, cluster, cancellationToken);
+        }
+
+        if (_recorded.Count >= MostKept)
+            _recorded.Clear();
+        _recorded[(run, cluster)] = true;
+    }
+
+    public async Task<bool> ObeysFreezesAsync(string instance, CancellationToken cancellationToken)
+    {
+        var line = await WithAncestorsAsync(instance, cancellationToken);
+        if (line is not [.., var root] || !Includes(root) || !IsScheduled(root))
+            return false;
+
+        foreach (var run in line)
+        {
+            var steps = await instances.ExecutionsAsync(run.Id, null, isCompleted: true, cancellationToken);
+            if (steps.Any(step => step.ActivityType == $"Masterplan.{nameof(IgnoreFreeze)}"))
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>The unfinished runs that have worked on a cluster, or on any, once for each.</summary>
+    public async Task<IEnumerable<WorkflowInstance>> WorkingOnAsync(
+        string? cluster, CancellationToken cancellationToken)
+    {
+        var runs = await instances.ListTaggedAsync(cancellationToken);
+        var ids = runs.Select(run => run.Id).ToHashSet();
+        return
+            from run in runs
+            where run.ParentInstanceId is null || !ids.Contains(run.RootInstanceId)
+            from tag in run.Tags
+            where cluster is null || tag == cluster
+            select run with { CorrelationId = tag };
+    }
+
+    /// <summary>The id of a workflow from Studio is a random number.</summary>
+    public async Task<string> WorkflowNameAsync(WorkflowInstance run, CancellationToken cancellationToken)
+    {
+        if (!Includes(run))
+            return run.DefinitionId;
+
+        var catalog = services.GetRequiredService<IDefinitionCatalog>();
+        var versions = await catalog.ListAsync(new() { Ids = [run.DefinitionVersionId] }, cancellationToken);
+        return versions.Items is [{ Name: { Length: > 0 } name }] ? name : run.DefinitionId;
+    }
+
     /// <summary>The unfinished runs that hold the cluster's disruption lock, or have drained one of its nodes.</summary>
     public async Task<IEnumerable<WorkflowInstance>> ListAsync(string cluster, CancellationToken cancellationToken)
     {
@@ -22,5 +104,37 @@ internal sealed class UsersRuns(IWorkflowInstances instances, DisruptionLock dis
             from run in page.Items
             where !ClusterWorkflows.Ids.Contains(run.DefinitionId)
             select run with { CorrelationId = cluster };
+    }
+
+    private async Task<List<WorkflowInstance>> WithAncestorsAsync(string run, CancellationToken token)
+    {
+        var line = new List<WorkflowInstance>();
+        var id = run;
+        while (id is not null && await instances.FindAsync(id, token) is { } found)
+        {
+            line.Add(found);
+            id = found.ParentInstanceId;
+        }
+
+        return line;
+    }
+
+    private async Task AuditAsync(WorkflowInstance run, string cluster, CancellationToken cancellationToken)
+    {
+        // The entry of its start names the cluster.
+        if (run.CorrelationId == cluster)
+            return;
+
+        var audit = services.GetRequiredService<AuditLog>();
+        var workflow = await WorkflowNameAsync(run, cancellationToken);
+        await audit.AddAsync(new()
+        {
+            At = audit.Now,
+            Who = IsScheduled(run) ? "a schedule" : $"run {run.Id}",
+            What = $"Run '{workflow}'",
+            Cluster = cluster,
+            Run = run.Id,
+            Outcome = "done",
+        });
     }
 }

@@ -23,6 +23,7 @@ internal sealed class CareChecks(ClusterScope scope)
         if (scope.Plan.Spec.AddOns.IngressElasticIp)
             lines.Add(await TryAsync(scope, "ingress", IngressAsync));
         lines.Add(await HealthAsync("health"));
+        lines.AddRange(await SuspendedAsync("run"));
         return [.. lines, await BackupAsync("backup"), Channels("notifications"), Schedules("schedules"), Advisories("advisories")];
     }
 
@@ -60,6 +61,22 @@ internal sealed class CareChecks(ClusterScope scope)
         {
             return fault;
         }
+    }
+
+    private async Task<List<DoctorLine>> SuspendedAsync(string check)
+    {
+        var token = scope.CancellationToken;
+        var runs = await scope.Service<ActiveRuns>().LinesAsync(scope.Cluster, token);
+        var lines = new List<DoctorLine>();
+        foreach (var run in runs.Where(run => run.Status == RunLine.Suspended))
+        {
+            var instance = await scope.Service<IWorkflowInstances>().GetAsync(run.Id, token);
+            var name = await scope.Service<UsersRuns>().WorkflowNameAsync(instance, token);
+            var remedy = $"`masterplan runs show {run.Id}` names the cause.";
+            lines.Add(Warning(check, $"A run of '{name}' is suspended.", remedy));
+        }
+
+        return lines;
     }
 
     private async Task<DoctorLine> HealthAsync(string check)

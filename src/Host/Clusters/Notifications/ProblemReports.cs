@@ -4,7 +4,12 @@ namespace Masterplan.Host.Clusters.Notifications;
 
 /// <summary>Finds the problems of runs in the store, and those of clusters in their status.</summary>
 internal sealed class ProblemReports(
-    Notifier notifier, IWorkflowInstances instances, ClusterRegistry registry, ClusterWatch watch, TimeProvider clock)
+    Notifier notifier,
+    IWorkflowInstances instances,
+    ClusterRegistry registry,
+    ClusterWatch watch,
+    UsersRuns usersRuns,
+    TimeProvider clock)
     : IProblemReports
 {
     private const string Suspended = "suspended/";
@@ -43,12 +48,15 @@ internal sealed class ProblemReports(
         problem.Cluster is { } cluster && !known.Contains(cluster) && !Is(problem, Suspended) && !Is(problem, Failed);
 
     /// <summary>A user's workflow may have any correlation id, and thousands of them.</summary>
-    private static string? ClusterOf(WorkflowInstance run) => ClusterWorkflows.Ids.Contains(run.DefinitionId) ? run.CorrelationId : null;
+    private static string? ClusterOf(WorkflowInstance run) =>
+        ClusterWorkflows.Ids.Contains(run.DefinitionId) || run.Tags.Count > 0 ? RunLine.ClusterOf(run) : null;
 
-    private static Notice OfRun(string kind, WorkflowInstance run, string happened, string message)
+    private async Task<Notice> OfRunAsync(
+        string kind, WorkflowInstance run, string happened, string message, CancellationToken token)
     {
         var cluster = ClusterOf(run);
-        var subject = cluster is null ? $"A run of '{run.DefinitionId}'" : $"The run of '{run.DefinitionId}' for cluster '{cluster}'";
+        var name = cluster is null ? run.DefinitionId : await usersRuns.WorkflowNameAsync(run, token);
+        var subject = cluster is null ? $"A run of '{name}'" : $"The run of '{name}' for cluster '{cluster}'";
         return new($"{subject} {happened}", message) { Cause = $"{kind}{run.DefinitionId}/{cluster}", Cluster = cluster, Run = run.Id };
     }
 
@@ -61,16 +69,30 @@ internal sealed class ProblemReports(
 
         var filter = new InstanceFilter { Status = WorkflowStatus.Running, Ascending = true, Take = int.MaxValue };
         var running = (await instances.ListAsync(filter, cancellationToken)).Items.ToDictionary(run => run.Id, StringComparer.Ordinal);
-        var problems =
+        foreach (var tagged in await instances.ListTaggedAsync(cancellationToken))
+            running[tagged.Id] = tagged;
+
+        var suspended =
             from incident in incidents.OrderBy(incident => incident.Timestamp)
             where running.ContainsKey(incident.InstanceId)
             let run = Responsible(running[incident.InstanceId], running)
             // The check of repairs cancels these runs, and reports their worker.
             where run.DefinitionId != WorkflowIds.WorkerRepair
-            let remedies = IncidentRemedy.DataOf(incident, ClusterOf(run), run.Id)
-            select OfRun(Suspended, run, "is suspended", Describe(incident, run)) with { Remedies = remedies };
-        return problems.DistinctBy(problem => problem.Cause);
+            select (Run: run, Incident: incident);
+
+        var problems = new List<Notice>();
+        foreach (var (run, incident) in suspended.DistinctBy(one => KeyOf(one.Run)))
+        {
+            var message = Describe(incident, run);
+            var problem = await OfRunAsync(Suspended, run, "is suspended", message, cancellationToken);
+            problems.Add(problem with { Remedies = IncidentRemedy.DataOf(incident, ClusterOf(run), run.Id) });
+        }
+
+        return problems;
     }
+
+    private static (string Workflow, string? Cluster) KeyOf(WorkflowInstance run) =>
+        (run.DefinitionId, ClusterOf(run));
 
     /// <summary>The outermost run for a cluster, so that a schedule's run for all clusters reports each. Otherwise, the root.</summary>
     private static WorkflowInstance Responsible(WorkflowInstance run, Dictionary<string, WorkflowInstance> running)
@@ -104,11 +126,16 @@ internal sealed class ProblemReports(
             ? []
             : (await instances.ListAsync(failures with { Ids = reported.ConvertAll(one => one.Run!) }, cancellationToken)).Items;
 
+        var withTags = new List<WorkflowInstance>();
+        foreach (var run in recent.Concat(earlier))
+            withTags.Add(await instances.FindAsync(run.Id, cancellationToken) ?? run);
+
         var problems = new List<Notice>();
-        foreach (var run in recent.Concat(earlier).DistinctBy(run => (run.DefinitionId, ClusterOf(run))))
+        foreach (var run in withTags.DistinctBy(KeyOf))
         {
+            var message = $"See what happened with: `masterplan runs show {run.Id}`";
             if (!await HasSucceededSinceAsync(run, cancellationToken))
-                problems.Add(OfRun(Failed, run, "has failed", $"See what happened with: `masterplan runs show {run.Id}`"));
+                problems.Add(await OfRunAsync(Failed, run, "has failed", message, cancellationToken));
         }
 
         return problems;
@@ -119,7 +146,7 @@ internal sealed class ProblemReports(
         var later = new InstanceFilter
         {
             DefinitionId = failed.DefinitionId,
-            CorrelationId = ClusterOf(failed),
+            CorrelationIdOrTag = ClusterOf(failed),
             SubStatuses = [WorkflowSubStatus.Finished],
             Times = [new(InstanceTime.FinishedAt, TimeComparison.GreaterThan, failed.FinishedAt!.Value)],
             Take = 1,

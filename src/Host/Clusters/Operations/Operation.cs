@@ -54,6 +54,9 @@ internal abstract class Operation
     /// <summary>What its runs claim. The arbiter derives from it which runs may work side by side.</summary>
     public virtual Footprint Footprint => Footprint.Routine;
 
+    /// <summary>Whether it waits in a freeze if a user's schedule starts it.</summary>
+    public virtual bool Disrupts => Footprint.Reach is not (Reach.Harmless or Reach.Watching);
+
     public virtual Consent Consent => Consent.None;
 
     /// <summary>In a terminal, the command shows the whole plan and asks, even if nothing is lost.</summary>

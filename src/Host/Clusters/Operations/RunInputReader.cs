@@ -21,7 +21,11 @@ internal static class RunInputReader
         {
             [RunInput.ClusterName] = cluster,
         };
-        return Read(operation, declared, content);
+        var input = Read(operation, declared, content);
+        foreach (var nodes in operation.Inputs.Where(one => one.NamesNodes && input.Text(one).Length > 0))
+            input.Values[nodes.Name] = NodeNames.InFull(cluster, input.Text(nodes));
+
+        return input;
     }
 
     public static RunInput Read(Operation operation, JsonArray? declared, object? content)

@@ -49,6 +49,8 @@ internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowIns
         return new(isOver, IsSuspended: !isOver, FailureOf(run, detail));
     }
 
+    public bool Disrupts(string operation) => Named(operation).Disrupts;
+
     private static string FailureOf(string run, RunDetail detail)
     {
         if (detail.Run.Status == "succeeded")

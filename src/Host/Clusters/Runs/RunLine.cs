@@ -34,6 +34,9 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     [JsonIgnore]
     public bool IsPaused => Status == "paused";
 
+    public bool MayUse(LockHolding holding) =>
+        DisruptionLock.IsOf(Id, holding.Owner) || ClusterWorkflows.Ids.Contains(Definition);
+
     public RunLine At(HostSetup host) => Status == UnderWay && host.IsIdle ? this with { Status = Interrupted } : this;
 
     public static RunLine Of(WorkflowInstance run, int incidents) => new(
@@ -68,7 +71,14 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     };
 
     /// <summary>A run that notifies a webhook has the reported run as its correlation id.</summary>
-    public static string? ClusterOf(WorkflowInstance run) => run.DefinitionId == RunWebhooks.DefinitionId ? null : run.CorrelationId;
+    public static string? ClusterOf(WorkflowInstance run)
+    {
+        if (run.DefinitionId == RunWebhooks.DefinitionId)
+            return null;
+
+        var isCorrelated = run.Tags.Count == 0 || run.Tags.Contains(run.CorrelationId);
+        return isCorrelated ? run.CorrelationId : run.Tags[0];
+    }
 
     /// <summary>Leaves out runs that notify webhooks, unless the filter names their workflow.</summary>
     public static async Task<Page<RunLine>> ListAsync(
@@ -88,7 +98,8 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
             var incidents = run is { ParentInstanceId: not null, FinishedAt: null }
                 ? (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count
                 : open[run.Id].Count();
-            lines.Add(Of(run, incidents) with { IsIdle = idle.Contains(run.Id) });
+            var cluster = filter.CorrelationIdOrTag ?? ClusterOf(run);
+            lines.Add(Of(run, incidents) with { Cluster = cluster, IsIdle = idle.Contains(run.Id) });
         }
 
         return new(lines, runs.TotalCount);
@@ -158,8 +169,8 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
 
             // A user's run is not among those of all clusters.
             var own = await instances.FindAsync(root, cancellationToken);
-            if (concerned.Count == 0 && own is { CorrelationId: not null })
-                concerned.Add(own);
+            if (concerned.Count == 0 && own is not null && RunLine.ClusterOf(own) is { } cluster)
+                concerned.Add(own with { CorrelationId = cluster });
 
             foreach (var run in concerned)
             {

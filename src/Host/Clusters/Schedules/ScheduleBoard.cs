@@ -37,6 +37,41 @@ internal sealed class ScheduleBoard(IScheduleControl control, IWorkflowInstances
         return await runtime.StartAsync(start, cancellationToken);
     }
 
+    /// <summary>
+    /// The schedule at which a run must enter the workflow, or it would wait for the next time.
+    /// Null if the workflow has none, or has a step Start that leads past it.
+    /// </summary>
+    public async Task<string?> EntryOfAsync(WorkflowDefinition workflow, CancellationToken cancellationToken)
+    {
+        var all = await control.ListAsync(cancellationToken);
+        var own = all.Where(schedule => schedule.VersionId == workflow.Id).ToList();
+        var steps = own.ConvertAll(schedule => schedule.ActivityId);
+        if (AfterStart(workflow) is [_, ..] next)
+            return next.Find(steps.Contains);
+        if (steps.Count <= 1)
+            return steps.FirstOrDefault();
+
+        var ids = string.Join(", ", own.Select(FullId));
+        var problem = $"It begins with several schedules: {ids}. "
+            + "Start one with `masterplan schedules run`, or add a step Start.";
+        var name = workflow.Name ?? workflow.DefinitionId;
+        throw new ConfigurationException($"The workflow '{name}'", "", problem);
+    }
+
+    private static List<string> AfterStart(WorkflowDefinition workflow)
+    {
+        var root = workflow.Document["root"];
+        var next =
+            from step in root?["activities"] as JsonArray ?? []
+            where $"{step?["type"]}" == "Elsa.Start"
+            from connection in root?["connections"] as JsonArray ?? []
+            where EndOf(connection?["source"]) == $"{step?["id"]}"
+            select EndOf(connection?["target"]);
+        return [.. next];
+
+        static string EndOf(JsonNode? end) => end is JsonObject ? $"{end["activity"]}" : $"{end}";
+    }
+
     private static IEnumerable<(string Id, WorkflowSchedule Schedule)> Named(IEnumerable<WorkflowSchedule> schedules) =>
         from ofWorkflow in schedules.GroupBy(schedule => schedule.DefinitionId, StringComparer.Ordinal)
         from schedule in ofWorkflow

@@ -41,7 +41,8 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
         var last = _looks.GetOrAdd(cluster, _ => new(earlier => reader.LookAsync(cluster, earlier, default), clock));
         var look = await last.GetAsync(cancellationToken);
         var status = await reader.ReadAsync(cluster, look, cancellationToken);
-        if (!last.HasRunEnded(isRunning: status.Run is not null))
+        var operations = status.Runs.Where(run => ClusterWorkflows.Ids.Contains(run.Definition));
+        if (!last.HasRunEnded(isRunning: RunLine.Primary(operations) is not null))
             return status;
 
         var afterRun = await last.GetAsync(cancellationToken);

@@ -76,7 +76,7 @@ internal sealed class SupportBundle(IServiceProvider services, string cluster, C
     private async Task<List<WorkflowInstance>> RunsAsync()
     {
         var instances = Get<IWorkflowInstances>();
-        var filter = new InstanceFilter { CorrelationId = cluster, Take = Runs };
+        var filter = new InstanceFilter { CorrelationIdOrTag = cluster, Take = Runs };
         var own = await instances.ListAsync(filter with { RootsOnly = true }, cancellationToken);
         var dispatched = await instances.ListAsync(filter with { DefinitionIds = ClusterWorkflows.Ids }, cancellationToken);
         var runs = new List<WorkflowInstance>();

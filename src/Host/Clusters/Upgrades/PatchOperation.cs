@@ -35,6 +35,8 @@ internal sealed class PatchOperation : Operation
 
     public override Footprint Footprint => Footprint.Watching;
 
+    public override bool Disrupts => true;
+
     public override string CancelNotice =>
         "An upgrade or rollback that this run has started continues, but nothing watches health.";
 

@@ -37,6 +37,8 @@ internal sealed class WorkerAddOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Workers, Pool];
 
+    public override bool Disrupts => false;
+
     public override Footprint Footprint =>
         Footprint.Routine with { Needs = Parts.WorkerCount, Keeps = Parts.WorkerCount | Parts.WorkerList };
 

@@ -51,6 +51,7 @@ internal static class CommandExamples
         undelete prod --namespace shop
         undelete prod --namespace shop --object deployment/web
         master-replace prod prod-master-2
+        worker-replace prod worker-2
         doctor
         doctor prod --spec prod.yaml
         spec prod > prod.yaml

@@ -72,6 +72,7 @@ internal static class PartKeys
     public const string Outputs = "r";
     public const string ContextPrefix = "c|";
     public const string VariablePrefix = "v|";
+    public const string TagPrefix = "t|";
 
     public static string Context(string id) => ContextPrefix + id;
 

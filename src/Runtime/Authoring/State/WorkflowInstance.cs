@@ -45,6 +45,9 @@ public record WorkflowInstance
 
     public IReadOnlyDictionary<string, object?> Variables { get; init; } = ReadOnlyDictionary<string, object?>.Empty;
 
+    /// <summary>Names that the host has given the run, in alphabetical order. Empty in lists.</summary>
+    public IReadOnlyList<string> Tags { get; init; } = [];
+
     internal WorkflowInstance ToInstance() => new(this);
 }
 

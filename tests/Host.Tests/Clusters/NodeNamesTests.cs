@@ -1,6 +1,6 @@
-using Masterplan.Host.Commands;
+using Masterplan.Host.Clusters.Operations;
 
-namespace Masterplan.Host.Tests.Commands;
+namespace Masterplan.Host.Tests.Clusters;
 
 public sealed class NodeNamesTests
 {

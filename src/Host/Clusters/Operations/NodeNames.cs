@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Commands;
+namespace Masterplan.Host.Clusters.Operations;
 
 internal static partial class NodeNames
 {

@@ -1,0 +1,11 @@
+namespace Masterplan.Activities.Records;
+
+/// <summary>The host's knowledge of the runs of users' own workflows. An Elsa server has none.</summary>
+internal interface IUsersRuns
+{
+    /// <summary>Records that the run works on this cluster. Operations have theirs from the start.</summary>
+    Task RecordClusterAsync(string run, string cluster, CancellationToken cancellationToken);
+
+    /// <summary>Whether a schedule or a finding started it, and its workflow makes no exception.</summary>
+    Task<bool> ObeysFreezesAsync(string instance, CancellationToken cancellationToken);
+}

@@ -1,0 +1,55 @@
+using Masterplan.Activities.Records.Claims;
+
+[assembly: Operation(typeof(WorkerReplaceOperation))]
+
+namespace Masterplan.Host.Clusters.Workers;
+
+internal sealed class WorkerReplaceOperation : Operation
+{
+    public static OperationInput Node { get; } =
+        new("Node", InputKind.Text, "The worker's name, such as demo-worker-2.")
+        {
+            Option = "worker",
+            NamesNodes = true,
+            IsRequired = true,
+            Label = "Worker",
+            FormName = OperationForm.Value,
+            ChoicesAsync = WorkerRemoveOperation.Nodes.ChoicesAsync,
+        };
+
+    public override string Id => WorkflowIds.WorkerReplace;
+
+    public override string Command => Id;
+
+    public override string Summary => "Drain a worker, and replace its machine.";
+
+    public override string Label => "Replace worker";
+
+    public override int Rank => 55;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Node];
+
+    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.WorkerList };
+
+    public override Consent Consent => Consent.Losses;
+
+    public override async Task CheckAsync(OperationScope scope) =>
+        CheckWorker.Check(await scope.OfClusterAsync(), WorkerOf(scope));
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { Replaced = WorkerOf(scope), Registered = [WorkerOf(scope)] };
+
+    public override Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) =>
+        Task.FromResult<IReadOnlyList<string>>([WorkerOf(scope)]);
+
+    public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => NodesAsync(scope);
+
+    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    {
+        var loss = $"{WorkerOf(scope)} is drained, deleted with everything on it, and created again.";
+        return Task.FromResult<IReadOnlyList<string>>([loss]);
+    }
+
+    private static string WorkerOf(OperationScope scope) =>
+        NodeNames.InFull(scope.Cluster, scope.Input.Text(Node).Trim());
+}
