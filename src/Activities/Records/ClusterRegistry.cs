@@ -147,8 +147,8 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await database.Documents.Where(row => row.Name.StartsWith(repairs)).ExecuteDeleteAsync(cancellationToken);
         var drills = DrillsOf(cluster);
         await database.Documents.Where(row => row.Name.StartsWith(drills)).ExecuteDeleteAsync(cancellationToken);
-        var patches = PatchesOf(cluster);
-        await database.Documents.Where(row => row.Name == patches).ExecuteDeleteAsync(cancellationToken);
+        string[] names = [PatchesOf(cluster), TriggersOf(cluster)];
+        await database.Documents.Where(row => names.Contains(row.Name)).ExecuteDeleteAsync(cancellationToken);
         await database.Claims.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         var findings = FindingsOf(cluster);
         await database.Documents.Where(row => row.Name.StartsWith(findings)).ExecuteDeleteAsync(cancellationToken);
@@ -165,6 +165,9 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 
     /// <summary>The document about a cluster's automatic patches.</summary>
     internal static string PatchesOf(string cluster) => $"clusters/{cluster}/patches";
+
+    /// <summary>The document about the triggers in a cluster's spec.</summary>
+    internal static string TriggersOf(string cluster) => $"clusters/{cluster}/triggers";
 
     /// <summary>The folder of the documents in which runs record what `status` cannot see.</summary>
     internal static string FindingsOf(string cluster) => $"clusters/{cluster}/findings/";

@@ -66,6 +66,10 @@ public sealed record ClusterSpec
     [Description("Your own health checks, and how health is judged after an upgrade.")]
     public HealthSpec Health { get; init; } = new();
 
+    [Description("Workflows that the server starts for this cluster, by schedule or on a finding.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
+    public IReadOnlyList<TriggerSpec> Triggers { get; init; } = [];
+
     [Description("How often both etcd clusters are backed up, and where to.")]
     public BackupSpec Backup { get; init; } = new();
 

@@ -44,6 +44,7 @@ public static class ClusterSpecRules
             .. ApplicationRules.Faults(spec),
             .. spec.Repair.Faults(),
             .. HealthRules.Faults(spec),
+            .. TriggerRules.Faults(spec.Triggers),
             .. FirewallRules.Faults(spec), .. SettingsRules.Faults(spec), .. spec.Kubernetes.PodSecurity.Faults()];
 
     internal static bool IsNetwork(string text) => TryParse(text, out _);

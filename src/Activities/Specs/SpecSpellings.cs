@@ -65,6 +65,7 @@ internal static partial class SpecSpellings
             _ when field.DeclaringType == typeof(FirewallRuleSpec) || field.DeclaringType == typeof(PodSecuritySpec) =>
                 trimmed.ToLowerInvariant(),
             _ when field.DeclaringType == typeof(ImagesSpec) => trimmed,
+            _ when field.DeclaringType == typeof(TriggerSpec) => trimmed,
             nameof(FileSpec.Mode) when field.DeclaringType == typeof(FileSpec) => OctalMode().Replace(trimmed, "0$1"),
             nameof(NodePoolSpec.KernelModules) => trimmed,
             nameof(KubernetesSpec.AutoUpgrade) =>

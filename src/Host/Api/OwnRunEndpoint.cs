@@ -46,7 +46,7 @@ internal static class OwnRunEndpoint
 
     private static JsonNode? JsonOf(object input) => JsonNode.Parse(RuntimeJson.Serialize(input));
 
-    private static async Task<WorkflowDefinition> FindAsync(IServiceProvider services, string name, CancellationToken token)
+    public static async Task<WorkflowDefinition> FindAsync(IServiceProvider services, string name, CancellationToken token)
     {
         var shipped = services.GetRequiredService<ShippedWorkflows>();
         var published = await services.GetRequiredService<IWorkflowDefinitions>().ListAsync(VersionOptions.Published, token);

@@ -18,7 +18,7 @@ internal sealed class WorkflowNames(
         return run with { Workflow = workflow?.Name, Cluster = cluster };
     }
 
-    /// <summary>A filter for a cluster then also finds its scheduled runs, and users' runs that worked on it.</summary>
+    /// <summary>A filter for a cluster then also finds its scheduled runs, and users' runs on it.</summary>
     public async Task<InstanceFilter> WidenAsync(InstanceFilter filter, CancellationToken cancellationToken)
     {
         if (filter.CorrelationId is not { } cluster)

@@ -53,6 +53,8 @@ internal static class SchedulesCommand
         }
 
         Output.PrintTable(["SCHEDULE", "WHEN", "LAST RESULT", "NEXT"], schedules.Select(Row));
+        foreach (var schedule in schedules.Where(schedule => schedule.Problem is not null))
+            Console.WriteLine(Printable.Line($"'{schedule.Id}' has started no run. {schedule.Problem}"));
         Console.WriteLine("Shipped schedules act on a cluster only when its spec says that work is due.");
         if (schedules.Any(schedule => !schedule.IsServed))
             Console.WriteLine("Schedules start runs only while `masterplan serve` is running.");
@@ -70,6 +72,7 @@ internal static class SchedulesCommand
         { IsPaused: true } => "paused",
         { IsServed: false, NextAt: { } next } when next < Surroundings.Current.Clock.GetUtcNow() => "needs a server",
         { NextAt: { } next } => Time(next),
+        { Finding: not null } => "when found",
         _ => "never",
     };
 

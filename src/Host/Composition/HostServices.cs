@@ -93,6 +93,8 @@ internal static class HostServices
         .AddSingleton<BackupHistory>()
         .AddSingleton<RunClouds>()
         .AddSingleton<ScheduleBoard>()
+        .AddSingleton<SpecTriggers>()
+        .AddSingleton<ITriggerStarter, TriggerStarter>()
         .AddSingleton<ApprovalDesk>()
         .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()

@@ -1,5 +1,6 @@
 using Masterplan.Host.Clusters.Autoscaling;
 using Masterplan.Host.Clusters.LoadBalancers;
+using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Elsa;
 using Masterplan.Host.Elsa.Hub;
 using Masterplan.Host.Elsa.Runs;
@@ -39,6 +40,7 @@ internal static class WebRoutes
         services.AddApiDocument();
         if (setup.AutoscalerPort is not null)
             AutoscalerServer.AddTo(services);
+        services.AddHostedService<TriggerWatch>();
         services.AddSignalR().AddJsonProtocol(json => json.PayloadSerializerOptions = ElsaJson.Options);
         return services.AddSingleton<ObservedInstances>().AddHostedService<InstanceBroadcast>().AddHostedService<HostGauges>()
             .AddSingleton(new RetentionSettings()).AddHostedService<RunRetention>().AddHostedService<ServiceWatch>().AddMeasures();

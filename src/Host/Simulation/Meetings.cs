@@ -16,7 +16,7 @@ internal sealed class Meetings
         var pairs =
             from line in story
             where line.IsEvent
-            from operation in line.During
+            from operation in line.During.Intersect(RunWatch.Watched)
             select (operation, line.Kind);
         foreach (var pair in pairs)
             _counts[pair] = _counts.GetValueOrDefault(pair) + 1;

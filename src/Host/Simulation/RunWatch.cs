@@ -60,8 +60,11 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     private void Notice(RunEvent happened)
     {
-        var isWatched = happened.CorrelationId == cluster && Watched.Contains(happened.DefinitionId);
-        if (isWatched && _seen.Add(happened.InstanceId))
+        // The triggers of a spec may start any workflow.
+        var isOwn = happened.InstanceId == happened.RootInstanceId
+            && happened.DefinitionId != Clusters.LoadBalancers.ServiceWatch.DefinitionId;
+        var isWatched = isOwn || Watched.Contains(happened.DefinitionId);
+        if (happened.CorrelationId == cluster && isWatched && _seen.Add(happened.InstanceId))
             _active.Add(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId));
         var run = Find(happened.InstanceId) ?? _active.FindLast(one => one.Root == happened.RootInstanceId);
         if (run is null)

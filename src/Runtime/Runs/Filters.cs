@@ -115,7 +115,7 @@ internal static class InstanceSelection
         if (filter.ExceptDefinitionId is { } other) rows = rows.Where(row => row.DefinitionId != other);
         if (filter.DefinitionVersionId is { } version) rows = rows.Where(row => row.DefinitionVersionId == version);
         if (filter.Version is { } number) rows = rows.Where(row => row.Version == number);
-        if (filter.CorrelationId is { } correlation) rows = rows.Where(row => row.CorrelationId == correlation);
+        if (filter.CorrelationId is { } id) rows = rows.Where(row => row.CorrelationId == id);
         if (filter.CorrelationIdOrTag is { } name) rows = CorrelatedOrTagged(context, rows, name);
         if (filter.Status is { } status) rows = rows.Where(row => row.Status == status);
         if (filter.Statuses.Count > 0) rows = rows.Where(row => filter.Statuses.Contains(row.Status));

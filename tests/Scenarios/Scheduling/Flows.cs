@@ -50,6 +50,7 @@ internal static class Flows
 
     public static async Task ImportAsync(this Stage stage, string workflow)
     {
+        Directory.CreateDirectory(stage.Data);
         await using var records = stage.Records;
         await records.Definitions.ImportAsync(workflow, Token);
     }

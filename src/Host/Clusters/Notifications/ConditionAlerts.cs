@@ -12,7 +12,7 @@ internal static class ConditionAlerts
         {
             if (condition.Alert is { } subject)
                 yield return NoticeOf(condition, CareOf(status), subject);
-            else if (IsDue(condition, status))
+            else if (Counts(condition, status) && !condition.IsOfFailedNode)
                 yield return NoticeOf(condition, FoundIn(status), $"{condition.Title} in cluster '{status.Cluster}'");
         }
 
@@ -34,7 +34,12 @@ internal static class ConditionAlerts
         if (!cause.StartsWith(FoundIn(status), StringComparison.Ordinal))
             return false;
 
-        var key = cause[FoundIn(status).Length..];
+        return IsOver(status, cause[FoundIn(status).Length..]);
+    }
+
+    /// <summary>Whether the status proves that the finding with this key has ended.</summary>
+    public static bool IsOver(ClusterStatus status, string key)
+    {
         if (status.Conditions.FirstOrDefault(condition => condition.Key == key) is { } current)
             return !current.HarmsHealth && !current.IsUnknown;
 
@@ -45,8 +50,8 @@ internal static class ConditionAlerts
     }
 
     /// <summary>A drain may interrupt what a user's check asks.</summary>
-    private static bool IsDue(Condition condition, ClusterStatus status) =>
-        condition is { IsFinding: true, IsOfFailedNode: false }
+    public static bool Counts(Condition condition, ClusterStatus status) =>
+        condition.IsFinding
         && (condition.Kind != ConditionKind.Check || status.Health != HealthVerdict.Changing);
 
     private static string CareOf(ClusterStatus status) => $"cluster/{status.Cluster}/";

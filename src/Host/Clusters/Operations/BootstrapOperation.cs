@@ -1,6 +1,7 @@
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Ignition;
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Host.Clusters.Schedules;
 
 [assembly: Operation(typeof(BootstrapOperation))]
 
@@ -68,7 +69,9 @@ internal sealed class BootstrapOperation : Operation
         var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
         EmulationFlags.Check(spec, known, scope.Get<UpgradeClaims>());
-        scope.Get<HealthRequests>().Check(spec, known?.ReadSpec().LastKnown);
+        var current = known?.ReadSpec().LastKnown;
+        scope.Get<HealthRequests>().Check(spec, current);
+        await scope.Get<ITriggerStarter>().CheckAsync(spec, current, scope.CancellationToken);
         await scope.Get<PlanChecks>().CheckAsync(plan, scope.CancellationToken);
         if (known is null)
             await scope.CheckPublishedAsync(spec, spec.Kubernetes.Version, $"The spec of cluster '{scope.Cluster}'", "kubernetes.version");

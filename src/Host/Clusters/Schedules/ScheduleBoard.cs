@@ -2,31 +2,59 @@ using Masterplan.Runtime.Execution.Triggers;
 
 namespace Masterplan.Host.Clusters.Schedules;
 
-/// <summary>Lists and steers the schedules of all published workflows, shipped or not.</summary>
-internal sealed class ScheduleBoard(IScheduleControl control, IWorkflowInstances instances, IWorkflowRuntime runtime, HostSetup host)
+/// <summary>Lists and steers the schedules of published workflows, and the triggers of specs.</summary>
+internal sealed class ScheduleBoard(
+    IScheduleControl control,
+    SpecTriggers triggers,
+    IWorkflowInstances instances,
+    IWorkflowRuntime runtime,
+    HostSetup host)
 {
     public async Task<IReadOnlyList<ScheduleLine>> ListAsync(CancellationToken cancellationToken)
     {
         var schedules = await control.ListAsync(cancellationToken);
-        var ids = schedules.Select(schedule => schedule.LastRun).OfType<string>().ToList();
+        var ofSpecs = await triggers.ListAsync(cancellationToken);
+        var ids = schedules
+            .Select(schedule => schedule.LastRun)
+            .Concat(ofSpecs.Select(trigger => trigger.State.LastRun))
+            .OfType<string>()
+            .ToList();
         var runs = ids.Count == 0
             ? []
             : (await RunLine.ListAsync(instances, new() { Ids = ids, Take = ids.Count }, cancellationToken)).Items;
         var byId = runs.ToDictionary(run => run.Id, run => run.At(host), StringComparer.Ordinal);
-        return [.. Named(schedules).Select(named => Describe(named.Id, named.Schedule, byId))];
+        return
+        [
+            .. Named(schedules).Select(named => Describe(named.Id, named.Schedule, byId)),
+            .. ofSpecs.Select(trigger => Describe(trigger, byId)),
+        ];
     }
 
     public async Task<ScheduleLine> SetPausedAsync(string name, bool isPaused, CancellationToken cancellationToken)
     {
+        var verb = isPaused ? "Pause" : "Resume";
+        if (await FindTriggerAsync(name, cancellationToken) is { } trigger)
+        {
+            await triggers.SetPausedAsync(trigger, isPaused, cancellationToken);
+            AuditTrail.Describe($"{verb} the trigger '{name}'");
+            return (await ListAsync(cancellationToken)).First(line => line.Id == name);
+        }
+
         var (id, schedule) = await FindAsync(name, cancellationToken);
         await control.SetPausedAsync(schedule, isPaused);
-        AuditTrail.Describe($"{(isPaused ? "Pause" : "Resume")} the schedule {Title(id, schedule)}");
+        AuditTrail.Describe($"{verb} the schedule {Title(id, schedule)}");
         return (await ListAsync(cancellationToken)).First(line => line.Id == id);
     }
 
     /// <summary>Starts the workflow as its schedule does, even if that is paused. Returns the run's id.</summary>
     public async Task<string> RunNowAsync(string name, CancellationToken cancellationToken)
     {
+        if (await FindTriggerAsync(name, cancellationToken) is { } trigger)
+        {
+            AuditTrail.Describe($"Run the trigger '{name}' now");
+            return await triggers.RunNowAsync(trigger, cancellationToken);
+        }
+
         var (id, schedule) = await FindAsync(name, cancellationToken);
         AuditTrail.Describe($"Run the schedule {Title(id, schedule)} now");
         var start = new StartRequest(schedule.DefinitionId)
@@ -98,6 +126,28 @@ internal sealed class ScheduleBoard(IScheduleControl control, IWorkflowInstances
         IsServed = host.FiresSchedules,
     };
 
+    private ScheduleLine Describe(ClusterTrigger trigger, Dictionary<string, RunLine> runs)
+    {
+        var state = trigger.State;
+        return new()
+        {
+            Id = trigger.Id,
+            Definition = trigger.Spec.Workflow,
+            Name = trigger.Spec.Workflow,
+            Rule = state.Rule,
+            Cluster = trigger.Plan.Name,
+            Finding = trigger.Spec.Finding.Length > 0 ? trigger.Spec.Finding : null,
+            Problem = state.Problem,
+            Last = runs.GetValueOrDefault(state.LastRun ?? ""),
+            NextAt = state.PausedAt is null ? state.FindDue()?.At ?? state.NextAt : null,
+            PausedAt = state.PausedAt,
+            IsServed = host.FiresSchedules,
+        };
+    }
+
+    private async Task<ClusterTrigger?> FindTriggerAsync(string id, CancellationToken cancellationToken) =>
+        (await triggers.ListAsync(cancellationToken)).Find(trigger => trigger.Id == id);
+
     /// <summary>Takes an id, a title, or the name of a workflow that has one schedule.</summary>
     private async Task<(string Id, WorkflowSchedule Schedule)> FindAsync(string name, CancellationToken cancellationToken)
     {
@@ -130,7 +180,21 @@ internal sealed record ScheduleLine
 
     /// <summary>The workflow's name, and the trigger's id if the workflow has several schedules.</summary>
     [JsonIgnore]
-    public string Title => Id == Definition ? Name : $"{Name}: {Id[(Definition.Length + 1)..]}";
+    public string Title => this switch
+    {
+        { Cluster: not null } => Id,
+        _ when Id == Definition => Name,
+        _ => $"{Name}: {Id[(Definition.Length + 1)..]}",
+    };
+
+    /// <summary>The cluster whose spec has it as a trigger. Its id is then NAME@CLUSTER.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>The finding that starts a trigger without times.</summary>
+    public string? Finding { get; init; }
+
+    /// <summary>Why a trigger has started no run when it was last due.</summary>
+    public string? Problem { get; init; }
 
     /// <summary>The rule in words.</summary>
     [JsonIgnore]

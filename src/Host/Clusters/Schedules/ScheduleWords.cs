@@ -11,6 +11,7 @@ internal static partial class ScheduleWords
     public static string? Of(string rule) => rule.Replace('?', '*').Split(' ', StringSplitOptions.RemoveEmptyEntries) switch
     {
         ["every", var text] when TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var interval) => Every(interval),
+        ["finding", var key] => $"On the finding {key}",
         ["once", "at", var day, var time] => $"Once, {day} {time.TrimEnd('Z')} UTC",
         [var second, "*", "*", "*", "*", "*", _] when Step(second, 60) is { } seconds => Every(TimeSpan.FromSeconds(seconds)),
         [var second, .. var rest] when rest.Length == 6 && Numbers(second) is [_] => OfCron(rest),

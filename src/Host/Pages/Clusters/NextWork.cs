@@ -17,7 +17,9 @@ internal sealed record NextWork(string Name, DateTimeOffset? At, string? Remark 
             work.Add(Due<MaintenanceOperation>($"Reboots of {window.Role}s", window.Opens, schedules));
         if (cluster.CertificateDays is { } days && cluster.Maintenance is [var masters, ..])
             work.Add(Due<RenewalOperation>("Certificate renewal", RenewalAt(days, masters, now), schedules));
-        var own = schedules.Where(row => row.Cluster == cluster.Cluster && !row.Line.ServesAll).Select(row => row.Line);
+        var own = schedules
+            .Where(row => row.Cluster == cluster.Cluster && row.Line is { ServesAll: false, Finding: null })
+            .Select(row => row.Line);
         work.AddRange(own.Select(line => new NextWork(line.Title, line.NextAt, line.IsPaused ? "paused" : "not due again")));
         return [.. work.OrderBy(one => one.At ?? DateTimeOffset.MaxValue)];
     }
@@ -32,7 +34,10 @@ internal sealed record NextWork(string Name, DateTimeOffset? At, string? Remark 
     private static NextWork Due<TOperation>(string name, DateTimeOffset due, IReadOnlyList<ScheduleRow> schedules)
         where TOperation : Operation
     {
-        var lines = schedules.Select(row => row.Line).Where(line => line.Definition == Operation.Of<TOperation>().Id).ToList();
+        var lines = schedules
+            .Select(row => row.Line)
+            .Where(line => line.Cluster is null && line.Definition == Operation.Of<TOperation>().Id)
+            .ToList();
         if (lines.Min(line => line.NextAt) is not { } check)
             return new(name, null, lines.Exists(line => line.IsPaused) ? "paused" : "no schedule");
         return new(name, due > check ? due : check);

@@ -5,7 +5,7 @@ namespace Masterplan.Host.Pages.Schedules;
 
 internal sealed record SchedulesView(IReadOnlyList<ScheduleRow> Schedules);
 
-/// <summary>The cluster is set if the workflow's steps name exactly one.</summary>
+/// <summary>The cluster is that of a spec's trigger, or the only one that the steps name.</summary>
 internal sealed record ScheduleRow(ScheduleLine Line, string? Cluster);
 
 internal static class SchedulePages
@@ -28,7 +28,11 @@ internal static class SchedulePages
     {
         var rows = new List<ScheduleRow>();
         foreach (var line in await board.ListAsync(cancellationToken))
-            rows.Add(new(line, await names.ClusterOfAsync(line.Definition, cancellationToken)));
+        {
+            var cluster = line.Cluster ?? await names.ClusterOfAsync(line.Definition, cancellationToken);
+            rows.Add(new(line, cluster));
+        }
+
         return rows;
     }
 

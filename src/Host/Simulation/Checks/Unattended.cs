@@ -79,7 +79,7 @@ internal sealed class Unattended
             _scene.Break(Promise.Calendar, $"{what} in a freeze, by a run of {runs}.");
         else if (isDrainForReboot && !WasOpen(role, TimeSpan.Zero) && now - _scene.LastOutage > Sequel)
             _scene.Break(Promise.Calendar, $"{what} for a reboot outside the {ClusterPlan.Word(role)}s' window.");
-        else if (!isSequel && !_scene.Runs.HasSoaked && !WasAnyOpen(Sequel))
+        else if (!isSequel && !_scene.Runs.HasSoaked && !WasAnyOpen(Sequel) && !IsTriggered())
             _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {runs}.");
     }
 
@@ -87,6 +87,13 @@ internal sealed class Unattended
     private bool IsRolledBack(NodeState node) =>
         _scene.Runs.Has(WorkflowIds.Rollback)
         || (_scene.Runs.Has(WorkflowIds.WorkerRepair) && IsNewer(node.Kubelet, _scene.Plan.Spec.Kubernetes.Version));
+
+    /// <summary>A trigger of the spec has its own times, and waits only for freezes.</summary>
+    private bool IsTriggered()
+    {
+        var hasOwnRun = _scene.Runs.Workflows.Except(RunWatch.Watched).Any();
+        return _scene.Plan.Spec.Triggers.Any(trigger => hasOwnRun || _scene.Runs.Has(trigger.Workflow));
+    }
 
     private bool IsCertificateUrgent() =>
         _scene.Runs.Has(WorkflowIds.Renewal) && _scene.World.FirstExpiry()?.NotAfter < _scene.Now.AddDays(7);

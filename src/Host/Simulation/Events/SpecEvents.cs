@@ -49,6 +49,9 @@ internal static class SpecEvents
         var spec = scene.Plan.Spec;
         var version = $"{Version.Parse(spec.OperatingSystem.Version).Major + 100}.2.0";
         var system = spec.OperatingSystem with { Version = version, Pinned = true };
+        if (random.Next(3) == 0)
+            spec = await TriggerEvents.AddAsync(scene, random, spec);
+
         var typed = await scene.Terminal.ApplyAsync(spec with { OperatingSystem = system });
         return $"A person pins Flatcar {version}, and runs {typed}.";
     }

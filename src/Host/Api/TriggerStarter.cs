@@ -1,0 +1,150 @@
+using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Runtime.Activities.Scheduling;
+
+namespace Masterplan.Host.Api;
+
+/// <summary>Starts a trigger's workflow with the checks of `run`, or an operation as an operator.</summary>
+internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit) : ITriggerStarter
+{
+    public async Task CheckAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken)
+    {
+        // A workflow that was retracted since must not block other changes of the spec.
+        var accepted = (current?.Triggers ?? []).Select(one => JsonSerializer.Serialize(one)).ToHashSet();
+        var faults = new List<ConfigurationFault>();
+        foreach (var (index, trigger) in spec.Triggers.Index())
+        {
+            try
+            {
+                if (!accepted.Contains(JsonSerializer.Serialize(trigger)))
+                    await CheckAsync(trigger, spec.Name, cancellationToken);
+            }
+            catch (ConfigurationException refusal)
+            {
+                faults.AddRange(refusal.Faults.Select(fault => fault with { Path = PathOf(index, fault) }));
+            }
+        }
+
+        if (faults.Count > 0)
+            throw new ConfigurationException($"The spec of cluster '{spec.Name}'", faults);
+    }
+
+    public async Task<OperationStart> StartAsync(
+        ClusterTrigger trigger, Occurrence? occurrence, CancellationToken cancellationToken)
+    {
+        var (cluster, caller) = (trigger.Plan.Name, $"trigger {trigger.Id}");
+        var key = $"{caller} {occurrence?.At ?? audit.Now:O} {occurrence?.Finding}";
+        if (Operation.Find(trigger.Spec.Workflow) is { } operation)
+        {
+            var inputs = InputsOf(operation, trigger.Spec, occurrence);
+            var request = new OperationRequest(operation.Id, cluster, inputs, key, caller);
+            return await Get<IOperations>().StartAsync(request, cancellationToken);
+        }
+
+        var checks = new ClusterChecks(services, RunInput.Of(cluster), cancellationToken);
+        await checks.SameCloudAsync();
+        await checks.SecretsAsync();
+
+        var start = await PrepareAsync(trigger.Spec, cluster, occurrence, cancellationToken);
+        var what = $"Start '{trigger.Spec.Workflow}'";
+        if (occurrence?.Finding is { } finding)
+            what += $" for the finding '{finding}'";
+
+        // A refused start is repeated until the other run ends, so only the accepted one is recorded.
+        var entry = new AuditEntry { At = audit.Now, Who = caller, What = what, Outcome = "done" };
+        try
+        {
+            var runtime = Get<IWorkflowRuntime>();
+            var run = await runtime.StartAsync(start with { IdempotencyKey = key }, cancellationToken);
+            await audit.AddAsync(entry with { Cluster = cluster, Run = run });
+            return new(run);
+        }
+        catch (AlreadyRunningException busy)
+        {
+            return new(null, busy.Message);
+        }
+    }
+
+    private static string PathOf(int index, ConfigurationFault fault) =>
+        fault.Path.Length == 0 ? $"triggers[{index}].workflow" : $"triggers[{index}].inputs['{fault.Path}']";
+
+    private async Task CheckAsync(TriggerSpec trigger, string cluster, CancellationToken cancellationToken)
+    {
+        var example = trigger.Finding.Length == 0 ? null : new Occurrence(audit.Now, trigger.Finding, "node");
+        if (Operation.Find(trigger.Workflow) is not { } operation)
+        {
+            await PrepareAsync(trigger, cluster, example, cancellationToken);
+            return;
+        }
+
+        if (operation.NeedsAdmin)
+            throw new ConfigurationException("The trigger", "", "Only an admin in person may start it.");
+
+        var declared = await Get<WorkflowWalk>().InputsOfAsync(operation, cancellationToken);
+        RunInputReader.Read(operation, declared, InputsOf(operation, trigger, example), cluster);
+    }
+
+    private async Task<StartRequest> PrepareAsync(
+        TriggerSpec trigger, string cluster, Occurrence? occurrence, CancellationToken cancellationToken)
+    {
+        var workflow = await FindAsync(trigger.Workflow, cancellationToken);
+        var declared = OwnInputs.Of(workflow).Select(input => $"{input["name"]}");
+        var values = OwnInputs.Read(workflow, cluster, TextsOf(trigger, occurrence, declared));
+        var input = RuntimeJson.Deserialize<Dictionary<string, object?>>(values.ToJsonString())!;
+        if (occurrence is not null)
+            input[ScheduleFiring.InputKey] = new ScheduleFiring(occurrence.At, audit.Now, IsLate: false);
+
+        return new(workflow.DefinitionId)
+        {
+            DefinitionVersionId = workflow.Id,
+            CorrelationId = cluster,
+            Input = input,
+            TriggerActivityId = await Get<ScheduleBoard>().EntryOfAsync(workflow, cancellationToken),
+        };
+    }
+
+    private async Task<WorkflowDefinition> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await OwnRunEndpoint.FindAsync(services, name, cancellationToken);
+        }
+        catch (ConfigurationException) when (Operation.All.Any(operation => operation.Command == name))
+        {
+            var meant = Operation.All.Where(operation => operation.Command == name);
+            var ids = string.Join(" or ", meant.Select(operation => operation.Id));
+            throw new ConfigurationException("The trigger", "", $"'{name}' is a command. Write {ids}.");
+        }
+    }
+
+    private static JsonObject InputsOf(Operation operation, TriggerSpec trigger, Occurrence? occurrence)
+    {
+        var texts = TextsOf(trigger, occurrence, operation.Inputs.Select(input => input.Name));
+        return JsonSerializer.SerializeToNode(texts)!.AsObject();
+    }
+
+    /// <summary>A finding fills the inputs Finding and Node, if the workflow declares them.</summary>
+    private static Dictionary<string, string> TextsOf(
+        TriggerSpec trigger, Occurrence? occurrence, IEnumerable<string> declared)
+    {
+        var texts = new Dictionary<string, string>(trigger.Inputs, StringComparer.OrdinalIgnoreCase);
+        var names = declared.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        if (trigger.Finding.Length == 0)
+            return texts;
+
+        var finding = occurrence?.Finding ?? trigger.Finding;
+        if (names.Contains("Finding"))
+            texts.TryAdd("Finding", finding);
+
+        // An empty selection of nodes may mean all of them.
+        if (names.Contains("Node") && !texts.ContainsKey("Node"))
+        {
+            const string Problem = "It names no node, and the workflow takes one.";
+            texts["Node"] = occurrence?.Node
+                ?? throw new ConfigurationException($"The finding '{finding}'", "", Problem);
+        }
+
+        return texts;
+    }
+
+    private T Get<T>() where T : notnull => services.GetRequiredService<T>();
+}
