@@ -314,6 +314,9 @@ health:
   # Jobs that must complete in the cluster.
   jobs: []
 
+# Workflows that the server starts for this cluster, by schedule or on a finding.
+triggers: []
+
 # How often both etcd clusters are backed up, and where to.
 backup:
   # A backup is taken when the last one is older than this many hours, 0 to 720; 0 takes none by schedule.

@@ -8,7 +8,8 @@ namespace Masterplan.Activities.Tests.Records;
 public sealed class ClusterScopeTests
 {
     private const string Lock = """
-        { "id": "Plan", "type": "Masterplan.PlanCluster" },
+        { "id": "Plan", "type": "Masterplan.PlanCluster",
+          "spec": { "expression": { "type": "Literal", "value": "{}" } } },
         { "id": "Lock", "type": "Masterplan.AcquireDisruptionLock", "purpose": { "expression": { "type": "Literal", "value": "a test" } } }
         """;
 
@@ -49,7 +50,9 @@ public sealed class ClusterScopeTests
         await using var host = await TestHost.StartAsync();
 
         await RunAsync(host, $$"""
-            { "id": "Plan", "type": "Masterplan.PlanCluster", "cluster": { "expression": { "type": "{{type}}", "value": "{{value}}" } } }
+            { "id": "Plan", "type": "Masterplan.PlanCluster",
+              "spec": { "expression": { "type": "Literal", "value": "{}" } },
+              "cluster": { "expression": { "type": "{{type}}", "value": "{{value}}" } } }
             """);
 
         (await host.Registry.ListAsync(Token)).Count.ShouldBe(clusters);

@@ -13,10 +13,10 @@ internal static class CommandOverview
           runs        List, show, retry or cancel runs
           serve       Run the web console and the schedules
 
-        Change:    bootstrap, worker-add, worker-remove, worker-replace,
-                   master-remove, teardown
+        Change:    bootstrap, worker-add, worker-remove, master-remove, teardown
         Maintain:  backup, patch, maintenance, certificates, rotate, compact, unprotect
-        Repair:    rollback, recover, restore, undelete, master-replace, drain-cleanup
+        Repair:    rollback, recover, restore, undelete, drain-cleanup
+        Replace:   master-replace, worker-replace
         Inspect:   doctor, health, spec, logs, ssh, audit, support-bundle, artifacts
         Automate:  run, workflows, schedules, approvals, notifications
         Access:    users, keys, secrets, ssh-key, registry-login, registry-logout
