@@ -55,7 +55,7 @@ internal static class AccessSchemes
         if (SocketHandler.IsLocal(context))
             return Socket;
         var header = context.Request.Headers.Authorization.ToString();
-        if (header.StartsWith(ApiKeyHandler.Prefix, StringComparison.OrdinalIgnoreCase))
+        if (ApiKeyHandler.Handles(context.Request))
             return Key;
         if (header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase) && IdentityProvider.IsToken(header)
             && context.RequestServices.GetService<IdentityProvider>() is not null)
@@ -101,26 +101,6 @@ internal enum AccessRole
     Viewer,
     Operator,
     Admin,
-}
-
-/// <summary>One round of SHA-256 is enough, because a key is 256 random bits.</summary>
-internal sealed record ApiKey(string Name, AccessRole Role, string Hash);
-
-internal sealed class ApiKeyHandler(IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder,
-    Accounts accounts)
-    : AuthenticationHandler<AuthenticationSchemeOptions>(options, logger, encoder)
-{
-    public const string Prefix = "ApiKey ";
-
-    protected override Task<AuthenticateResult> HandleAuthenticateAsync()
-    {
-        var header = Request.Headers.Authorization.ToString();
-        if (!header.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
-            return Task.FromResult(AuthenticateResult.NoResult());
-        return Task.FromResult(accounts.FindKey(header[Prefix.Length..].Trim()) is { } key
-            ? AuthenticateResult.Success(new AuthenticationTicket(Principals.Of(key, Scheme.Name), Scheme.Name))
-            : AuthenticateResult.Fail("The API key is unknown."));
-    }
 }
 
 /// <summary>Only the owner of the data folder can open its socket or host it, and could change its files as well.</summary>

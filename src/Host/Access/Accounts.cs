@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 
 namespace Masterplan.Host.Access;
 
-internal sealed class Accounts(AccessStore store, TimeProvider clock)
+internal sealed class Accounts(AccessStore store, ISecretStore secrets, TimeProvider clock)
 {
     public const string FirstAdmin = "admin";
     private const int ShortestPassword = 8;
@@ -27,11 +27,18 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
 
     public UserAccount? Find(string name) => List.Users.FirstOrDefault(user => IsNamed(user.Name, name));
 
-    public ApiKey? FindKey(string key)
+    public ApiKey? FindKey(string key) =>
+        List.Keys.FirstOrDefault(candidate => candidate.Hash == KeyHash(key, candidate.Workflow));
+
+    /// <summary>Checks a signature in GitHub's form. Only limited keys are stored, and can sign.</summary>
+    public ApiKey? FindSigner(byte[] body, string signature) => List.Keys.FirstOrDefault(key =>
     {
-        var hash = Hash(key);
-        return List.Keys.FirstOrDefault(candidate => candidate.Hash == hash);
-    }
+        if (key.Workflow is null || secrets.Read(SecretOf(key)) is not { } secret)
+            return false;
+        var expected = "sha256=" + Convert.ToHexStringLower(HMACSHA256.HashData(secret, body));
+        return CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes(expected), Encoding.UTF8.GetBytes(signature));
+    });
 
     /// <summary>Adds the first user. Of hosts that start at once, only one does. Returns the password if it is a random one.</summary>
     public async Task<string?> EnsureAdminAsync()
@@ -85,20 +92,31 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
     public Task<bool> RemoveUserAsync(string name) =>
         store.ChangeAsync(list => list with { Users = [.. list.Users.Where(user => !IsNamed(user.Name, name))] });
 
-    public async Task<string> AddKeyAsync(string name, AccessRole role)
+    public async Task<string> AddKeyAsync(string name, AccessRole role, string? workflow = null)
     {
         Refuse($"The API key '{name}'", [.. Faults(name, role)]);
         var secret = RandomText();
-        var key = new ApiKey(name, role, Hash(secret));
-        return await store.ChangeAsync(
-            list => list.Keys.Any(known => IsNamed(known.Name, name)) ? list : list with { Keys = [.. list.Keys, key] })
-            ? secret
-            : throw new ConfigurationException($"The API key '{name}'", "name",
-                "There is one of this name already. Remove it first, or take another name.");
+        var key = new ApiKey(name, role, KeyHash(secret, workflow), workflow);
+        if (workflow is not null)
+            secrets.Write(SecretOf(key), Encoding.UTF8.GetBytes(secret));
+        if (await store.ChangeAsync(Add))
+            return secret;
+
+        secrets.DeleteAll(SecretOf(key));
+        throw new ConfigurationException($"The API key '{name}'", "name",
+            "There is one of this name already. Remove it first, or take another name.");
+
+        AccessList Add(AccessList list) =>
+            list.Keys.Any(one => IsNamed(one.Name, name)) ? list : list with { Keys = [.. list.Keys, key] };
     }
 
-    public Task<bool> RemoveKeyAsync(string name) =>
-        store.ChangeAsync(list => list with { Keys = [.. list.Keys.Where(key => !IsNamed(key.Name, name))] });
+    public Task<bool> RemoveKeyAsync(string name)
+    {
+        foreach (var key in List.Keys.Where(key => IsNamed(key.Name, name)))
+            secrets.DeleteAll(SecretOf(key));
+        return store.ChangeAsync(
+            list => list with { Keys = [.. list.Keys.Where(key => !IsNamed(key.Name, name))] });
+    }
 
     public Task EndSessionAsync(string session, DateTimeOffset now) => store.ChangeAsync(list => list with
     {
@@ -168,6 +186,12 @@ internal sealed class Accounts(AccessStore store, TimeProvider clock)
             return true;
         }
     }
+
+    private static string SecretOf(ApiKey key) => $"api-keys/{key.Hash}";
+
+    /// <summary>An earlier release would ignore the limit, so it must not recognize the key.</summary>
+    private static string KeyHash(string key, string? workflow) =>
+        workflow is null ? Hash(key) : $"limited-{Hash(key)}";
 
     private static string Hash(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
 

@@ -11,6 +11,8 @@ internal static class Principals
     private const string SessionId = "session";
     private const string KeyHash = "key";
     private const string Owner = "owner";
+    private const string OnlyWorkflow = "workflow";
+    private const string RoleInWorkflow = "workflow-role";
 
     public static string CommandLine { get; } = $"{Environment.UserName} (command line)";
 
@@ -18,7 +20,25 @@ internal static class Principals
         Of(user.Name, user.Role, scheme,
             session is null ? [new Claim(Stamp, user.Stamp)] : [new Claim(Stamp, user.Stamp), new Claim(SessionId, session)]);
 
-    public static ClaimsPrincipal Of(ApiKey key, string scheme) => Of($"key {key.Name}", key.Role, scheme, new Claim(KeyHash, key.Hash));
+    /// <summary>A limited key has no role claim, so every route that demands a role refuses it.</summary>
+    public static ClaimsPrincipal Of(ApiKey key, string scheme)
+    {
+        var name = $"key {key.Name}";
+        if (key.Workflow is null)
+            return Of(name, key.Role, scheme, new Claim(KeyHash, key.Hash));
+
+        Claim[] claims =
+            [new(ClaimTypes.Name, name), new(OnlyWorkflow, key.Workflow), new(RoleInWorkflow, $"{key.Role}")];
+        return new(new ClaimsIdentity(claims, scheme));
+    }
+
+    /// <summary>Whether an endpoint of the workflow that requires this role accepts the caller.</summary>
+    public static bool MayCall(this ClaimsPrincipal principal, string? workflow, AccessRole role)
+    {
+        if (principal.FindFirstValue(OnlyWorkflow) is not { } only)
+            return principal.IsAtLeast(role);
+        return only == workflow && Enum.Parse<AccessRole>(principal.FindFirstValue(RoleInWorkflow)!) >= role;
+    }
 
     public static ClaimsPrincipal OfOwner(string scheme) => Of(CommandLine, AccessRole.Admin, scheme, new Claim(Owner, ""));
 

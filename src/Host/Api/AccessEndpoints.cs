@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Host.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Api;
 
@@ -19,7 +20,8 @@ internal static class AccessEndpoints
         admins.MapDelete("/users/{name}", async (string name, Accounts accounts) =>
             DoneOrUnknown(await accounts.RemoveUserAsync(name), "user", name))
             .Audited("Remove a user").Does("Removes a user. Their sessions end.", 404);
-        admins.MapGet("/keys", (Accounts accounts) => Named(accounts.List.Keys.Select(key => new NamedRole(key.Name, key.Role))))
+        admins.MapGet("/keys", (Accounts accounts) =>
+            Named(accounts.List.Keys.Select(key => new NamedRole(key.Name, key.Role, key.Workflow))))
             .Answers<IReadOnlyList<NamedRole>>("All API keys with their roles.");
         admins.MapPost("/keys/{name}", AddKeyAsync)
             .Audited("Add an API key").Answers<NewKey>("Creates an API key. The answer is the only place where it can be read.", 400);
@@ -45,11 +47,35 @@ internal static class AccessEndpoints
         return Results.NoContent();
     }
 
-    private static async Task<IResult> AddKeyAsync(string name, KeyRequest request, Accounts accounts)
+    private static async Task<IResult> AddKeyAsync(
+        string name, KeyRequest request, Accounts accounts, HttpContext context)
     {
-        var key = await accounts.AddKeyAsync(name, request.Role);
+        var workflow = await WorkflowIdAsync(request.Workflow, context.RequestServices);
+        var key = await accounts.AddKeyAsync(name, request.Role, workflow);
         AuditTrail.Describe($"Add an API key: {name} as {request.Role}");
-        return Results.Ok(new NewKey(key));
+        if (workflow is not null)
+            AuditTrail.Describe($"only for the workflow '{workflow}'");
+        return Results.Ok(new NewKey(key, workflow));
+    }
+
+    private static async Task<string?> WorkflowIdAsync(string? workflow, IServiceProvider services)
+    {
+        if (workflow is null || services.GetRequiredService<ShippedWorkflows>().Has(workflow))
+            return workflow;
+        var known = await services.GetRequiredService<WorkflowNames>().AllAsync(CancellationToken.None);
+        if (known.ContainsKey(workflow))
+            return workflow;
+
+        var named = known.Keys
+            .Where(id => known[id].Name.Equals(workflow, StringComparison.OrdinalIgnoreCase));
+        return named.ToList() switch
+        {
+            [var only] => only,
+            [] => throw Refusal($"No workflow has the id or name '{workflow}'. Create it first."),
+            var ids => throw Refusal("Several have this name. Use an id: " + string.Join(", ", ids)),
+        };
+
+        static ConfigurationException Refusal(string cause) => new("The API key", "workflow", cause);
     }
 
     private static IResult Named(IEnumerable<NamedRole> all) => Results.Ok(all.OrderBy(one => one.Name, StringComparer.Ordinal));
@@ -59,12 +85,14 @@ internal static class AccessEndpoints
 }
 
 /// <summary>A user or an API key.</summary>
-internal sealed record NamedRole(string Name, AccessRole Role);
+internal sealed record NamedRole(string Name, AccessRole Role, string? Workflow = null);
 
 internal sealed record UserRequest(AccessRole Role, string Password);
 
 internal sealed record PasswordRequest(string Password);
 
-internal sealed record KeyRequest(AccessRole Role);
+internal sealed record KeyRequest(
+    AccessRole Role,
+    [property: Description("Limits the key to the endpoints of this workflow.")] string? Workflow = null);
 
-internal sealed record NewKey(string Key);
+internal sealed record NewKey(string Key, string? Workflow);

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Runtime.Execution.Triggers;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.AspNetCore.Routing.Template;
+using Microsoft.Extensions.Primitives;
 
 namespace Masterplan.Host.Api;
 
@@ -55,25 +57,41 @@ internal sealed class HttpRoutes(IWorkflowDefinitions definitions, IHttpWaits wa
     }
 }
 
-internal static class RequestReader
+internal static partial class RequestReader
 {
-    /// <summary>These identify the caller, and inputs are stored.</summary>
-    private static readonly string[] Secret = ["Authorization", "Cookie", "Proxy-Authorization"];
-
     public static async Task<HttpRequestData> ReadAsync(HttpRequest request, RouteValueDictionary route, string id) => new()
     {
         Id = id,
         Method = request.Method,
         Path = request.Path,
         RouteData = route.ToDictionary(pair => pair.Key, pair => pair.Value?.ToString() ?? ""),
-        Query = request.Query.ToDictionary(pair => pair.Key, pair => pair.Value.ToString()),
-        Headers = request.Headers.Where(header => !Secret.Contains(header.Key, StringComparer.OrdinalIgnoreCase))
-            .ToDictionary(header => header.Key, header => header.Value.ToString()),
+        Query = WithoutCredentials(request.Query),
+        Headers = WithoutCredentials(request.Headers),
         Content = await ContentAsync(request),
         Size = request.ContentLength ?? request.Body.Length,
         Files = request.HasFormContentType
             ? [.. request.Form.Files.Select(file => new HttpFileData(file.Name, file.FileName, file.ContentType, file.Length))] : [],
     };
+
+    /// <summary>A run stores its request, and viewers can read it.</summary>
+    private static Dictionary<string, string> WithoutCredentials(
+        IEnumerable<KeyValuePair<string, StringValues>> pairs) => pairs
+        .Where(pair => !CredentialName().IsMatch(pair.Key) && !QuotesCredential(pair.Value.ToString()))
+        .ToDictionary(pair => pair.Key, pair => pair.Value.ToString());
+
+    /// <summary>Proxies repeat the address with its query, in headers such as X-Original-URI.</summary>
+    private static bool QuotesCredential(string value) =>
+        value.Split('?', '&').Skip(1).Any(parameter => CredentialName().IsMatch(parameter.Split('=')[0]));
+
+    [GeneratedRegex(
+        """
+        (authorization|authentication|cookie|token|secret|password|passwd|credentials?)$
+        | (api|access|auth|private|secret|subscription|functions|webhook)[-_]?key$
+        | (^|[-_])(auth|sig)$
+        | signature | hmac | jwt
+        """,
+        RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex CredentialName();
 
     private static async Task<object?> ContentAsync(HttpRequest request)
     {

@@ -7,10 +7,15 @@ internal static class OwnInputs
     public static List<JsonObject> Of(WorkflowDefinition workflow) =>
         [.. Declared(workflow).Where(input => !IsCluster(input))];
 
+    public static bool HasCluster(WorkflowDefinition workflow) => Declared(workflow).Any(IsCluster);
+
+    public static IEnumerable<string> Names(WorkflowDefinition workflow) =>
+        Declared(workflow).Select(input => $"{input["name"]}");
+
     /// <summary>Why the workflow cannot be started for this cluster.</summary>
     public static IEnumerable<ConfigurationFault> Misfits(WorkflowDefinition workflow, string cluster)
     {
-        if (!Declared(workflow).Any(IsCluster))
+        if (!HasCluster(workflow))
             yield return new("", "It has no input 'Cluster', so it cannot be started for a cluster. Add that input in Studio.");
         foreach (var other in WorkflowNames.ClustersIn(workflow.Document["root"]).Except([cluster]))
             yield return new("", $"A step names cluster '{other}', and would act on it. Clear that step's 'Cluster' field in Studio.");
@@ -18,9 +23,23 @@ internal static class OwnInputs
 
     public static JsonObject Read(WorkflowDefinition workflow, string cluster, IReadOnlyDictionary<string, string> texts)
     {
-        var declared = Of(workflow);
         var faults = Misfits(workflow, cluster).ToList();
-        var values = new JsonObject { [RunInput.ClusterName] = cluster };
+        var values = Convert(workflow, texts, faults);
+        values.Insert(0, RunInput.ClusterName, cluster);
+        return faults.Count == 0 ? values : throw Refusal(workflow, faults);
+    }
+
+    public static ConfigurationException Refusal(
+        WorkflowDefinition workflow, IReadOnlyList<ConfigurationFault> faults) =>
+        new($"The workflow '{workflow.Name ?? workflow.DefinitionId}'", faults);
+
+    /// <summary>Converts the inputs besides the cluster, and adds their faults to the list.</summary>
+    public static JsonObject Convert(
+        WorkflowDefinition workflow, IReadOnlyDictionary<string, string> texts,
+        List<ConfigurationFault> faults)
+    {
+        var declared = Of(workflow);
+        var values = new JsonObject();
         var names = declared.Count == 0 ? "none" : string.Join(", ", declared.Select(input => input["name"]));
         foreach (var (name, text) in texts)
         {
@@ -32,8 +51,7 @@ internal static class OwnInputs
                 values[$"{input["name"]}"] = value;
         }
 
-        var subject = $"The workflow '{workflow.Name ?? workflow.DefinitionId}'";
-        return faults.Count == 0 ? values : throw new ConfigurationException(subject, faults);
+        return values;
     }
 
     private static IEnumerable<JsonObject> Declared(WorkflowDefinition workflow) =>

@@ -12,9 +12,14 @@ internal sealed class WorkflowRequests(
         app.Map(Base + "/{**path}", (HttpContext context, WorkflowRequests requests) => requests.AnswerAsync(context))
             .AddEndpointFilter<RefusalFilter>().AllowAnonymous().WithMetadata(new AuditedAttribute());
 
-    public static IResult? Refusal(ClaimsPrincipal user, AccessRole? role) => role is null || user.IsAtLeast(role.Value)
-        ? null
-        : user.Identity is { IsAuthenticated: true } ? Results.StatusCode(StatusCodes.Status403Forbidden) : Results.Challenge();
+    public static IResult? Refusal(ClaimsPrincipal user, AccessRole? role, string? workflow = null)
+    {
+        if (role is null || user.MayCall(workflow, role.Value))
+            return null;
+        if (user.Identity is { IsAuthenticated: true })
+            return Results.StatusCode(StatusCodes.Status403Forbidden);
+        return Results.Challenge();
+    }
 
     private static IResult Missing(PathString path, HttpContext context) =>
         HttpMethods.IsPost(context.Request.Method) && context.User.IsAtLeast(AccessRole.Viewer)
@@ -32,14 +37,54 @@ internal sealed class WorkflowRequests(
             return resumed;
         if (await routes.FindAsync(path, context.Request.Method, context.RequestAborted) is not { } found)
             return await waiting.AnswerAsync(context, path, instanceId, correlationId) ?? Missing(path, context);
-        if (Refusal(context.User, found.Route.Role) is { } refusal)
+        if (Refusal(context.User, found.Route.Role, found.Start.DefinitionId) is { } refusal)
             return refusal;
         var request = await RequestReader.ReadAsync(context.Request, found.Values, IdentityGenerator.GenerateId());
         if (Operation.Find(found.Start.DefinitionId) is { } workflow)
             return await clusters.AnswerAsync(workflow, Start(found.Start, request, context.Request), request, context);
-        AuditTrail.Describe($"Start '{found.Start.DefinitionId}' version {found.Start.Version}");
-        return await answers.AnswerAsync(context, request.Id,
-            () => first.StartAsync(Start(found.Start, request, context.Request), context.RequestAborted, found.Route.Timeout));
+        return await StartOwnAsync(found.Start, new(request, context.Request.Headers), context);
+    }
+
+    private async Task<IResult> StartOwnAsync(HttpStart trigger, WebhookCall call, HttpContext context)
+    {
+        if (call.ReasonToIgnore(trigger.Endpoint) is { } reason)
+        {
+            AuditTrail.Describe($"Ignore a request for '{trigger.DefinitionId}'");
+            return ElsaJson.Json(new { Ignored = reason });
+        }
+
+        AuditTrail.Describe($"Start '{trigger.DefinitionId}' version {trigger.Version}");
+        var inputs = await InputsAsync(trigger, call, context);
+        var cluster = References.Text(inputs[RunInput.ClusterName]);
+        context.Concerns(cluster);
+
+        var start = Start(trigger, call.Request, context.Request);
+        start = start with { CorrelationId = start.CorrelationId ?? cluster };
+        foreach (var (name, value) in inputs)
+            start.Input.TryAdd(name, value);
+
+        // A signature does not cover Idempotency-Key, so the header must not make a replay look new.
+        var isSigned = context.Request.Headers.ContainsKey(ApiKeyHandler.SignatureHeader);
+        if ((isSigned || start.IdempotencyKey is null) && call.Identity(trigger.Endpoint) is { } delivery)
+            start = start with { IdempotencyKey = $"{trigger.DefinitionId} {delivery}" };
+
+        return await answers.AnswerAsync(context, call.Request.Id, RunAsync, cluster);
+
+        Task<string> RunAsync() =>
+            first.StartAsync(start, context.RequestAborted, trigger.Endpoint.RequestTimeout);
+    }
+
+    private static async Task<JsonObject> InputsAsync(
+        HttpStart trigger, WebhookCall call, HttpContext context)
+    {
+        if (trigger.Endpoint.InputFields is null)
+            return [];
+
+        var (services, token) = (context.RequestServices, context.RequestAborted);
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var workflow = await definitions.FindByVersionIdAsync(trigger.VersionId, token)
+            ?? throw new DefinitionNotFoundException(trigger.DefinitionId, "published");
+        return await new RequestInputs(workflow, trigger.Endpoint, call).ReadAsync(services, token);
     }
 
     private static StartRequest Start(HttpStart start, HttpRequestData data, HttpRequest request) => new(start.DefinitionId)
@@ -56,7 +101,8 @@ internal sealed class WorkflowRequests(
             : request.Query[parameter].FirstOrDefault() is { Length: > 0 } asked ? asked : null;
 }
 
-internal sealed class WaitingRuns(IHttpWaits waits, FirstExecution first, RunAnswers answers)
+internal sealed class WaitingRuns(
+    IHttpWaits waits, IWorkflowInstances instances, FirstExecution first, RunAnswers answers)
 {
     public async Task<IResult?> AnswerAsync(HttpContext context, PathString path, string? instanceId, string? correlationId)
     {
@@ -69,7 +115,8 @@ internal sealed class WaitingRuns(IHttpWaits waits, FirstExecution first, RunAns
         if (found.Count == 0)
             return null;
         var (wait, route, values) = found[0];
-        if (WorkflowRequests.Refusal(context.User, route.Role) is { } refusal)
+        var run = await instances.FindAsync(wait.InstanceId, context.RequestAborted);
+        if (WorkflowRequests.Refusal(context.User, route.Role, run?.DefinitionId) is { } refusal)
             return refusal;
         if (found.TakeWhile(item => item.Route.FreeParts == route.FreeParts).Sum(item => item.Wait.Runs) > 1)
             throw new RequestRefusedException(RequestRefusedException.General,
@@ -83,13 +130,14 @@ internal sealed class WaitingRuns(IHttpWaits waits, FirstExecution first, RunAns
 
 internal sealed class RunAnswers(IHttpAnswers answers, IWorkflowInstances instances)
 {
-    public async Task<IResult> AnswerAsync(HttpContext context, string requestId, Func<Task<string>> run)
+    public async Task<IResult> AnswerAsync(
+        HttpContext context, string requestId, Func<Task<string>> run, string? cluster = null)
     {
         using var expected = answers.Expect(requestId);
         var running = run();
         await Task.WhenAny(expected.Answer, running);
         return expected.Answer.IsCompleted ? Written(await expected.Answer, context.Response)
-            : await UnansweredAsync(await running, context.RequestAborted);
+            : await UnansweredAsync(await running, cluster, context);
     }
 
     private static IResult Written(HttpAnswer answer, HttpResponse response)
@@ -101,15 +149,18 @@ internal sealed class RunAnswers(IHttpAnswers answers, IWorkflowInstances instan
     }
 
     /// <summary>The run still runs, has ended without an answer, or answered the same request before.</summary>
-    private async Task<IResult> UnansweredAsync(string id, CancellationToken cancellationToken)
+    private async Task<IResult> UnansweredAsync(string id, string? cluster, HttpContext context)
     {
-        var run = await instances.GetAsync(id, cancellationToken);
+        context.Concerns(cluster, id);
+        var run = await instances.GetAsync(id, context.RequestAborted);
         var status = run switch
         {
             { SubStatus: WorkflowSubStatus.Faulted } => StatusCodes.Status500InternalServerError,
             { Status: WorkflowStatus.Finished } => StatusCodes.Status200OK,
             _ => StatusCodes.Status202Accepted,
         };
-        return ElsaJson.Json(new { WorkflowInstanceId = id, run.Status, run.SubStatus }, status);
+        var links = RunLinks.Of(id, cluster);
+        var answer = new { WorkflowInstanceId = id, run.Status, run.SubStatus, Run = id, Links = links };
+        return ElsaJson.Json(answer, status);
     }
 }

@@ -12,6 +12,9 @@ internal static class AccessCommands
         HelpName = "ROLE",
     };
 
+    private static readonly Option<string?> Workflow = CommonOptions.Of<string?>("--workflow", "WORKFLOW",
+        "Limit the key to this workflow's HTTP endpoints. The default role is then operator.");
+
     public static Command Users() => new Command("users", "Who may log in: list, add, password, remove.")
     {
         new Command("add", "Add a user; the password is read from standard input.") { Name, CommonOptions.Server, Role }
@@ -25,13 +28,30 @@ internal static class AccessCommands
 
     public static Command Keys() => new Command("keys", "The API keys of machines: list, add, remove.")
     {
-        new Command("add", "Create a key and print it, this once.") { Name, CommonOptions.Server, Role }
-            .Asking(async (host, parsed, token) =>
-            Console.WriteLine((await host.PostAsync<NewKey>(Path("keys", parsed), new KeyRequest(parsed.GetValue(Role)), token)).Key)),
+        new Command("add", "Create a key and print it, this once.")
+        {
+            Name, CommonOptions.Server, Role, Workflow,
+        }.Asking(AddKeyAsync),
         new Command("remove", "Remove a key.") { Name, CommonOptions.Server }
             .Asking((host, parsed, token) => RemoveAsync(host, parsed, "key", token)),
         CommonOptions.Server,
     }.Asking((host, _, token) => ListAsync(host, "keys", token));
+
+    private static async Task AddKeyAsync(HostClient host, ParseResult parsed, CancellationToken token)
+    {
+        var request = new KeyRequest(parsed.GetValue(Role), parsed.GetValue(Workflow));
+        if (request.Workflow is not null && parsed.GetResult(Role) is not { Implicit: false })
+            request = request with { Role = AccessRole.Operator };
+
+        var created = await host.PostAsync<NewKey>(Path("keys", parsed), request, token);
+        if (request.Workflow is not null && created.Workflow is null)
+        {
+            await host.DeleteAsync(Path("keys", parsed), token);
+            throw new CommandException("The server cannot limit keys yet. Update it.", ExitCodes.Server);
+        }
+
+        Console.WriteLine(created.Key);
+    }
 
     private static async Task AddUserAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
@@ -62,7 +82,7 @@ internal static class AccessCommands
         if (all.Count == 0)
             Tell($"There are no {kind}. Add one with `masterplan {kind} add NAME`.");
         foreach (var one in all)
-            Console.WriteLine($"{one.Name}  {one.Role}");
+            Console.WriteLine($"{one.Name}  {one.Role}  {Printable.Line(one.Workflow ?? "")}".TrimEnd());
     }
 
     /// <summary>Not an argument, because other users of the machine can read those. What is typed is not shown.</summary>

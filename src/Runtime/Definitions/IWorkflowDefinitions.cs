@@ -54,6 +54,9 @@ public interface IWorkflowDefinitions
 
     /// <summary>What is probably a mistake, but does not prevent publishing: unreachable steps and unknown inputs.</summary>
     IReadOnlyList<string> Warnings(JsonObject document);
+
+    /// <summary>Names a step that passes the host's publishing check only with a workflow input.</summary>
+    string? StepThatNeedsInput(JsonObject document);
 }
 
 /// <summary>Neither method overwrites a draft. Both throw <see cref="DefinitionException"/> if the definition cannot run.</summary>

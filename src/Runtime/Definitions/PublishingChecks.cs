@@ -22,6 +22,12 @@ internal static class PublishingChecks
         return faults;
     }
 
+    public static string? StepThatNeedsInput(WorkflowGraph graph, StepCheck? check) => graph.OwnNodes
+        .SelectMany(WithEmbedded)
+        .Where(node => check?.Invoke(node.Activity, NameOf(node), []) is not null)
+        .Select(NameOf)
+        .FirstOrDefault();
+
     private static IEnumerable<ActivityNode> WithEmbedded(ActivityNode node) =>
         node.Activity is WorkflowDefinitionActivity ? WorkflowGraph.Below(node).SelectMany(WithEmbedded) : [node];
 

@@ -131,6 +131,12 @@ internal sealed partial class WorkflowDefinitions(
         .. reader.IgnoredInputs(document).Select(input => input.ToString()),
     ];
 
+    public string? StepThatNeedsInput(JsonObject document)
+    {
+        var (graph, _) = reader.TryRead(document);
+        return graph is null ? null : PublishingChecks.StepThatNeedsInput(graph, options.PublishingCheck);
+    }
+
     public void Dispose() => _changing.Dispose();
 
     private static string IdOf(JsonObject document) => References.Text(document["definitionId"]) is { Length: > 0 } id

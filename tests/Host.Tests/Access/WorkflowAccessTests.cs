@@ -85,6 +85,25 @@ public sealed class WorkflowAccessTests(SharedServer shared) : IClassFixture<Sha
         (await SendAsync(AccessRole.Admin, $"/api/runs/{run}/skip", "{}")).ShouldBe(HttpStatusCode.Accepted);
     }
 
+    /// <summary>A workflow can run commands on nodes, read any object, and use stored secrets.</summary>
+    [Theory]
+    [InlineData("POST", Definitions)]
+    [InlineData("POST", $"{Definitions}/import")]
+    [InlineData("PUT", $"{Definitions}/any/import")]
+    [InlineData("POST", $"{Definitions}/import-files")]
+    [InlineData("POST", $"{Definitions}/any/publish")]
+    [InlineData("POST", $"{Definitions}/any/revert/1")]
+    [InlineData("POST", $"{Definitions}/any/update-references")]
+    [InlineData("POST", "/elsa/api/bulk-actions/publish/workflow-definitions/by-definition-ids")]
+    [InlineData("POST", "/api/workflows/cluster-backup/shipped")]
+    [InlineData("POST", "/shipped-workflows/cluster-backup/take")]
+    public async Task Only_an_admin_saves_or_publishes_any_workflow(string method, string path)
+    {
+        var token = await _server.TokenAsync(AccessRole.Operator);
+        using var answer = await _server.SendAsync(new(method), path, token: token);
+        answer.StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+    }
+
     private async Task<string> PublishAsync(string id, string policy)
     {
         var endpoint = Endpoint("in", id, starts: true, ("authorize", Literal(true)), ("policy", Literal(policy)));

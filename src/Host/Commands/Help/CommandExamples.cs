@@ -87,6 +87,7 @@ internal static class CommandExamples
         users remove oncall
         keys
         keys add ci --role operator
+        keys add alerts --workflow alert-drain
         keys remove ci
         secrets set prod db-password < password.txt
         secrets list prod

@@ -73,7 +73,7 @@ internal static class DefinitionChangeEndpoints
             AlreadyPublished = alreadyPublished,
             ConsumingWorkflowCount = Updated(definition.Consumers).Count(),
             ValidationErrors = Array.Empty<object>(),
-            Warnings = definition.IsPublished ? models.Warnings(definition) : [],
+            Warnings = definition.IsPublished ? models.Warnings(definition.Document) : [],
         });
 
     private static IEnumerable<string> Updated(IEnumerable<ConsumerUpdate> consumers) =>
@@ -111,8 +111,8 @@ internal static class DefinitionChangeEndpoints
         return ElsaJson.Json(DefinitionListEndpoints.Summary(summary.Items[0], links: null), StatusCodes.Status201Created);
     }
 
-    private static async Task<IResult> PublishManyAsync(
-        HttpRequest request, IWorkflowDefinitions definitions, CancellationToken cancellationToken)
+    private static async Task<IResult> PublishManyAsync(HttpRequest request,
+        IWorkflowDefinitions definitions, DefinitionModel models, CancellationToken cancellationToken)
     {
         List<string> done = [], already = [], notFound = [], failed = [];
         var warnings = new Dictionary<string, IReadOnlyList<string>>();
@@ -126,7 +126,7 @@ internal static class DefinitionChangeEndpoints
                     continue;
                 var published = await definitions.PublishAsync(id, cancellationToken);
                 consumers.AddRange(published.Consumers);
-                if (definitions.Warnings(published.Document) is { Count: > 0 } found)
+                if (models.Warnings(published.Document) is { Count: > 0 } found)
                     warnings[id] = found;
             }
             catch (DefinitionException exception)

@@ -16,7 +16,8 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
         return publishes ? await definitions.PublishAsync(draft.DefinitionId) : draft;
     }
 
-    public IReadOnlyList<string> Warnings(WorkflowDefinition definition) => definitions.Warnings(definition.Document);
+    public IReadOnlyList<string> Warnings(JsonObject document) =>
+        [.. definitions.Warnings(document), .. TriggerWarnings.Of(document, definitions)];
 
     public JsonObject Of(WorkflowDefinition definition, ClaimsPrincipal user)
     {

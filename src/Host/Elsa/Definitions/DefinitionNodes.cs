@@ -13,6 +13,28 @@ internal static class DefinitionNodes
         [.. activity.Where(member => !NoActivities.Contains(member.Key)).ToList()
             .SelectMany(member => Below(member.Key, member.Value, replacement => activity[member.Key] = replacement))];
 
+    /// <summary>The activity and all activities below it.</summary>
+    public static IEnumerable<JsonObject> All(JsonNode? root)
+    {
+        if (root is not JsonObject activity)
+            return [];
+        return Children(activity).SelectMany(child => All(child.Activity)).Prepend(activity);
+    }
+
+    /// <summary>As the designer shows it.</summary>
+    public static string NameOf(JsonObject activity) =>
+        References.Text((activity["metadata"] as JsonObject)?["displayText"]) ?? $"{activity["id"]}";
+
+    public static bool IsTrigger(JsonObject activity) =>
+        References.IsTrue((activity["customProperties"] as JsonObject)?["canStartWorkflow"]);
+
+    /// <summary>Null if the input is unset or computed.</summary>
+    public static string? Literal(JsonNode? input)
+    {
+        var expression = (input as JsonObject)?["expression"] as JsonObject;
+        return References.Text(expression?["type"]) == "Literal" ? expression!["value"]?.ToString() : null;
+    }
+
     private static IEnumerable<(string Port, JsonObject Activity, Action<JsonObject> Replace)> Below(
         string port, JsonNode? node, Action<JsonObject> replace)
     {

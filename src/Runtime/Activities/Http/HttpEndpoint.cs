@@ -19,6 +19,16 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
         DefaultValue = new[] { "GET" })]
     public Input<ICollection<string>?> SupportedMethods { get; set; } = new(new Expression("Literal", null));
 
+    [Input(
+        DisplayName = "Input fields", UIHint = InputUIHints.MultiText,
+        Description = "Required inputs, and their fields in the body, as Node=commonLabels.node.")]
+    public Input<ICollection<string>?> InputFields { get; set; } = new(new Expression("Literal", null));
+
+    [Input(
+        DisplayName = "Only if", UIHint = InputUIHints.MultiText,
+        Description = "Values that the body must have to start a run, as status=firing.")]
+    public Input<ICollection<string>?> OnlyIf { get; set; } = new(new Expression("Literal", null));
+
     /// <summary>True in the designer. As in Elsa, a definition without the member allows anonymous requests.</summary>
     [Input(Description = "Require a user or an API key with the policy's role.", Category = "Security", DefaultValue = true)]
     public Input<bool> Authorize { get; set; } = new(false);
@@ -70,7 +80,7 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
     [Output(Description = "The route parameters.")]
     public Output<IDictionary<string, object?>>? RouteData { get; set; }
 
-    [Output(Description = "The query.")]
+    [Output(Description = "The query, without credentials.")]
     public Output<IDictionary<string, object?>>? QueryStringData { get; set; }
 
     [Output(Description = "The headers, without credentials.")]
@@ -95,7 +105,37 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
                 context.CreateBookmark(new CreateBookmarkArgs { Stimulus = stimulus, Callback = OnRequestAsync });
     }
 
-    IEnumerable<object> ITrigger.GetTriggerPayloads(ActivityExecutionContext context) => Stimuli(context);
+    IEnumerable<object> ITrigger.GetTriggerPayloads(ActivityExecutionContext context)
+    {
+        var fields = Pairs(context.Get(InputFields), "Node=commonLabels.node");
+        var conditions = Pairs(context.Get(OnlyIf), "status=firing");
+        var isOpen = !context.Get(Authorize);
+        if (isOpen && fields.Count > 0)
+            throw new FormatException("An open endpoint takes no inputs. Switch on 'Authorize'.");
+
+        var declared = context.WorkflowExecutionContext.Graph.Workflow.Inputs.Select(input => input.Name);
+        var unknown = string.Join(", ", fields.Keys.Except(declared));
+        if (unknown.Length > 0)
+            throw new FormatException($"'Input fields' names inputs that the workflow lacks: {unknown}.");
+
+        var filled = isOpen ? null : fields;
+        return Stimuli(context).Select(one => one with { InputFields = filled, OnlyIf = conditions });
+    }
+
+    private static Dictionary<string, string> Pairs(ICollection<string>? entries, string example)
+    {
+        var pairs = new Dictionary<string, string>();
+        foreach (var entry in entries ?? [])
+        {
+            var parts = (entry ?? "").Split('=', 2, StringSplitOptions.TrimEntries);
+            if (parts is not [{ Length: > 0 } name, { Length: > 0 } value])
+                throw new FormatException($"'{entry}' is not a name and a value. Write it as {example}.");
+            if (!pairs.TryAdd(name, value))
+                throw new FormatException($"'{name}' is listed twice. Remove one entry.");
+        }
+
+        return pairs;
+    }
 
     private List<HttpEndpointStimulus> Stimuli(ActivityExecutionContext context)
     {
@@ -146,6 +186,15 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
 public sealed partial record HttpEndpointStimulus(
     string Path, string Method, bool Authorize, string? Policy, TimeSpan? RequestTimeout) : IKeyedStimulus
 {
+    /// <summary>
+    /// Paths in the body, by input. Null if requests fill no inputs: the endpoint is open,
+    /// or was published by a release without this feature.
+    /// </summary>
+    public IReadOnlyDictionary<string, string>? InputFields { get; init; }
+
+    /// <summary>The values that start a run, by their paths in the body.</summary>
+    public IReadOnlyDictionary<string, string>? OnlyIf { get; init; }
+
     /// <summary>Neither the name of a route parameter nor the case of letters matters.</summary>
     object IKeyedStimulus.Key => new { Path = FreePart().Replace(Path, "{$1").ToLowerInvariant(), Method };
 

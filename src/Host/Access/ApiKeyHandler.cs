@@ -1,0 +1,70 @@
+using System.Text.Encodings.Web;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.Extensions.Options;
+
+namespace Masterplan.Host.Access;
+
+/// <summary>
+/// One round of SHA-256 is enough, because a key is 256 random bits.
+/// A key with a workflow's id can only call the endpoints of that workflow.
+/// </summary>
+internal sealed record ApiKey(string Name, AccessRole Role, string Hash, string? Workflow = null);
+
+/// <summary>Accepts an API key in the forms that programs, Alertmanager, GitLab and GitHub send.</summary>
+internal sealed class ApiKeyHandler(
+    IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder,
+    Accounts accounts) : AuthenticationHandler<AuthenticationSchemeOptions>(options, logger, encoder)
+{
+    public const string SignatureHeader = "X-Hub-Signature-256";
+    public const string TokenHeader = "X-Gitlab-Token";
+
+    /// <summary>256 bits in base64. The tokens of sessions and identity providers are longer.</summary>
+    private const int KeyLength = 43;
+
+    public static bool Handles(HttpRequest request) =>
+        KeyIn(request) is not null || WebhookHeader(request, SignatureHeader) is not null;
+
+    protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
+    {
+        var key = KeyIn(Request) is { } sent ? accounts.FindKey(sent) : await FindSignerAsync();
+        if (key is null)
+            return AuthenticateResult.Fail("The API key is unknown.");
+        return AuthenticateResult.Success(new(Principals.Of(key, Scheme.Name), Scheme.Name));
+    }
+
+    private static string? KeyIn(HttpRequest request)
+    {
+        var words = request.Headers.Authorization.ToString().Split(' ', 2, StringSplitOptions.TrimEntries);
+        return (words[0].ToLowerInvariant(), words.ElementAtOrDefault(1)) switch
+        {
+            ("apikey", var key) => key,
+            ("bearer", { Length: KeyLength } key) => key,
+            _ => WebhookHeader(request, TokenHeader),
+        };
+    }
+
+    private static string? WebhookHeader(HttpRequest request, string name)
+    {
+        if (request.Headers.Authorization.Count > 0 || !request.Path.StartsWithSegments("/workflows"))
+            return null;
+        return request.Headers[name];
+    }
+
+    private async Task<ApiKey?> FindSignerAsync()
+    {
+        using var body = new MemoryStream();
+        Request.EnableBuffering();
+        try
+        {
+            await Request.Body.CopyToAsync(body, Context.RequestAborted);
+        }
+        catch (IOException)
+        {
+            // The body is too large or incomplete, so nobody has signed it.
+            return null;
+        }
+
+        Request.Body.Position = 0;
+        return accounts.FindSigner(body.ToArray(), Request.Headers[SignatureHeader].ToString());
+    }
+}

@@ -1,0 +1,34 @@
+namespace Masterplan.Host.Elsa.Definitions;
+
+/// <summary>Finds triggers whose runs lack a cluster. The workflow can still run in other ways.</summary>
+internal static class TriggerWarnings
+{
+    public static IEnumerable<string> Of(JsonObject document, IWorkflowDefinitions definitions)
+    {
+        // The schedule of an operation visits every cluster.
+        var isOperation = Operation.Find($"{document["definitionId"]}") is not null;
+        if (isOperation || definitions.StepThatNeedsInput(document) is not { } step)
+            yield break;
+
+        foreach (var trigger in DefinitionNodes.All(document["root"]).Where(DefinitionNodes.IsTrigger))
+        {
+            if (RemedyFor(trigger) is not { } remedy)
+                continue;
+            var name = DefinitionNodes.NameOf(trigger);
+            yield return $"The trigger '{name}' gives no cluster, which the step '{step}' needs. {remedy}";
+        }
+    }
+
+    private static string? RemedyFor(JsonObject trigger) => References.Text(trigger["type"]) switch
+    {
+        "Elsa.Cron" or "Elsa.Timer" or "Elsa.StartAt" =>
+            "Choose the cluster in each step, or schedule the workflow in a cluster's spec instead.",
+        "Elsa.Event" => "Choose the cluster in each step.",
+        HttpEndpoint.TypeName when IsOpen(trigger["authorize"]) =>
+            "An open endpoint takes no inputs. Switch on 'Authorize', or choose the cluster in each step.",
+        _ => null,
+    };
+
+    private static bool IsOpen(JsonNode? authorize) =>
+        authorize is null || DefinitionNodes.Literal(authorize) is "false" or "False";
+}
