@@ -93,6 +93,7 @@ internal static class ApiEndpoints
         api.MapApprovals();
         api.MapNotifications();
         api.MapShippedWorkflows();
+        api.MapWorkflowFiles();
         api.MapAccess();
         api.MapGet("/host", (HostSetup setup, TimeProvider clock) => Results.Ok(new HostView(setup.Cloud?.IsRehearsal, clock.GetUtcNow())))
             .Answers<HostView>("The cloud that this host works on, and the time on its clock.");

@@ -1,3 +1,4 @@
+using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Simulation;
 using Masterplan.Rehearsal.Virtual;
 

@@ -12,7 +12,7 @@ internal static class WorkflowsCommand
         CompletionSources = { _ => Release.OfProgram().Workflows.Select(workflow => new CompletionItem(workflow.Id)) },
     };
 
-    public static Command Create() => new Command("workflows", "List the shipped workflows, and choose between yours and a new version.")
+    public static Command Create() => new Command("workflows", "List shipped workflows; keep yours in Git.")
     {
         new Command("diff", "Show how your version of a workflow differs from the shipped one.") { Id, CommonOptions.Server }
             .Asking(DiffAsync),
@@ -20,6 +20,9 @@ internal static class WorkflowsCommand
             .Asking((host, parsed, token) => ChooseAsync(host, parsed, "shipped", token)),
         new Command("keep", "Keep your version. The notice returns when a release changes the workflow again.") { Id, CommonOptions.Server }
             .Asking((host, parsed, token) => ChooseAsync(host, parsed, "keep", token)),
+        WorkflowFileCommands.Export(),
+        WorkflowFileCommands.Check(),
+        WorkflowFileCommands.Apply(),
         CommonOptions.Server,
     }.Asking(ListAsync);
 

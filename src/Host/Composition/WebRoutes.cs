@@ -2,6 +2,7 @@ using Masterplan.Host.Clusters.Autoscaling;
 using Masterplan.Host.Clusters.LoadBalancers;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Elsa;
+using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Hub;
 using Masterplan.Host.Elsa.Runs;
 using Masterplan.Host.Pages;
@@ -17,6 +18,7 @@ internal static class WebRoutes
     {
         services.AddRouting().AddAccess(setup.IsServing ? IdentityProvider.FromEnvironment() : null);
         services.AddSingleton<DefinitionModel>().AddSingleton<Starter>().AddSingleton<FirstExecution>().AddSingleton<WorkflowAccess>();
+        services.AddSingleton<StableForm>().AddSingleton<SyncMarks>().AddSingleton<WorkflowSync>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
             .AddSingleton<ClusterRequests>().AddSingleton<RunEventStream>().AddSingleton<FollowedRuns>().AddSingleton<WorkflowNames>();
         services.ConfigureHttpJsonOptions(json => (json.SerializerOptions.DefaultIgnoreCondition,

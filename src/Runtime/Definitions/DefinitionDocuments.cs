@@ -30,12 +30,11 @@ internal static class DefinitionDocuments
         };
     }
 
-    public static DefinitionRow With(DefinitionRow row, bool isLatest, bool isPublished, Action<JsonObject>? change = null)
+    public static DefinitionRow With(DefinitionRow row, bool isLatest, bool isPublished)
     {
         var document = (JsonObject)JsonNode.Parse(row.Json)!;
         document["isLatest"] = isLatest;
         document["isPublished"] = isPublished;
-        change?.Invoke(document);
         return row with { IsLatest = isLatest, IsPublished = isPublished, Json = document.ToJsonString(RuntimeJson.Options) };
     }
 

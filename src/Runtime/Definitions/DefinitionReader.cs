@@ -10,6 +10,10 @@ internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActiv
 
     public WorkflowActivities Workflows => workflows;
 
+    /// <summary>A reader for definitions that are published together, and may embed each other.</summary>
+    public DefinitionReader With(IEnumerable<JsonObject> staged) =>
+        new(registry, workflows.With(staged), expressions);
+
     public static JsonObject Parse(string json, string name)
     {
         try

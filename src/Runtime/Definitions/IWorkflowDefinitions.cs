@@ -59,11 +59,17 @@ public interface IWorkflowDefinitions
     string? StepThatNeedsInput(JsonObject document);
 }
 
-/// <summary>Neither method overwrites a draft. Both throw <see cref="DefinitionException"/> if the definition cannot run.</summary>
+/// <summary>No method overwrites a draft. Faults are <see cref="DefinitionException"/>s.</summary>
 public interface IDefinitionRevision
 {
     /// <summary>Makes the document the latest and the published version.</summary>
     Task PublishAsync(JsonObject document);
+
+    /// <summary>The faults by definition id, if the documents were published together.</summary>
+    Task<ILookup<string, DefinitionFault>> CheckAllAsync(IReadOnlyList<JsonObject> documents);
+
+    /// <summary>Publishes a new version of each document, all in one transaction.</summary>
+    Task PublishAllAsync(IReadOnlyList<JsonObject> documents);
 
     /// <summary>Adds the document to the history, unless a version has its content. The latest version stays the latest.</summary>
     Task StoreBesideAsync(JsonObject document);

@@ -17,7 +17,8 @@ public static class UnreachableSteps
     private static IEnumerable<string> Unreachable(JsonObject chart)
     {
         var activities = chart["activities"]!.AsArray().OfType<JsonObject>().ToList();
-        var lines = chart["connections"]!.AsArray().Select(line => (From: End(line?["source"]), To: End(line?["target"])))
+        var lines = chart["connections"]!.AsArray().OfType<JsonObject>()
+            .Select(line => (From: End(line["source"]), To: End(line["target"])))
             .ToLookup(line => line.From, line => line.To, StringComparer.Ordinal);
         var pending = new Queue<string>(Starts(chart, activities, [.. lines.SelectMany(targets => targets)]));
         var reached = new HashSet<string>(StringComparer.Ordinal);
@@ -26,7 +27,8 @@ public static class UnreachableSteps
                 foreach (var next in lines[id])
                     pending.Enqueue(next);
         return activities.Where(activity => !reached.Contains(Id(activity))).Select(
-            activity => References.Text(activity["metadata"]?["displayText"]) ?? References.Text(activity["name"]) ?? Id(activity));
+            activity => References.Text((activity["metadata"] as JsonObject)?["displayText"])
+                ?? References.Text(activity["name"]) ?? Id(activity));
     }
 
     /// <summary>
@@ -38,7 +40,8 @@ public static class UnreachableSteps
         var start = End(chart["start"]);
         var named =
             activities.Where(activity => Id(activity) == start || References.Text(activity["type"]) == "Elsa.Start"
-                || References.IsTrue(activity["customProperties"]?["canStartWorkflow"])).Select(Id).ToList();
+                || References.IsTrue((activity["customProperties"] as JsonObject)?["canStartWorkflow"]))
+            .Select(Id).ToList();
         return named.Count > 0 ? named : [.. activities.Select(Id).OrderBy(targets.Contains).Take(1)];
     }
 

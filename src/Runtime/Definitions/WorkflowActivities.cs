@@ -7,9 +7,21 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
 {
     private (long Changes, ImmutableDictionary<string, ActivityDescriptor> ByType)? _known;
 
+    /// <summary>Versions that are about to be published. They hide those in the store.</summary>
+    private IReadOnlyList<(JsonObject Document, ActivityDescriptor Descriptor)> Staged { get; init; } = [];
+
     public IReadOnlyCollection<ActivityDescriptor> Descriptors => [.. ByType().Values];
 
-    public ActivityDescriptor? Find(string typeName) => ByType().GetValueOrDefault(typeName);
+    public ActivityDescriptor? Find(string typeName) =>
+        Staged.FirstOrDefault(one => one.Descriptor.TypeName == typeName).Descriptor
+            ?? ByType().GetValueOrDefault(typeName);
+
+    public WorkflowActivities With(IEnumerable<JsonObject> staged)
+    {
+        var usable = staged.Where(one => WorkflowActivityDescriptor.IsUsable(one) && one["root"] is not null);
+        var described = usable.Select(document => (document, WorkflowActivityDescriptor.Of(document)));
+        return new(store, changes) { Staged = [.. described] };
+    }
 
     /// <summary>Finds the version that the activity names, or else the published one. If its ids are unknown, its type decides.</summary>
     public (JsonObject Document, ActivityDescriptor Descriptor)? Resolve(JsonObject activity)
@@ -20,6 +32,12 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
         var definitionId = References.Text(activity["workflowDefinitionId"]) ?? Find(type)?.WorkflowDefinitionId;
         if (versionId is null && definitionId is null)
             return null;
+
+        var staged = Staged.FirstOrDefault(one => one.Descriptor.WorkflowDefinitionId == definitionId);
+        var stagedId = staged.Descriptor?.WorkflowDefinitionVersionId;
+        if (stagedId is not null && (versionId is null || versionId == stagedId))
+            return staged;
+
         using var context = store.Read();
         var rows = context.Definitions.AsNoTracking();
         var row = rows.FirstOrDefault(candidate => candidate.Id == versionId)

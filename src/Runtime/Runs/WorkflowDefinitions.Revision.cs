@@ -41,6 +41,21 @@ internal sealed partial class WorkflowDefinitions
     {
         public Task PublishAsync(JsonObject document) => definitions.PublishAsNewestAsync(document, cancellationToken);
 
+        public async Task<ILookup<string, DefinitionFault>> CheckAllAsync(
+            IReadOnlyList<JsonObject> documents)
+        {
+            var publications = await definitions.StageAsync(documents, cancellationToken);
+            await definitions.PrepareAsync(publications, cancellationToken);
+            return publications.SelectMany(one => one.Faults, (one, fault) => (one.Row.DefinitionId, fault))
+                .ToLookup(one => one.DefinitionId, one => one.fault);
+        }
+
+        public async Task PublishAllAsync(IReadOnlyList<JsonObject> documents)
+        {
+            var publications = await definitions.StageAsync(documents, cancellationToken);
+            await definitions.PublishAsync(publications, cancellationToken);
+        }
+
         public Task StoreBesideAsync(JsonObject document) => definitions.StoreBesideAsync(document, cancellationToken);
     }
 }

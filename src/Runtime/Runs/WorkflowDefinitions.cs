@@ -149,9 +149,9 @@ internal sealed partial class WorkflowDefinitions(
         return graph is null ? faults : PublishingChecks.Faults(document, graph, options.PublishingCheck);
     }
 
-    private WorkflowGraph ReadForPublishing(JsonObject document)
+    private WorkflowGraph ReadForPublishing(JsonObject document, DefinitionReader? staged = null)
     {
-        var graph = reader.Read(document);
+        var graph = (staged ?? reader).Read(document);
         if (PublishingChecks.Faults(document, graph, options.PublishingCheck) is { Count: > 0 } faults)
             throw new DefinitionException(IdOf(document), faults);
         return graph;
@@ -201,33 +201,6 @@ internal sealed partial class WorkflowDefinitions(
         var wanted = versions.Count == 0 ? References.Text(document["id"]) : null;
         var id = wanted is { Length: > 0 } && await FindByVersionIdAsync(wanted) is null ? wanted : IdentityGenerator.GenerateId();
         return DefinitionDocuments.Row(document, id, versions.Count == 0 ? 1 : versions[0].Version + 1, time.GetUtcNow());
-    }
-
-    private async Task<WorkflowDefinition> PublishAsync(
-        List<DefinitionRow> versions, DefinitionRow row, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        var published = DefinitionDocuments.With(
-            row, isLatest: true, isPublished: true, document => reader.Workflows.Pin(document["root"]));
-        var content = DefinitionReader.Parse(published.Json, published.DefinitionId);
-        var starts = await triggers.IndexAsync(published, ReadForPublishing(content), cancellationToken);
-        var updatesConsumers = WorkflowActivityDescriptor.UpdatesConsumers(content);
-        var others = versions.Where(version => version.Id != row.Id && (version.IsPublished || version.IsLatest))
-            .Select(version => DefinitionDocuments.With(version, false, false)).ToList();
-        await store.WriteAsync(session =>
-        {
-            HttpPaths.CheckFree(session, published, starts);
-            return others.Append(published).Sum(version => DefinitionDocuments.Put(session, version))
-                + TriggerStatements.Replace(session, published, starts, isDone: !updatesConsumers);
-        });
-        graphs.Forget(row.Id);
-        foreach (var due in starts.Select(start => start.DueAt).OfType<DateTimeOffset>())
-            timer.Expect(due);
-        changes.Note();
-        var definition = DefinitionDocuments.Map(published);
-        return updatesConsumers
-            ? definition with { Consumers = await UpdateConsumersAsync(definition.Document, CancellationToken.None) }
-            : definition;
     }
 
     private async Task<WorkflowDefinition> PutAsync(List<DefinitionRow> versions, DefinitionRow row)

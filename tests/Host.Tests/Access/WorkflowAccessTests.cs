@@ -95,6 +95,7 @@ public sealed class WorkflowAccessTests(SharedServer shared) : IClassFixture<Sha
     [InlineData("POST", $"{Definitions}/any/revert/1")]
     [InlineData("POST", $"{Definitions}/any/update-references")]
     [InlineData("POST", "/elsa/api/bulk-actions/publish/workflow-definitions/by-definition-ids")]
+    [InlineData("POST", "/api/workflows/apply")]
     [InlineData("POST", "/api/workflows/cluster-backup/shipped")]
     [InlineData("POST", "/shipped-workflows/cluster-backup/take")]
     public async Task Only_an_admin_saves_or_publishes_any_workflow(string method, string path)

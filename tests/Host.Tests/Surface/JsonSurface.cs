@@ -12,6 +12,7 @@ using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Clusters.Webhooks;
 using Masterplan.Host.Commands;
+using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Rehearsal.Processes;
 
@@ -50,6 +51,7 @@ internal static class JsonSurface
         ("upgrade --check", Anonymous("finding")),
         ("upgrade --check, a workload", typeof(Activities.Kubernetes.Drain.WorkloadForecast)),
         ("workflows", typeof(WorkflowLine)),
+        ("workflows apply, check and export", typeof(WorkflowFileLine)),
         ("workflows diff", typeof(WorkflowDifference)),
         ("a run's first line", Anonymous("event", "run")),
         ("a run's step", Anonymous("event", "execution")),

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Host.Commands;
+using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Simulation;
 
 namespace Masterplan.Scenarios.Simulation;

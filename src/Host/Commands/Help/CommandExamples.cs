@@ -69,6 +69,9 @@ internal static class CommandExamples
         workflows diff cluster-bootstrap
         workflows take cluster-bootstrap
         workflows keep cluster-bootstrap
+        workflows export ops
+        workflows check ops
+        workflows apply ops --dry-run
         schedules list
         schedules pause drift-check
         schedules resume drift-check

@@ -2,7 +2,7 @@ namespace Masterplan.Host.Elsa.Definitions;
 
 internal static class DefinitionDocumentEndpoints
 {
-    private const string Schema = "https://elsaworkflows.io/schemas/workflow-definition/v3.0.0/schema.json";
+    public const string Schema = "https://elsaworkflows.io/schemas/workflow-definition/v3.0.0/schema.json";
 
     public static void MapDefinitionDocuments(this IEndpointRouteBuilder api)
     {

@@ -42,6 +42,8 @@ internal static class DefinitionNodes
             return [(port, (JsonObject)node!, replace)];
         return node switch
         {
+            // The value of an input is data, even if it has an id and a type.
+            JsonObject input when input["expression"] is JsonObject => [],
             JsonArray list => Enumerable.Range(0, list.Count)
                 .SelectMany(index => Below(port, list[index], replacement => list[index] = replacement)),
             JsonObject json => json.ToList().SelectMany(member => Below(port, member.Value, replacement => json[member.Key] = replacement)),

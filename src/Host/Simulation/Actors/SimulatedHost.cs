@@ -91,8 +91,7 @@ internal sealed class SimulatedHost(Scene scene)
     /// <summary>What an admin does on a new server.</summary>
     private async Task FurnishAsync(IServiceProvider services)
     {
-        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
-        await UserWorkflows.PublishAsync(definitions, scene.Setup.Workflows);
+        await UserWorkflows.PublishAsync(services, scene.Setup.Workflows);
         var channel = new NotificationChannel("operator", NotificationChannel.Webhook, Internet.InboxUrl)
         {
             SigningKey = Clusters.Notifications.WebNotice.NewSigningKey(),

@@ -97,19 +97,31 @@ internal static class TriggerStatements
     }
 }
 
-internal static class HttpPaths
+/// <summary>The paths and methods of published definitions, except those that are being replaced.</summary>
+internal sealed class HttpPaths
 {
-    /// <summary>Throws <see cref="DefinitionException"/> if another published definition uses the same path and method.</summary>
-    public static void CheckFree(WriteSession session, DefinitionRow definition, IEnumerable<TriggerRow> triggers)
+    private readonly Dictionary<string, string> _owners = [];
+
+    public HttpPaths(WriteSession session, List<string> replaced)
+    {
+        var rows = session.Rows("SELECT Hash, DefinitionId FROM Triggers WHERE Name=@p0",
+            row => (Hash: row.GetString(0), Owner: row.GetString(1)), HttpEndpoint.TypeName);
+        foreach (var (hash, owner) in rows.Where(row => !replaced.Contains(row.Owner)))
+            _owners[hash] = owner;
+    }
+
+    /// <summary>Returns a fault for each path and method that another definition has.</summary>
+    public List<DefinitionFault> Take(DefinitionRow definition, IEnumerable<TriggerRow> triggers)
     {
         var faults = new List<DefinitionFault>();
         foreach (var trigger in triggers.Where(trigger => trigger.Name == HttpEndpoint.TypeName))
-            if (session.Scalar(
-                "SELECT DefinitionId FROM Triggers WHERE Name=@p0 AND Hash=@p1 AND DefinitionId<>@p2", trigger.Name, trigger.Hash,
-                trigger.DefinitionId) is string other)
-                faults.Add(Taken(definition, trigger, other));
-        if (faults.Count > 0)
-            throw new DefinitionException(definition.DefinitionId, faults);
+        {
+            _owners.TryAdd(trigger.Hash, trigger.DefinitionId);
+            if (_owners[trigger.Hash] != trigger.DefinitionId)
+                faults.Add(Taken(definition, trigger, _owners[trigger.Hash]));
+        }
+
+        return faults;
     }
 
     private static DefinitionFault Taken(DefinitionRow definition, TriggerRow trigger, string other)

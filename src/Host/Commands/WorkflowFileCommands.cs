@@ -1,0 +1,120 @@
+using Masterplan.Host.Elsa.Definitions.Files;
+
+namespace Masterplan.Host.Commands;
+
+internal static class WorkflowFileCommands
+{
+    private const string Subject = "The folder";
+
+    private static readonly Argument<string> Folder = new("folder")
+    {
+        HelpName = "folder", Description = "The folder with the workflows' JSON files.",
+    };
+
+    private static readonly Option<bool> All =
+        CommonOptions.Of<bool>("--all", null, "Also write the shipped workflows that have no edit.");
+
+    private static readonly Option<bool> IsDry =
+        CommonOptions.Of<bool>("--dry-run", null, "Show what would be published. Changes nothing.");
+
+    private static readonly Option<bool> Overwrite = CommonOptions.Of<bool>(
+        "--overwrite", null, "Also replace newer edits from Studio. They stay in the history.");
+
+    public static Command Export() => new Command("export", "Write your published workflows to a folder.")
+    {
+        Folder, All, CommonOptions.Server,
+    }.Asking(ExportAsync);
+
+    public static Command Check() => new Command("check", "Find the faults in a folder of workflows.")
+    {
+        Folder, CommonOptions.Server,
+    }.Asking(CheckAsync);
+
+    public static Command Apply() => new Command("apply", "Publish a folder of workflows: all, or none.")
+    {
+        Folder, IsDry, Overwrite, CommonOptions.Server,
+    }.Asking(ApplyAsync);
+
+    private static async Task ExportAsync(HostClient host, ParseResult parsed, CancellationToken token)
+    {
+        var folder = new DirectoryInfo(parsed.GetValue(Folder)!);
+        var existing = WorkflowFolder.Existing(folder, Subject);
+        Writing(folder.Create);
+
+        var workflows = await host.PostAsync<List<ExportedWorkflow>>("api/workflows/export", new { }, token);
+        var lines = new List<WorkflowFileLine>();
+        foreach (var (id, json, isShipped, hasDraft) in workflows)
+        {
+            if (hasDraft)
+                Warn($"The draft of '{id}' is not exported. Publish it first.");
+            var old = existing.GetValueOrDefault(id);
+            if (json is null || (isShipped && old is null && !parsed.GetValue(All)))
+                continue;
+
+            var name = old?.Name ?? WorkflowFolder.NameOf(id);
+            if (old is null && existing.Values.Any(file => file.Name == name))
+                throw new ConfigurationException(Subject, name, $"Rename it: it does not define '{id}'.");
+            var differs = old?.Json.Replace("\r\n", "\n") != json;
+            lines.Add(new(id, name, WorkflowFileLine.ChangeOf(old is null, differs), []));
+        }
+
+        var texts = workflows.ToDictionary(one => one.Workflow, one => one.Json);
+        foreach (var line in lines.Where(one => one.Change != WorkflowFileLine.Unchanged))
+            Writing(() => File.WriteAllText(Path.Combine(folder.FullName, line.File), texts[line.Workflow]));
+        Print(parsed, lines, "Wrote");
+    }
+
+    private static async Task CheckAsync(HostClient host, ParseResult parsed, CancellationToken token)
+    {
+        var lines = await SendAsync(host, new(Read(parsed), DryRun: true, Overwrite: true), token);
+        parsed.Print(lines, () => Console.WriteLine($"No faults in {Plural.Of(lines.Count, "file")}."));
+    }
+
+    private static async Task ApplyAsync(HostClient host, ParseResult parsed, CancellationToken token)
+    {
+        var request = new ApplyFilesRequest(Read(parsed), parsed.GetValue(IsDry), parsed.GetValue(Overwrite));
+        var lines = await SendAsync(host, request, token);
+        Print(parsed, lines, request.DryRun ? "Would publish" : "Published");
+    }
+
+    private static IReadOnlyList<WorkflowFile> Read(ParseResult parsed) =>
+        WorkflowFolder.Read(new(parsed.GetValue(Folder)!), Subject);
+
+    private static async Task<List<WorkflowFileLine>> SendAsync(
+        HostClient host, ApplyFilesRequest request, CancellationToken token)
+    {
+        var lines = await host.PostAsync<List<WorkflowFileLine>>("api/workflows/apply", request, token);
+        foreach (var line in lines)
+        {
+            foreach (var warning in line.Warnings)
+                Warn($"{line.File}: {warning}");
+        }
+
+        return lines;
+    }
+
+    private static void Print(ParseResult parsed, List<WorkflowFileLine> lines, string verb) =>
+        parsed.Print(lines, () =>
+        {
+            var changed = lines.FindAll(line => line.Change != WorkflowFileLine.Unchanged);
+            var rows = changed.Select(line => new[] { line.Workflow, line.File, line.Change });
+            if (changed.Count > 0)
+                Output.PrintTable(["WORKFLOW", "FILE", "CHANGE"], rows);
+            var unchanged = lines.Count - changed.Count;
+            Console.WriteLine($"{verb} {Plural.Of(changed.Count, "workflow")}; {unchanged} unchanged.");
+        });
+
+    private static void Warn(string text) => Console.Error.WriteLine($"masterplan: {Printable.Line(text)}");
+
+    private static void Writing(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException(Subject, "", $"It cannot be written: {exception.Message}");
+        }
+    }
+}

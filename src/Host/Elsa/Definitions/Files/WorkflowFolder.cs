@@ -1,0 +1,102 @@
+namespace Masterplan.Host.Elsa.Definitions.Files;
+
+/// <summary>A user's folder of definitions, with its subfolders. Hidden files do not count.</summary>
+internal static class WorkflowFolder
+{
+    public static IReadOnlyList<WorkflowFile> Read(DirectoryInfo folder, string subject)
+    {
+        if (!folder.Exists)
+            throw new ConfigurationException(subject, "", $"There is no folder '{folder.FullName}'.");
+
+        var workflows = new List<WorkflowFile>();
+        var faults = new List<ConfigurationFault>();
+        foreach (var path in FilesIn(folder))
+        {
+            var name = Path.GetRelativePath(folder.FullName, path);
+            try
+            {
+                workflows.Add(new(name, UserInput.Document(path)));
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                faults.Add(new(name, $"It cannot be read: {exception.Message}"));
+            }
+        }
+
+        if (workflows.Count + faults.Count == 0)
+            faults.Add(new("", $"'{folder.FullName}' has no workflow definition (*.json)."));
+        if (faults.Count > 0)
+            throw new ConfigurationException(subject, faults);
+        return workflows;
+    }
+
+    /// <summary>By definition id. A file that the user has moved or renamed keeps its place.</summary>
+    public static Dictionary<string, WorkflowFile> Existing(DirectoryInfo folder, string subject)
+    {
+        var known = new Dictionary<string, WorkflowFile>();
+        if (!folder.Exists || FilesIn(folder).Count == 0)
+            return known;
+
+        foreach (var file in Read(folder, subject))
+        {
+            if (file.Parse(faults: []) is { } parsed)
+                known.TryAdd(parsed.Id, file);
+        }
+
+        return known;
+    }
+
+    /// <summary>No id leads out of the folder, or to a hidden file.</summary>
+    public static string NameOf(string id)
+    {
+        var name = Uri.EscapeDataString(id) + ".json";
+        return name.StartsWith('.') ? "%2E" + name[1..] : name;
+    }
+
+    private static List<string> FilesIn(DirectoryInfo folder)
+    {
+        var search = new EnumerationOptions
+        {
+            RecurseSubdirectories = true, MatchCasing = MatchCasing.CaseInsensitive,
+        };
+        return [.. Directory.GetFiles(folder.FullName, "*.json", search).Order(StringComparer.Ordinal)];
+    }
+}
+
+/// <summary>The name is the path below the folder.</summary>
+internal sealed record WorkflowFile(string Name, string Json)
+{
+    /// <summary>Returns null and adds to the faults if the file has no definition with an id.</summary>
+    public ParsedFile? Parse(List<ConfigurationFault> faults)
+    {
+        try
+        {
+            var document = DefinitionContent.Parse(Json, Name);
+            StableForm.Detach(document);
+            if (References.Text(document["definitionId"]) is { Length: > 0 } id)
+                return new(Name, id, document);
+            faults.Add(new(Name, "definitionId: The definition has no definitionId."));
+        }
+        catch (DefinitionException refusal)
+        {
+            faults.AddRange(refusal.Faults.Select(fault => new ConfigurationFault(Name, $"{fault}")));
+        }
+
+        return null;
+    }
+}
+
+internal sealed record ParsedFile(string Name, string Id, JsonObject Document)
+{
+    public IEnumerable<JsonObject> Steps => DefinitionNodes.All(Document["root"]);
+
+    /// <summary>Adds the names of the file and of the innermost step at the fault's path.</summary>
+    public ConfigurationFault Locate(DefinitionFault fault)
+    {
+        var path = $"$.{fault.Path}.";
+        var step = Steps.LastOrDefault(one => path.StartsWith($"{one.GetPath()}.", StringComparison.Ordinal));
+        if (step is null || step.Parent == Document)
+            return new(Name, $"{fault}");
+        return new(Name, $"step '{DefinitionNodes.NameOf(step)}' at {fault}");
+    }
+}

@@ -1,0 +1,41 @@
+using Masterplan.Rehearsals.Harness;
+
+namespace Masterplan.Scenarios;
+
+public sealed class WorkflowFolderTests
+{
+    private const string Definition = """
+        {"definitionId": "../hello", "name": "Hello", "root": {"id": "say", "type": "Elsa.WriteLine",
+         "text": {"typeName": "String", "expression": {"type": "Literal", "value": "morning"}}}}
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_folder_is_applied_to_a_data_folder_and_exported_and_changed_through_its_server()
+    {
+        await using var stage = new Stage();
+        var folder = Directory.CreateDirectory(stage.Data + "-git").FullName;
+        await File.WriteAllTextAsync(Path.Combine(folder, "own.json"), Definition, Token);
+        ChangeOf(await stage.RunAsync("workflows", "check", folder)).ShouldBe("new");
+        ChangeOf(await stage.RunAsync("workflows", "apply", folder)).ShouldBe("new");
+        (await stage.RunAsync("keys", "add", "hook", "--workflow", "hello")).ShouldSucceed();
+        (await stage.RunAsync("keys")).Output.ShouldContain("hook  Operator  ../hello");
+
+        var remote = await stage.ServeAsync(Token, "admin");
+        (await remote.RunAsync("workflows", "export", folder)).Summary["file"].ShouldBe("own.json");
+        Directory.Delete(folder, recursive: true);
+        ChangeOf(await remote.RunAsync("workflows", "export", folder)).ShouldBe("new");
+        ChangeOf(await remote.RunAsync("workflows", "apply", folder)).ShouldBe("unchanged");
+
+        var file = Directory.GetFiles(folder).ShouldHaveSingleItem();
+        var text = await File.ReadAllTextAsync(file, Token);
+        await File.WriteAllTextAsync(file, text.Replace("morning", "evening"), Token);
+        ChangeOf(await remote.RunAsync("workflows", "apply", folder, "--dry-run")).ShouldBe("changed");
+        ChangeOf(await remote.RunAsync("workflows", "apply", folder)).ShouldBe("changed");
+        ChangeOf(await remote.RunAsync("workflows", "export", folder)).ShouldBe("unchanged");
+    }
+
+    private static string ChangeOf(Ended command) =>
+        command.ShouldSucceed().Lines.ShouldHaveSingleItem()["change"];
+}
