@@ -5,6 +5,7 @@ WORKDIR /source
 COPY global.json Directory.Build.props Directory.Packages.props BannedSymbols.txt .editorconfig ./
 COPY src ./src
 COPY workflows ./workflows
+COPY runbooks ./runbooks
 RUN dotnet publish src/Host --configuration Release -p:RunAnalyzers=false -p:RestoreLockedMode=true --output /program
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0

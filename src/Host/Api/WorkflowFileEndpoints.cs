@@ -6,6 +6,8 @@ internal static class WorkflowFileEndpoints
 {
     public static void MapWorkflowFiles(this IEndpointRouteBuilder api)
     {
+        api.MapGet("/workflows/templates", () => Results.Ok(WorkflowTemplates.Read()))
+            .Answers<IReadOnlyList<JsonObject>>("The definitions that Studio offers for a new workflow.");
         api.MapPost("/workflows/export", ExportAsync).Audited("Export workflows", AccessRole.Viewer)
             .Answers<IReadOnlyList<ExportedWorkflow>>("The published workflows, in a stable form for Git.");
         api.MapPost("/workflows/apply", ApplyAsync).Audited("Apply workflows")

@@ -34,6 +34,16 @@ public sealed class WorkflowSyncTests(SharedServer shared) : IClassFixture<Share
     }
 
     [Fact]
+    public async Task Every_template_can_be_published_and_none_is_shipped()
+    {
+        var files = WorkflowTemplates.Read().Select(one => new WorkflowFile($"{one["name"]}", $"{one}"));
+        var lines = await Sync.ApplyAsync(new([.. files], DryRun: true), "The runbooks", Token);
+
+        lines.ShouldNotBeEmpty();
+        lines.ShouldAllBe(line => !Get<ShippedWorkflows>().Has(line.Workflow));
+    }
+
+    [Fact]
     public async Task A_bad_folder_names_every_fault_and_publishes_nothing()
     {
         var bad = Flow("bad", Activity("Elsa.Typo", "say"));

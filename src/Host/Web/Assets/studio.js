@@ -115,11 +115,35 @@
 
   const bodyOf = options => JSON.parse(typeof options.body === 'string' ? options.body : new TextDecoder().decode(options.body));
 
+  // Studio's dialog for a new workflow gets a choice of templates.
+  let templates = [];
+  const offerTemplates = async form => {
+    const choice = make('select', { name: 'template' }, make('option', { value: '' }, 'Empty workflow'));
+    const about = make('small', {});
+    form.prepend(make('label', { className: 'template' }, make('span', {}, 'Template'), choice, about));
+    choice.onchange = () => about.textContent = chosenTemplate()?.description ?? '';
+    templates = await send('/api/workflows/templates').then(answer => answer.ok ? answer.json() : []);
+    choice.append(...templates.map(one => make('option', { value: one.definitionId }, one.name)));
+  };
+  const chosenTemplate = () =>
+    templates.find(one => one.definitionId === document.querySelector('.template select')?.value);
+  new MutationObserver(() => {
+    const form = document.getElementsByClassName('workflow-root-template')[0]?.closest('form');
+    if (form && !form.querySelector('.template'))
+      offerTemplates(form);
+  }).observe(document.body, { childList: true, subtree: true });
+
   // A new workflow begins as the shipped ones are: its steps take their cluster from an input, and a failed step suspends the run.
   const withDefaults = options => {
     const body = bodyOf(options);
     if (body.model.definitionId || body.model.inputs || body.model.root?.activities?.length)
       return options;
+    const template = chosenTemplate();
+    if (template) {
+      const description = body.model.description || template.description;
+      const model = { ...template, definitionId: null, name: body.model.name, description };
+      return { ...options, body: JSON.stringify({ model, publish: false }) };
+    }
     const cluster = { name: 'Cluster', type: 'String', description: "The cluster's name." };
     body.model.inputs = [{ ...cluster, storageDriverType: 'WorkflowInstanceStorageDriver' }];
     body.model.options ??= { incidentStrategyType: 'ContinueWithIncidentsStrategy' };
