@@ -57,6 +57,16 @@ internal sealed class MeasuredProgram : IAsyncDisposable
         return process.ExitCode == 0 ? Stopwatch.GetElapsedTime(started).TotalMilliseconds : throw new InvalidOperationException(await errors);
     }
 
+    public Task PublishAsync(string id, string definition)
+    {
+        var workflows = Directory.CreateDirectory(Path.Combine(folder, "workflows")).FullName;
+        File.WriteAllText(Path.Combine(workflows, $"{id}.json"), definition);
+        return TimeAsync("workflows", "apply", workflows);
+    }
+
+    public async Task<Measurement> RunWorkflowAsync(string id) =>
+        (await WatchAsync(["run", id, Cluster, "--data", Data, "--json"])).Measured;
+
     public void AddToSpec(IEnumerable<string> lines) => File.AppendAllLines(spec, lines);
 
     public Task StopRehearsalAsync() => RunAsync("rehearsal", "stop", "--data", Data);

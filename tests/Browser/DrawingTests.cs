@@ -61,7 +61,7 @@ public sealed class DrawingTests(Chromium chromium) : BrowserTests
         await window.Page.GotoAsync("/studio/workflows/definitions/drawn/edit");
         await window.Page.WaitForSelectorAsync(".x6-graph");
         var request = await designer.AddAsync("HTTP", "HTTP Endpoint", 60, 120);
-        var step = await designer.AddAsync("Clusters", "Release lock", 340, 120);
+        var step = await designer.AddAsync("Actions", "Release lock", 340, 120);
         var decision = await designer.AddAsync("Branching", "Decision", 620, 120);
         var answer = await designer.AddAsync("HTTP", "HTTP Response", 900, 120);
         await designer.ConnectAsync(request, "Done", step);

@@ -21,8 +21,8 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         var (page, designer) = (window.Page, new Designer(window));
 
         await CreateAsync(page, "Safe backup");
-        var check = await designer.AddAsync("Kubernetes", "Wait for control plane", 120, 180);
-        var backup = await designer.AddAsync("etcd", "Back up etcd", 500, 180);
+        var check = await designer.AddAsync("Actions", "Wait for control plane", 120, 180);
+        var backup = await designer.AddAsync("Actions", "Back up etcd", 500, 180);
         await designer.ConnectAsync(check, "Done", backup);
         await designer.WriteAsync(check, "Deadline", "00:02:00");
         await TakeAsync(page, "steps");

@@ -14,7 +14,7 @@ internal static class Rollouts
         }
     }
 
-    private static string? Obstacle(string kind, JsonObject live)
+    public static string? Obstacle(string kind, JsonObject live)
     {
         var (spec, status) = (live["spec"]!, live["status"]);
         var (wanted, available, updated) = kind == "DaemonSet"

@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Records.Claims;
 
-[Activity("Masterplan", "Runbook",
+[Activity("Masterplan", "Actions",
     "Lets the following steps of a scheduled run disrupt nodes in a freeze. Without it, they wait.",
     DisplayName = "Ignore freeze")]
 public sealed class IgnoreFreeze : DurableActivity, IUnplanned

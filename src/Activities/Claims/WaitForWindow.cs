@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Records.Claims;
 
-[Activity("Masterplan", "Runbook",
+[Activity("Masterplan", "Actions",
     "Waits until a maintenance window of the spec is open, without a deadline. None opens in a freeze.",
     DisplayName = "Wait for window")]
 public sealed class WaitForWindow : ClusterActivity, IPreviewed

@@ -7,9 +7,12 @@ namespace Masterplan.Activities.Kubernetes.Drain;
     DisplayName = "Uncordon node")]
 public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
 {
+    /// <summary>The cordon of another run stays too.</summary>
+    internal bool OnlyOwn { get; init; }
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        await UncordonAsync(scope, name, onlyOwn: false);
+        await UncordonAsync(scope, name, onlyOwn: OnlyOwn && scope.Preview is null);
         return Progress.Done;
     }
 

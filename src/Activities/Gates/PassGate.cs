@@ -18,6 +18,9 @@ public sealed class PassGate : ClusterActivity, IUnplanned
 
         // A node whose launch was skipped has nothing to test. The goal of the run names it.
         var named = scope.NodesNamed(Nodes);
+        if (named.Count == 0 && Turn.NodeOf(scope.Context) is { } current)
+            named = [current];
+
         var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name);
         var nodes = named.Intersect(configured).ToList();
         if (named.Count > 0 && nodes.Count == 0)
@@ -28,6 +31,9 @@ public sealed class PassGate : ClusterActivity, IUnplanned
             return waiting;
         if (verdict.Failure is { } failure)
             return await FailAsync(scope, nodes, failure);
+
+        if (Turn.NodeOf(scope.Context) is not null && nodes is [var passed])
+            await UpdateTrial.JudgeAsync(scope, scope.Run, passed, failure: null);
 
         // An earlier attempt may have failed.
         if (await Baseline.FindAsync(scope) is { } baseline)

@@ -84,7 +84,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
 
     private static string LabelOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..10];
 
-    private static bool Has(JsonObject? job, string type) => (job?["status"]?["conditions"] as JsonArray ?? [])
+    public static bool Has(JsonObject? job, string type) => (job?["status"]?["conditions"] as JsonArray ?? [])
         .Any(condition => $"{condition?["type"]}" == type && $"{condition?["status"]}" == "True");
 
     private static JsonObject Container(JobCheckSpec check)
@@ -142,7 +142,9 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
         return CheckVerdict.NoData(check, $"its Job did not complete within {check.TimeoutSeconds} s{why}");
     }
 
-    private JsonObject Job(JobCheckSpec check)
+    private JsonObject Job(JobCheckSpec check) => Manifest(check, NameOf(check), new() { [InstanceLabel] = Instance });
+
+    public static JsonObject Manifest(JobCheckSpec check, string name, JsonObject labels)
     {
         var pod = new JsonObject
         {
@@ -153,12 +155,11 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
         };
         if (check.ServiceAccount.Length > 0)
             pod["serviceAccountName"] = check.ServiceAccount;
-        var labels = new JsonObject { [InstanceLabel] = Instance };
         return new()
         {
             ["apiVersion"] = "batch/v1",
             ["kind"] = "Job",
-            ["metadata"] = new JsonObject { ["name"] = NameOf(check), ["namespace"] = check.Namespace, ["labels"] = labels },
+            ["metadata"] = new JsonObject { ["name"] = name, ["namespace"] = check.Namespace, ["labels"] = labels },
             ["spec"] = new JsonObject
             {
                 ["backoffLimit"] = 0,

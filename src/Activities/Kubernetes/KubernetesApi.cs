@@ -130,6 +130,13 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         return response.StatusCode == HttpStatusCode.NotFound ? "" : await TextAsync(response, "Reading '/metrics'", cancellationToken);
     }
 
+    /// <summary>Null after any refusal, as for the log of a container that has not started.</summary>
+    internal async Task<string?> FindTextAsync(string path, CancellationToken cancellationToken)
+    {
+        using var response = await http.GetAsync(path, cancellationToken);
+        return response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync(cancellationToken) : null;
+    }
+
     public async Task ApplyAsync(string path, JsonObject manifest, CancellationToken cancellationToken = default)
     {
         using var content = Content(manifest, "application/apply-patch+yaml");

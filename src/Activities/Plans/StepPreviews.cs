@@ -68,5 +68,5 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
     }
 
     private static string SubjectOf(ActivityExecutionContext context, string title) =>
-        context.Activity is NodeActivity step ? Preview.SubjectOf(context.Get(step.Node) ?? "") : title;
+        context.Activity is NodeActivity step ? Preview.SubjectOf(step.TypedNode(context)) : title;
 }

@@ -26,12 +26,17 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
         "org.freedesktop.login1.Manager",
         "PreparingForShutdown");
 
+    [Input(DisplayName = "Force", Description = "Reboots the node even if no update needs that.", DefaultValue = false)]
+    public Input<bool> Force { get; set; } = new(false);
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         await using var node = await scope.OpenAsync(name);
         var boot = (await node.MustRunAsync(scope.CancellationToken, "cat", BootIdPath)).Trim();
-        if (await NeedsRebootAsync(scope, node))
-            return await RebootAsync(scope, node, boot);
+        var hasUpdate = await NeedsRebootAsync(scope, node);
+        var isSameBoot = (scope.Context.GetProperty<string>(BootBefore) ?? boot) == boot;
+        if (hasUpdate || (scope.Context.Get(Force) && isSameBoot))
+            return await RebootAsync(scope, node, boot, hasUpdate);
 
         if (await StoppedAsync(scope, node) is { } stopped)
             return Progress.NotYet($"Node '{name}' has booted; {stopped} is not active yet");
@@ -48,7 +53,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         await using var node = await scope.OpenAsync(NodeOf(scope));
-        if (!await NeedsRebootAsync(scope, node))
+        if (!scope.Context.Get(Force) && !await NeedsRebootAsync(scope, node))
             return;
 
         await scope.ListAsync(Reboot(node.Name));
@@ -64,7 +69,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
     internal static Change Reboot(string node) => new(ChangeKind.Restart, $"{node}: reboot");
 
     /// <summary>Stores the boot id first, so that a repeat knows whether the node has rebooted.</summary>
-    private static async Task<Progress> RebootAsync(ClusterScope scope, INode node, string boot)
+    private static async Task<Progress> RebootAsync(ClusterScope scope, INode node, string boot, bool hasUpdate)
     {
         if (scope.Context.GetProperty<string>(BootBefore) is not { } before)
         {
@@ -83,17 +88,27 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
         var shuttingDown = await node.RunAsync(IsShuttingDown, scope.CancellationToken);
         if (shuttingDown.Output.Trim() != "b true")
         {
-            if (await LastApiServer.ObstacleAsync(scope, node.Name) is { } needed)
+            if (await NeededMaster.ObstacleAsync(scope, node.Name, node) is { } needed)
                 return needed;
+            if (hasUpdate)
+                await BeginTrialAsync(scope, node);
 
-            var version = await PinOperatingSystem.NextVersionAsync(node, scope.CancellationToken);
-            await UpdateTrial.BeginAsync(scope, node.Name, version);
             await EtcdLeadership.HandOverAsync(scope, node, node.Name);
             await scope.ChangeAsync([Reboot(node.Name)],
                 () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
         }
 
         return Progress.NotYet($"Node '{node.Name}' is rebooting", TimeSpan.FromSeconds(5));
+    }
+
+    private static async Task BeginTrialAsync(ClusterScope scope, INode node)
+    {
+        var version = await PinOperatingSystem.NextVersionAsync(node, scope.CancellationToken);
+        var trial = (await UpdateTrial.ListAsync(scope)).LastOrDefault(one => one.Version == version);
+        if (trial is { Failure: not null } && trial.Run != scope.Run)
+            throw new NodeException($"{trial.Describe()} {UpdateTrial.Advice(scope.Cluster)}", isTransient: false);
+
+        await UpdateTrial.BeginAsync(scope, node.Name, version);
     }
 
     private static async Task<string?> StoppedAsync(ClusterScope scope, INode node)

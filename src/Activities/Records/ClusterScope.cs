@@ -44,11 +44,20 @@ public sealed class ClusterScope
     /// of the first release, which declares "Spec" but no "Run".
     /// </summary>
     public static IReadOnlyDictionary<string, string> InheritedInput(
-        ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given) =>
-        declared.Any(name => name is "Run" or "Spec") && !given.Contains("Cluster")
-            && parent.TryGetWorkflowInput<string>("Cluster", out var cluster)
-            ? new Dictionary<string, string> { ["Cluster"] = cluster ?? "", ["Run"] = RunOf(parent) }
-            : [];
+        ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given)
+    {
+        var inherited = new Dictionary<string, string>();
+        if (!declared.Any(name => name is "Run" or "Spec") || given.Contains("Cluster"))
+            return inherited;
+
+        var cluster = Turn.ClusterOf(parent);
+        if (cluster is not null || parent.TryGetWorkflowInput("Cluster", out cluster))
+            (inherited["Cluster"], inherited["Run"]) = (cluster ?? "", RunOf(parent));
+        if (Turn.NodeOf(parent) is { } node && declared.Except(given).Contains("Node"))
+            inherited["Node"] = node;
+
+        return inherited;
+    }
 
     public string Step => Context.Activity.Id ?? Context.Activity.Type;
 
@@ -170,10 +179,15 @@ public abstract class NamedClusterActivity : DurableActivity
     public Input<string> Cluster { get; set; } = new("");
 
     /// <summary>A script or variable that yields nothing is a mistake, and must not select another cluster.</summary>
-    protected internal string ClusterOf(ActivityExecutionContext context) =>
-        context.Get(Cluster) is { Length: > 0 } named ? named
-        : Cluster?.Expression?.Type is null or "Literal" && context.TryGetWorkflowInput<string>("Cluster", out var input) ? input ?? ""
-        : "";
+    protected internal string ClusterOf(ActivityExecutionContext context)
+    {
+        var named = context.Get(Cluster) ?? "";
+        if (named.Length > 0 || !Cluster.IsWritten())
+            return named;
+
+        context.TryGetWorkflowInput<string>("Cluster", out var input);
+        return Turn.ClusterOf(context) ?? input ?? "";
+    }
 
     /// <summary>Throws if the cluster is unknown. From now on, the run is listed under it.</summary>
     private protected async Task<ClusterScope> EnterAsync(
@@ -214,7 +228,7 @@ internal interface IDisruptsNode;
 public abstract class NodeActivity : ClusterActivity
 {
     [Required]
-    [Input(DisplayName = "Node", Description = "The node's name.", Order = -9)]
+    [Input(DisplayName = "Node", Description = "The node's name. Inside 'For each node', leave it empty.", Order = -9)]
     public Input<string> Node { get; set; } = default!;
 
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope, string name);
@@ -232,9 +246,21 @@ public abstract class NodeActivity : ClusterActivity
     /// <summary>Whether the step cleans up after this node, which the spec may no longer have.</summary>
     private protected virtual bool CleansUpAfter(ClusterScope scope, string name) => false;
 
+    internal override bool HasDefault(ActivityExecutionContext context, string input) =>
+        input == nameof(Node) && TypedNode(context).Length > 0;
+
+    internal string TypedNode(ActivityExecutionContext context)
+    {
+        var typed = (context.Get(Node) ?? "").Trim();
+        if (typed.Length > 0 || !Node.IsWritten())
+            return typed;
+
+        return Turn.NodeOf(context) ?? "";
+    }
+
     private protected string NodeOf(ClusterScope scope)
     {
-        var typed = scope.Context.Get(Node) ?? "";
+        var typed = TypedNode(scope.Context);
         string[] spellings = [typed, $"{scope.Cluster}-{typed}"];
         return Array.Find(spellings, name => CleansUpAfter(scope, name)) ?? scope.NodeNamed(typed).Name;
     }

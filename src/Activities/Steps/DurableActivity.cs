@@ -57,6 +57,13 @@ public abstract partial class DurableActivity : Activity
     /// <summary>For a step whose own inputs say how long it waits.</summary>
     private protected virtual bool HasDeadline => true;
 
+    /// <summary>Follows the last attempt.</summary>
+    private protected virtual ValueTask EndAsync(ActivityExecutionContext context) =>
+        context.CompleteActivityWithOutcomesAsync("Done");
+
+    /// <summary>Whether a required input has a value from elsewhere.</summary>
+    internal virtual bool HasDefault(ActivityExecutionContext context, string input) => false;
+
     protected sealed override ValueTask ExecuteAsync(ActivityExecutionContext context) => ContinueAsync(context);
 
     /// <summary>Only an Elsa server needs it.</summary>
@@ -90,7 +97,7 @@ public abstract partial class DurableActivity : Activity
         if (progress.IsSkipped && Read(context) is null)
             context.JournalData[SkippedKey] = true;
         ServiceGap.Close(context);
-        await context.CompleteActivityWithOutcomesAsync("Done");
+        await EndAsync(context);
     }
 
     private async Task<(Progress? Progress, Exception? Failure)> TryAsync(ActivityExecutionContext context, TimeProvider clock)

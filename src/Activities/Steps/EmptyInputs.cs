@@ -16,6 +16,8 @@ internal static class EmptyInputs
             var input = (Input<string>?)property.GetValue(context.Activity);
             if (!string.IsNullOrWhiteSpace(context.Get(input)))
                 continue;
+            if (context.Activity is DurableActivity step && step.HasDefault(context, property.Name))
+                continue;
 
             var name = property.GetCustomAttribute<InputAttribute>()?.DisplayName ?? property.Name;
             return $"The required input '{name}' is empty. Check its expression and the inputs of the run.";

@@ -7,20 +7,18 @@ namespace Masterplan.Host.Api;
 /// <summary>Starts a user's own workflow for a cluster.</summary>
 internal static class OwnRunEndpoint
 {
-    public static void MapOwnRuns(this IEndpointRouteBuilder api) =>
+    public static void MapOwnRuns(this IEndpointRouteBuilder api)
+    {
         api.MapPost("/clusters/{name}/runs", StartAsync).Audited("Start a workflow", AccessRole.Operator)
             .Answers<OwnRun>("Starts a published workflow of your own, or names its active run with the same inputs.", 400);
+        api.MapPost("/clusters/{name}/dry-run", PlanAsync).Audited("Plan a workflow", AccessRole.Operator)
+            .Answers<RunPreview>("What a workflow of your own would do with these inputs. Changes nothing.", 400);
+    }
 
     public static async Task<OwnRun> StartAsync(string name, OwnRunRequest request, HttpContext context)
     {
-        context.Concerns(name);
         var (services, token) = (context.RequestServices, context.RequestAborted);
-        var workflow = await FindAsync(services, request.Workflow ?? "", token);
-        var inputs = OwnInputs.Read(workflow, name, request.Inputs ?? []);
-        await new OperationScope(services, RunInput.Of(name), token).KnownAsync();
-        var checks = new ClusterChecks(services, RunInput.Of(name), token);
-        await checks.SameCloudAsync();
-        await checks.SecretsAsync();
+        var (workflow, inputs) = await CheckAsync(name, request, context);
 
         var entry = await services.GetRequiredService<ScheduleBoard>().EntryOfAsync(workflow, token);
         var start = await services.GetRequiredService<Starter>()
@@ -30,6 +28,28 @@ internal static class OwnRunEndpoint
         var id = same ?? await services.GetRequiredService<IWorkflowRuntime>().StartAsync(start, token);
         context.Concerns(name, id);
         return new(id, Rejoined: same is not null);
+    }
+
+    private static async Task<RunPreview> PlanAsync(string name, OwnRunRequest request, HttpContext context)
+    {
+        var (workflow, inputs) = await CheckAsync(name, request, context);
+        var values = RuntimeJson.Deserialize<Dictionary<string, object?>>(inputs.ToJsonString())!;
+        var previews = context.RequestServices.GetRequiredService<RunPreviews>();
+        return await previews.ReadAsync(workflow.DefinitionId, new(values), context.RequestAborted);
+    }
+
+    private static async Task<(WorkflowDefinition Workflow, JsonObject Inputs)> CheckAsync(
+        string name, OwnRunRequest request, HttpContext context)
+    {
+        context.Concerns(name);
+        var (services, token) = (context.RequestServices, context.RequestAborted);
+        var workflow = await FindAsync(services, request.Workflow ?? "", token);
+        var inputs = OwnInputs.Read(workflow, name, request.Inputs ?? []);
+        await new OperationScope(services, RunInput.Of(name), token).KnownAsync();
+        var checks = new ClusterChecks(services, RunInput.Of(name), token);
+        await checks.SameCloudAsync();
+        await checks.SecretsAsync();
+        return (workflow, inputs);
     }
 
     private static async Task<string?> FindSameAsync(IWorkflowInstances instances, StartRequest start, CancellationToken token)

@@ -18,10 +18,14 @@ internal static class DryRun
             return ExitCodeOf(bootstrap);
         }
 
-        var preview = await host.PostAsync<RunPreview>(path, input.ToRequest(), cancellationToken);
+        return Print(parsed, await host.PostAsync<RunPreview>(path, input.ToRequest(), cancellationToken));
+    }
+
+    public static int Print(ParseResult parsed, RunPreview preview)
+    {
         parsed.Print([preview], () =>
         {
-            Console.WriteLine($"Dry run of '{operation.Id}' for cluster '{preview.Cluster}'{CloudName.Suffix(preview.Cloud)}.");
+            Console.WriteLine($"Dry run of '{preview.Workflow}' for cluster '{preview.Cluster}'{CloudName.Suffix(preview.Cloud)}.");
             WriteSections(parsed, preview);
         });
         return ExitCodeOf(preview);

@@ -9,15 +9,27 @@ internal static class RunCommand
         CommonOptions.Of<string[]>("--input", "NAME=VALUE", "An input of the workflow. May be repeated.");
 
     public static Command Create() =>
-        CommonOptions.Create("run", "Start a workflow of your own for a cluster.", Workflow, CommonOptions.Cluster, Input)
+        CommonOptions.Create(
+                "run", "Start a workflow of your own for a cluster.",
+                Workflow, CommonOptions.Cluster, Input, DryRun.Option, CommonOptions.Verbose)
             .WithRehearsal().Running(RunAsync);
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var request = new OwnRunRequest(parsed.GetValue(Workflow)!, ReadInputs(parsed.GetValue(Input) ?? []));
+        if (parsed.GetValue(DryRun.Option))
+            return await PlanAsync(parsed, request, cancellationToken);
+
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         var started = await host.PostAsync<OwnRun>(parsed.ClusterPath("/runs"), request, cancellationToken);
         return await new RunSession(host, parsed).FollowAsync(started.Run, started.Rejoined, cancellationToken);
+    }
+
+    private static async Task<int> PlanAsync(ParseResult parsed, OwnRunRequest request, CancellationToken token)
+    {
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, token);
+        var preview = await host.PostAsync<RunPreview>(parsed.ClusterPath("/dry-run"), request, token);
+        return DryRun.Print(parsed, preview);
     }
 
     private static Dictionary<string, string> ReadInputs(string[] pairs)

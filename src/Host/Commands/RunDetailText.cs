@@ -60,8 +60,8 @@ internal static partial class RunDetailText
     private static void Write(RunStep step, List<Incident> open)
     {
         Console.WriteLine(Printable.Line($"{step.StartedAt:HH:mm:ss.f}  {step.Node}  {step.Name}  {StateOf(step)}"));
-        if (step.Output is { } output)
-            Console.WriteLine(Indent + output);
+        foreach (var line in step.Output?.Split('\n') ?? [])
+            Console.WriteLine(Indent + line);
 
         // An open incident has its cause at the end.
         var cause = open.Find(incident => incident.ActivityInstanceId == step.Execution)?.Message ?? "";

@@ -51,7 +51,8 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
             if (!_steps.TryGetValue(key, out var step))
                 _steps[key] = step = new()
                 {
-                    Node = nodeOf(happened.InstanceId), Step = happened.DisplayName ?? happened.ActivityId ?? "",
+                    Node = Read(happened, Turn.NodeKey) ?? nodeOf(happened.InstanceId),
+                    Step = happened.DisplayName ?? happened.ActivityId ?? "",
                     StartedAt = happened.Timestamp,
                 };
             return Apply(step, happened) ? step : null;

@@ -28,6 +28,8 @@ internal static class HostServices
         .AddCloud(setup.Cloud)
         .AddBucketKey()
         .AddMessages(setup.Store)
+        .AddSingleton<Runtime.Activities.Http.IStepSecrets, Clusters.Runbooks.StepSecrets>()
+        .AddSingleton<IWorkflowCancellationHandler, Clusters.Runbooks.ProgramCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, CancellationCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
@@ -55,7 +57,8 @@ internal static class HostServices
             FaultOnIncident = true,
             InheritedInput = ClusterScope.InheritedInput,
             NamingInput = "Node",
-            PublishingCheck = ClusterSource.Check,
+            PublishingCheck = (step, name, inputs) =>
+                ClusterSource.Check(step, name, inputs) ?? Activities.Runbooks.RunCommand.Check(step),
             FiresSchedules = firesSchedules,
             Begin = begin ?? Task.CompletedTask,
             AllowPrivateAddresses = Settings.Read("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES") == "true",

@@ -51,7 +51,7 @@ internal sealed record History(
             AddPair(new(Scramble(Scramble(seed))), WorstDayEvents.All, slot, offset: 0.72, gap: 0.04);
             AddPair(new(Scramble(Scramble(~seed))), SpecEvents.All, slot, offset: 0.93, gap: 0.04);
             AddPair(new(Scramble(~Scramble(seed))), EventKind.Tinkering, slot, offset: 0.02, gap: 0.04);
-            AddPair(new(Scramble(~Scramble(~seed))), TrafficEvents.All, slot, offset: 0.83, gap: 0.04);
+            AddPair(new(Scramble(~Scramble(~seed))), EventKind.Gated, slot, offset: 0.83, gap: 0.04);
             episodes.Sort((one, other) => one.At.CompareTo(other.At));
         }
 

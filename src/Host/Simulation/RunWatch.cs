@@ -27,7 +27,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     public event Action<WatchedRun, string>? Stopped;
 
     public static IReadOnlyList<string> Watched { get; } =
-        [.. ClusterWorkflows.Ids, UsersWorkflowEvents.Drain, UsersWorkflowEvents.Reboot];
+        [.. ClusterWorkflows.Ids, UsersWorkflowEvents.Drain, UsersWorkflowEvents.Reboot, RunbookEvents.Chore, RunbookEvents.Cut];
 
     public IReadOnlyList<WatchedRun> Active => _active;
 

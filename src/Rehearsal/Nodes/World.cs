@@ -12,6 +12,9 @@ public sealed class World
         Network = new Network();
     }
 
+    /// <summary>A user's command has run to its end on a machine. The text is its script, with its values.</summary>
+    public event Action<SimulatedMachine, string>? CommandEnded;
+
     public string StateFolder { get; }
 
     public RehearsalAddresses? Cloud { get; init; }
@@ -30,6 +33,8 @@ public sealed class World
     public HashSet<string> VersionsThatCutOffPods { get; } = new(StringComparer.Ordinal);
 
     public DateTimeOffset Now => Pace.Clock.GetUtcNow();
+
+    internal void ReportCommand(SimulatedMachine machine, string script) => CommandEnded?.Invoke(machine, script);
 
     public Task Impose(string subject, string step, TimeSpan simulated, CancellationToken cancellationToken)
     {

@@ -134,11 +134,12 @@ public sealed class Break : Activity, ITerminal
 {
     protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
-        var loop = context.FindParent(parent => parent.Activity is ILoop);
+        var loop = context.FindParent(parent => parent.Activity is ILoop or IComposite);
         if (loop is not null)
             loop.IsBreaking = true;
         await context.CompleteActivityAsync();
-        if (loop is not null)
+        // A composite still has its own steps to finish.
+        if (loop?.Activity is ILoop)
             await loop.CompleteActivityAsync();
     }
 }

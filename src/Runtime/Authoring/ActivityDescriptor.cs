@@ -153,4 +153,8 @@ internal sealed class ActivityNode(Activity activity, ActivityDescriptor descrip
     public List<ActivityNode> Children { get; } = [];
 
     public string NodeId => Activity.NodeId;
+
+    private IEnumerable<Activity> Ancestors => Parent is null ? [] : Parent.Ancestors.Prepend(Parent.Activity);
+
+    public bool IsSupplied(string input) => Ancestors.OfType<IComposite>().Any(owner => owner.Supplies(Activity, input));
 }

@@ -103,7 +103,7 @@ public sealed partial class ActivityExecutionContext
 
     internal object? GetVariable(string name) => FindBlock(name)?.Get();
 
-    internal T? GetVariable<T>(string name) => Values.To<T>(GetVariable(name));
+    public T? GetVariable<T>(string name) => Values.To<T>(GetVariable(name));
 
     /// <summary>Sets the innermost variable with this name, or declares one on this execution.</summary>
     internal void SetVariable(string name, object? value)

@@ -8,6 +8,9 @@ public sealed partial class ActivityExecutionContext
 {
     private const string BreakingKey = "IsBreaking";
 
+    /// <summary>A property with this name appears in the journal of every activity below its owner.</summary>
+    internal const string SubjectKey = "ForNode";
+
     internal ActivityExecutionContext(
         WorkflowExecutionContext workflow, ActivityExecutionContext? parent, ActivityNode node, ContextState state)
     {
@@ -16,6 +19,9 @@ public sealed partial class ActivityExecutionContext
         ActivityNode = node;
         State = state;
         parent?.Children.Add(this);
+        Subject = parent?.GetProperty<string>(SubjectKey) ?? parent?.Subject;
+        if (Subject is not null)
+            JournalData[SubjectKey] = Subject;
     }
 
     /// <summary>Survives restarts, so you can derive other ids from it.</summary>
@@ -31,7 +37,9 @@ public sealed partial class ActivityExecutionContext
     /// <summary>Shown in the execution record and in run events.</summary>
     public IDictionary<string, object?> JournalData { get; } = new Dictionary<string, object?>();
 
-    internal ActivityExecutionContext? ParentActivityExecutionContext { get; }
+    public ActivityExecutionContext? ParentActivityExecutionContext { get; }
+
+    internal string? Subject { get; }
 
     internal ActivityNode ActivityNode { get; }
 
@@ -126,6 +134,14 @@ public sealed partial class ActivityExecutionContext
     /// <summary>Adds a journal entry, which is stored with the next checkpoint.</summary>
     public void AddExecutionLogEntry(string eventName, string? message = null, string? source = null, object? payload = null) =>
         WorkflowExecutionContext.AddLogEntry(this, eventName, message, source, payload);
+
+    /// <summary>The callback must be a method of this activity. Only the child sees the variables.</summary>
+    public ValueTask ScheduleActivityAsync(
+        Activity activity, ActivityCompletionCallback completionCallback, IEnumerable<Variable>? variables = null)
+    {
+        Schedule(activity, completionCallback, variables);
+        return ValueTask.CompletedTask;
+    }
 
     /// <summary>Appends a child to the run's queue. Only the child and its descendants see the variables.</summary>
     internal void Schedule(

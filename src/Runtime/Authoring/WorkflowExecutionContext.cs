@@ -114,6 +114,9 @@ public sealed partial class WorkflowExecutionContext
     internal void AddLogEntry(
         ActivityExecutionContext context, string eventName, string? message = null, string? source = null, object? payload = null)
     {
+        if (context.Subject is { } subject)
+            payload ??= new Dictionary<string, string> { [ActivityExecutionContext.SubjectKey] = subject };
+
         var activity = context.Activity;
         var entry = new JournalEntry(
             IdentityGenerator.NextId(), Id, ++Instance.LogSequence, Now, eventName, message, source, context.Id, context.State.ParentId,

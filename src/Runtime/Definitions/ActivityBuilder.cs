@@ -30,6 +30,7 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         parent?.Children.Add(_parent);
         ReadMembers(activity, descriptor, json, path);
         NoteIgnoredInputs(activity, descriptor, json, path);
+        AddOwnSteps(_parent, path);
         if (activity is WorkflowDefinitionActivity user && used is { } found)
         {
             (user.Type, user.Version) = (descriptor.TypeName, descriptor.Version);
@@ -48,6 +49,22 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         _parent = parent;
         return Build(node, path);
     }
+
+    private void AddOwnSteps(ActivityNode owner, string path)
+    {
+        foreach (var step in (owner.Activity as IComposite)?.Steps ?? [])
+        {
+            step.Id = $"{owner.Activity.Id}.{step.Id}";
+            step.NodeId = $"{owner.NodeId}:{step.Id}";
+            Scope.TakeId(step.Id, path);
+
+            var node = new ActivityNode(step, ActivityDescriptors.Of(step.GetType()), owner);
+            owner.Children.Add(node);
+            AddOwnSteps(node, path);
+        }
+    }
+
+    private bool IsRequired(InputDescriptor input) => input.IsRequired && !_parent!.IsSupplied(input.Name);
 
     private void ReadIdentity(Activity activity, JsonObject json, string path)
     {
@@ -106,7 +123,7 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         var node = json[input.JsonName];
         if (node is null)
         {
-            if (input.IsRequired && input.Of(activity) is null)
+            if (IsRequired(input) && input.Of(activity) is null)
                 Scope.Fault(inputPath, $"The input '{input.DisplayName}' is required.");
             return;
         }
@@ -125,12 +142,12 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
             return;
         }
 
-        if (json["expression"] is null && !input.IsRequired)
+        if (json["expression"] is null && !IsRequired(input))
             return;
         var expression = Scope.ReadExpression(json["expression"], input.Type, $"{path}.expression");
         if (expression is null)
             return;
-        if (input.IsRequired && expression is { Type: "Literal", Value: null or "" })
+        if (IsRequired(input) && expression is { Type: "Literal", Value: null or "" })
             Scope.Fault($"{path}.expression.value", $"The input '{input.DisplayName}' is required.");
         input.Give(activity, expression);
     }

@@ -14,7 +14,7 @@ internal static class PublishingChecks
         {
             foreach (var node in WithEmbedded(own))
             {
-                if (check(node.Activity, NameOf(node), inputs) is { } reason)
+                if (check(node.Activity, NameOf(node), inputs.Concat(SuppliedTo(node))) is { } reason)
                     faults.Add(new(ActivityPath.Of(document, own.Activity.Id), reason));
             }
         }
@@ -24,9 +24,12 @@ internal static class PublishingChecks
 
     public static string? StepThatNeedsInput(WorkflowGraph graph, StepCheck? check) => graph.OwnNodes
         .SelectMany(WithEmbedded)
-        .Where(node => check?.Invoke(node.Activity, NameOf(node), []) is not null)
+        .Where(node => check?.Invoke(node.Activity, NameOf(node), SuppliedTo(node)) is not null)
         .Select(NameOf)
         .FirstOrDefault();
+
+    private static IEnumerable<string> SuppliedTo(ActivityNode node) =>
+        node.Descriptor.Inputs.Select(input => input.Name).Where(node.IsSupplied);
 
     private static IEnumerable<ActivityNode> WithEmbedded(ActivityNode node) =>
         node.Activity is WorkflowDefinitionActivity ? WorkflowGraph.Below(node).SelectMany(WithEmbedded) : [node];

@@ -134,7 +134,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         {
             if (ended.State.CompletionCallback is { } callback)
             {
-                InputEvaluation.Evaluate(owner);
+                if (owner.Activity is not IComposite)
+                    InputEvaluation.Evaluate(owner);
                 await ActivityMethods.Bind<ActivityCompletionCallback>(owner.Activity, callback)(
                     new ActivityCompletedContext(owner, ended, ended.Result));
             }

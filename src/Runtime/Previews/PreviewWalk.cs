@@ -107,7 +107,10 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
             _abort = ExceptionDispatchInfo.Capture(exception);
         }
 
-        await context.CompleteActivityWithOutcomesAsync(OutcomesOf(context));
+        if (context.Activity is IComposite composite)
+            await composite.ScheduleAsync(context);
+        else
+            await context.CompleteActivityWithOutcomesAsync(OutcomesOf(context));
     }
 
     /// <summary>Reports what the last step has left, and walks the children that it has started.</summary>

@@ -16,7 +16,7 @@ internal static class ActivityReference
         page.Paragraph("Masterplan's activities retry transient faults until their deadline. These inputs control that.");
         page.Table(Columns, activities.First(IsDurable).Inputs.Where(IsRetryInput).Select(Row));
 
-        var categories = activities.GroupBy(activity => (activity.Namespace, activity.Category))
+        var categories = activities.GroupBy(activity => (activity.Namespace, Category: Host.Elsa.Descriptors.Palette.CategoryOf(activity)))
             .OrderByDescending(group => group.Key.Namespace, StringComparer.Ordinal)
             .ThenBy(group => group.Key.Category, StringComparer.OrdinalIgnoreCase);
         foreach (var category in categories)

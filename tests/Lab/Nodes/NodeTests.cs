@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Tests;
 
 namespace Masterplan.Lab.Tests.Nodes;
@@ -59,6 +60,25 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
         var failure = await lab.LaunchAsync("lab-worker-3", userData => Sha512().Replace(userData, $"sha512-{new string('0', 128)}", 1));
         failure.ShouldNotBeNull();
         failure.ShouldContain("hash verification failed");
+    }
+
+    [LabFact]
+    public async Task A_users_command_starts_once_and_leaves_its_exit_code_and_the_end_of_its_output()
+    {
+        await using var node = await lab.OpenAsync(Name);
+        var (once, late) = (new CommandUnit(node, "once", Token), new CommandUnit(node, "late", Token));
+        await late.StartAsync("sleep 600", TimeSpan.FromSeconds(1));
+        for (var start = 0; start < 2; start++)
+        {
+            await once.StartAsync("echo ran >>/run/once; sleep 600 & seq 100000; exit 3", TimeSpan.FromMinutes(10));
+            await LabCluster.UntilAsync("the command has ended", async () => (await once.ReadAsync()).Phase == CommandPhase.Ended);
+        }
+
+        var ended = await once.ReadAsync();
+        (ended.ExitCode, ended.Output.Length, ended.Output[^7..]).ShouldBe((3, 32768, "100000\n"));
+        (await node.RunAsync(new("cat", "/run/once"), Token)).Output.ShouldBe("ran\n");
+        await LabCluster.UntilAsync("the command is stopped", async () => (await late.ReadAsync()).Phase == CommandPhase.Timeout);
+        (await node.RunAsync(new("ls", "/run/masterplan/commands"), Token)).Output.ShouldBeEmpty();
     }
 
     [LabFact]

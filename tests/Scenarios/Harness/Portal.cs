@@ -26,6 +26,9 @@ public sealed class Portal(Stage stage) : IDisposable
     public async Task PowerOffAsync(string name) =>
         await FinishAsync(await Cloud.Instances.StopAsync((await InstanceAsync(name)).Id));
 
+    public async Task RebootAsync(string name) =>
+        await FinishAsync(await Cloud.Instances.RebootAsync((await InstanceAsync(name)).Id));
+
     public Task ResizeAsync(string name, int diskGib) => ChangeStoppedAsync(name, "resize-disk", new() { ["disk-size"] = diskGib });
 
     public async Task ScaleAsync(string name, string type)

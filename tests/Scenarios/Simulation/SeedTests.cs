@@ -124,6 +124,20 @@ public sealed class SeedTests
         outcome.Story.ShouldContain(line => line.Text == $"The run of {workflow} has succeeded.", outcome.Told());
     }
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1, "own-runbook host-killed@4; own-runbook#1 maintenance@4", "own-runbook has succeeded")]
+    [InlineData(3, "own-runbook#1 etcd-stops@3; own-runbook cancel@4", "own-runbook has succeeded")]
+    [InlineData(1, "own-runbook worker-dies@3; own-runbook#1 worker-dies#1@4", "own-runbook has succeeded")]
+    [InlineData(1, "cutting-command", "cutting-command has failed")]
+    public async Task A_runbook_keeps_the_promises_beside_other_events(int masters, string episodes, string end)
+    {
+        var outcome = await Simulating.PlayAsync(Script.Of(masters, episodes));
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        outcome.Story.ShouldContain(line => line.Text.Contains(end), outcome.Told());
+    }
+
     [Fact]
     public Task Status_shows_a_scheduler_that_does_not_start() => PlayAsync(Script.Of(masters: 1, "scheduler-fails"));
 

@@ -15,6 +15,9 @@ internal sealed class ActiveRuns(
     /// <summary>A run waits if none of its steps has begun for this long, in the cloud's time.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
+    /// <summary>While these steps wait, their node is untouched.</summary>
+    private static readonly string[] BeforeTurn = ["Masterplan.AcquireDisruptionLock", "Masterplan.BeginNodeTurn"];
+
     /// <summary>
     /// Oldest first, with the runs that schedules dispatched, and without soaks. Users' runs come last.
     /// Without a cluster, those of all, but not users' runs.
@@ -200,6 +203,8 @@ internal sealed class ActiveRuns(
             .Where(child => child.Name is not null)
             .DistinctBy(child => child.Name)
             .Select(child => new BusyNode(NodeNames.InFull(cluster, child.Name!), child.DefinitionId));
+        if (!ClusterWorkflows.Ids.Contains(run.DefinitionId))
+            busy = busy.UnionBy(await TurnsAsync(unfinished, cancellationToken), node => node.Name);
 
         var described = ClusterWorkflows.RunOf(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
         if (unfinished.Exists(member => member.IsPaused || member.IncidentCount > 0))
@@ -212,6 +217,23 @@ internal sealed class ActiveRuns(
             return described with { IsQuiet = true };
 
         return described with { Pace = RunPace.Waiting };
+    }
+
+    /// <summary>The steps inside 'For each node' name their node in their journal.</summary>
+    private async Task<List<BusyNode>> TurnsAsync(List<WorkflowInstance> members, CancellationToken token)
+    {
+        var busy = new List<BusyNode>();
+        foreach (var member in members)
+        {
+            var steps = await instances.ExecutionsAsync(member.Id, isCompleted: false, cancellationToken: token);
+            busy.AddRange(
+                from step in steps
+                let node = RunDetail.Noted(step, Turn.NodeKey)
+                where node is not null && !BeforeTurn.Contains(step.ActivityType)
+                select new BusyNode(node, member.DefinitionId));
+        }
+
+        return busy;
     }
 
     private async Task<bool> IsQuietAsync(List<WorkflowInstance> tree, CancellationToken cancellationToken)

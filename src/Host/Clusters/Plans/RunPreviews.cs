@@ -24,7 +24,8 @@ internal sealed class RunPreviews(
         var scope = new OperationScope(services, input, cancellationToken);
         var plan = await scope.PlanAsync();
         var preview = await Preview.OfAsync(services, plan, operation.Footprint, cancellationToken);
-        var found = await WalkAsync(operation, scope, preview);
+        var result = new PreviewResult(preview) { KnownLosses = await operation.LostMachinesAsync(scope) };
+        var found = await WalkAsync(operation.Id, scope, preview, result, mayLose: operation.Consent != Consent.None);
         var ofSpec = preview.Stored is { } stored ? SpecChanges.Between(stored, preview.Plan.Spec) : [];
         var losses = await operation.LossesAsync(scope);
         var cancels = await active.CancelledByAsync(operation.Id, input.Cluster, cancellationToken);
@@ -41,6 +42,22 @@ internal sealed class RunPreviews(
         return request.With(found);
     }
 
+    /// <summary>The plan of a user's own workflow.</summary>
+    public async Task<RunPreview> ReadAsync(string workflow, RunInput input, CancellationToken cancellationToken)
+    {
+        var scope = new OperationScope(services, input, cancellationToken);
+        var footprint = ClusterWorkflows.FootprintOf(workflow);
+        var preview = await Preview.OfAsync(services, await scope.PlanAsync(), footprint, cancellationToken);
+        var found = await WalkAsync(workflow, scope, preview, new(preview), mayLose: false);
+
+        var request = new RunPreview(input.Cluster)
+        {
+            Workflow = workflow,
+            Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
+        };
+        return request.With(found);
+    }
+
     public async Task<IReadOnlyList<string>> ConflictsAsync(Operation operation, OperationScope scope)
     {
         var work = await active.ReadAsync(scope.Cluster, scope.CancellationToken);
@@ -52,14 +69,14 @@ internal sealed class RunPreviews(
     }
 
     /// <summary>A broken cluster must not prevent its repair, so a walk that fails gives a part of the plan.</summary>
-    private async Task<BootstrapPlan> WalkAsync(Operation operation, OperationScope scope, Preview preview)
+    private async Task<BootstrapPlan> WalkAsync(
+        string workflow, OperationScope scope, Preview preview, PreviewResult result, bool mayLose)
     {
-        var result = new PreviewResult(preview) { KnownLosses = await operation.LostMachinesAsync(scope) };
         using var limit = new CancellationTokenSource(Patience, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, scope.CancellationToken);
         try
         {
-            await walk.WalkAsync(operation.Id, scope.Input.Values, preview, either.Token);
+            await walk.WalkAsync(workflow, scope.Input.Values, preview, either.Token);
             return await result.ReadAsync(either.Token);
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
@@ -68,7 +85,7 @@ internal sealed class RunPreviews(
                 ? $"No answer came within {Patience.TotalSeconds:0} s."
                 : exception.Message;
             preview.Unreached[Rest] = why;
-            if (operation.Consent != Consent.None)
+            if (mayLose)
                 preview.Losses.Enqueue($"The plan is incomplete, so more may be lost: {why}");
 
             return result.Read([]);

@@ -106,6 +106,14 @@ internal static class IncidentRemedy
             $"Repair what the message names, or take the change back: an upgrade with `masterplan rollback {Name}`, "
             + "and a spec by cancelling this run and applying the old one. To accept the problem, skip this step.",
             Remedy.RepairUnit, RepairWebhook, RollBack),
+        [nameof(Activities.Runbooks.RunbookException)] =
+            "Remove the cause that the message names. A retry runs the step again, and a skip continues without it.",
+        [nameof(Activities.Runbooks.StepInputException)] = new(
+            "Correct the step in Studio, or the inputs of the run. This run keeps both, so cancel it and start a new one.",
+            Remedy.Run(Remedy.Always, Cancel))
+        {
+            EndsRun = true,
+        },
         [nameof(ConfigurationException)] = Spec,
         [nameof(SilentInstanceException)] = new(
             $"If the spec is wrong, use `runs cancel` instead of a retry, then `masterplan apply {Name} --spec FILE`. "
@@ -195,6 +203,9 @@ internal static class IncidentRemedy
             $"`masterplan status {Name}` names the part that does not answer, and its remedy. To continue without proof, skip this step.",
             [Compact, .. NodeOrService.Ways]),
         ["Health"] = Api,
+        ["Runbooks"] = new(
+            $"`masterplan status {Name}` shows a failed node and its remedy, and `kubectl describe` the state of an object.",
+            [Compact, .. NodeOrService.Ways]),
         ["Kubernetes"] = Api,
         ["Nodes"] = Machines,
         ["Lifecycle"] = new(

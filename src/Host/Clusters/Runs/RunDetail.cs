@@ -1,3 +1,5 @@
+using Masterplan.Activities.Runbooks;
+
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IReadOnlyList<Incident> Incidents,
@@ -66,6 +68,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     /// <summary>The error of the step's last attempt.</summary>
     public static string? ErrorOf(ActivityExecutionRecord execution) => Text(JournalOf(execution), "Error");
 
+    /// <summary>A text that the step has written into its journal.</summary>
+    public static string? Noted(ActivityExecutionRecord execution, string key) => Text(JournalOf(execution), key);
+
     public static bool IsSkipped(ActivityExecutionRecord execution) => JournalOf(execution)?[DurableActivity.SkippedKey] is not null;
 
     private static JsonObject? JournalOf(ActivityExecutionRecord execution) =>
@@ -85,7 +90,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
         var isUnderWay = execution.Status == ActivityStatus.Running;
         return new RunStep
         {
-            Node = node,
+            Node = Text(journal, Turn.NodeKey) ?? node,
             Name = execution.DisplayName,
             Status = execution.Status.ToString().ToLowerInvariant(),
             StartedAt = execution.StartedAt,
@@ -96,7 +101,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             Error = execution.Status is ActivityStatus.Running or ActivityStatus.Faulted ? Text(journal, "Error") : null,
             Waiting = isUnderWay && journal?["Error"] is null ? Text(journal, Waiting) : null,
             NextAttemptAt = isUnderWay ? next : null,
-            Output = Output(execution),
+            Output = Text(journal, ProgramResult.OutputKey) ?? Output(execution),
             Instance = execution.InstanceId,
             Execution = execution.Id,
         };
@@ -115,7 +120,7 @@ internal sealed record RunStep
             "FlowSwitch", "If", "Switch", "For", "ForEach", "ParallelForEach", "Parallel", "While", "Break", "HttpEndpoint", "Cron",
             "Timer", "StartAt", "Event", "ExecuteWorkflow", "DispatchWorkflow", "BulkDispatchWorkflows", "SetName", "SetVariable",
             "Correlate",
-        }.Select(name => $"Elsa.{name}"),
+        }.Select(name => $"Elsa.{name}").Append($"Masterplan.{nameof(NodeTurn)}"),
         StringComparer.Ordinal);
 
     public static bool IsStep(string activityType) => !Structure.Contains(activityType);
@@ -147,7 +152,7 @@ internal sealed record RunStep
 
     public DateTimeOffset? NextAttemptAt { get; init; }
 
-    /// <summary>The result of one of Elsa's own activities.</summary>
+    /// <summary>The output of a command or Job, or the result of one of Elsa's own activities.</summary>
     public string? Output { get; init; }
 
     public required string Instance { get; init; }

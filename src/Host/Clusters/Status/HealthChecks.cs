@@ -69,7 +69,8 @@ internal sealed class HealthRequests : IHealthRequests, IDisposable
 internal sealed class HealthJobCleanup(IServiceProvider services, ClusterRegistry registry, ResourceLedger ledger)
     : IWorkflowCancellationHandler
 {
-    private static readonly string[] Starters = [nameof(CheckHealth), nameof(NoteBaseline), nameof(PassGate)];
+    private static readonly string[] Starters =
+        [nameof(CheckHealth), nameof(NoteBaseline), nameof(PassGate), nameof(Activities.Runbooks.BeginNodeTurn)];
 
     public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {

@@ -12,7 +12,7 @@ internal static class ActivityModel
             ["namespace"] = descriptor.Namespace,
             ["name"] = descriptor.Name,
             ["version"] = descriptor.Version,
-            ["category"] = descriptor.Category,
+            ["category"] = Palette.CategoryOf(descriptor),
             ["displayName"] = descriptor.DisplayName,
             ["description"] = descriptor.Description ?? "",
             ["inputs"] = new JsonArray([.. descriptor.Inputs.Select(input => (JsonNode)Input(input, sample))]),

@@ -40,6 +40,8 @@ internal sealed record Promise(string Id, string Text)
 
     public static Promise Gate { get; } = new("gate", "A bad change stops at its first node.");
 
+    public static Promise Once { get; } = new("once", "A user's command runs once on each node.");
+
     public static Promise Care { get; } = new("care", "Every failed node is repaired or notified.");
 
     public static Promise Recovery { get; } =

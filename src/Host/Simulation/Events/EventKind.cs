@@ -11,7 +11,10 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     }
 
     public static IReadOnlyList<EventKind> All => field ??=
-        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All, .. Tinkering, .. TrafficEvents.All];
+        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All, .. Tinkering, .. Gated];
+
+    /// <summary>Faults and changes that meet the gates.</summary>
+    public static IReadOnlyList<EventKind> Gated => field ??= [.. TrafficEvents.All, RunbookEvents.OnEachNode];
 
     /// <summary>People work on nodes in their own ways.</summary>
     public static IReadOnlyList<EventKind> Tinkering => field ??=

@@ -22,6 +22,7 @@ internal static class TrafficEvents
         Change("bad-sysctl", SetSysctlsAsync),
         Change("cutting-upgrade", UpgradeAsync),
         Change("cutting-os-update", RebootAsync),
+        Change(RunbookEvents.Cut, RunbookEvents.CutOffPodsAsync),
     ];
 
     private static EventKind OfWorker(string name, NetworkFault fault, string happens)

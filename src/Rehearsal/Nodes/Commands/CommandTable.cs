@@ -10,11 +10,13 @@ public sealed class CommandTable
     private const long UsedMemory = 1L << 30;
 
     private readonly SimulatedMachine _machine;
+    private readonly UserCommands _ofUsers;
     private readonly Dictionary<string, Func<Invocation, Task<CommandResult>>> _programs = new(StringComparer.Ordinal);
 
     public CommandTable(SimulatedMachine machine)
     {
         _machine = machine;
+        _ofUsers = new(machine);
         Transients = new(machine);
         new FileCommands(machine.Disk, machine.Artifacts).AddTo(_programs);
         _programs["true"] = _ => Task.FromResult(Ok());
@@ -92,6 +94,8 @@ public sealed class CommandTable
             return SnapshotFiles.Copy(_machine, source, target);
         if (argv is ["bash", "-s", "traffic-probe", _, var sandbox, _, var dnsName, .. var tests])
             return new ProbeCommand(_machine, sandbox, dnsName).Run(tests);
+        if (argv is ["bash", "-s", "masterplan-command", .. var request])
+            return _ofUsers.Run(request);
         if (_machine.Network.Run(argv) is { } ofNetwork)
             return ofNetwork;
         if (argv is ["pkill", "-KILL", "-x", var killed])

@@ -17,8 +17,8 @@ internal sealed record HttpCall(Uri Url, string Method)
 
     public IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>For messages: without user, password and query.</summary>
-    public string Shown =>
+    /// <summary>For messages: the constructor's URL, which has no stored secret, without user, password and query.</summary>
+    public string Shown { get; } =
         Url.IsAbsoluteUri
             ? Url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)
             : Url.OriginalString.Split('?')[0];

@@ -67,7 +67,9 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
     private async ValueTask SendAsync(ActivityExecutionContext context)
     {
         var strategy = Strategy(context);
-        var reply = await context.GetRequiredService<HttpSender>().SendAsync(Call(context), context.CancellationToken);
+        var secrets = new RequestSecrets(context);
+        var sender = context.GetRequiredService<HttpSender>();
+        var reply = secrets.Hide(await sender.SendAsync(Call(context, secrets), context.CancellationToken));
         var attempt = context.UpdateProperty<int>(AttemptKey, last => last + 1);
         if (reply.IsTransient && strategy.Retries(attempt))
         {
@@ -86,13 +88,14 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
         await EndAsync(context, reply);
     }
 
-    private HttpCall Call(ActivityExecutionContext context) => new(Url.Get(context)!, Method.Get(context))
+    private HttpCall Call(ActivityExecutionContext context, RequestSecrets secrets) => new(Url.Get(context)!, Method.Get(context))
     {
-        Content = context.Get(Content),
+        Url = secrets.Expand(Url, Url.Get(context))!,
+        Content = secrets.Expand(Content, context.Get(Content)),
         ContentType = context.Get(ContentType),
-        Authorization = context.Get(Authorization),
+        Authorization = secrets.Expand(Authorization, context.Get(Authorization)),
         ChecksAuthorization = !context.Get(DisableAuthorizationHeaderValidation),
-        Headers = new Dictionary<string, string>(context.Get(RequestHeaders) ?? new Dictionary<string, string>()),
+        Headers = secrets.Expand(RequestHeaders, context.Get(RequestHeaders))?.ToDictionary() ?? [],
     };
 
     private HttpCallStrategy Strategy(ActivityExecutionContext context)

@@ -1,0 +1,75 @@
+using Masterplan.Activities.Applications;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Runbooks;
+
+[Activity("Masterplan", "Actions",
+    "Creates or changes Kubernetes objects with server-side apply. Fields that the manifest omits stay.",
+    DisplayName = "Apply objects")]
+public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges
+{
+    private const string Owner = "the workflow";
+
+    [Required]
+    [Input(DisplayName = "Manifest", Order = -9, UIHint = InputUIHints.MultiLine,
+        Description = "YAML or JSON. Its strings may contain ${secret:NAME} and ${input:NAME}.")]
+    public Input<string> Manifest { get; set; } = default!;
+
+    [Input(DisplayName = "Namespace", Order = -8, Description = "For objects without one; empty is 'default'.")]
+    public Input<string> Namespace { get; set; } = new("");
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var values = new StepValues(scope.Context, scope.Cluster);
+        var space = values.GetName(Namespace, "Namespace") is { Length: > 0 } named ? named : "default";
+        var items = Read(scope.Context, values);
+        var objects = new ClusterObjects(scope, await scope.AnyApiServerAsync());
+        try
+        {
+            foreach (var item in ClusterObjects.InOrder(items))
+            {
+                if (await objects.FindAsync(item, space) is { } found)
+                    await objects.ApplyAsync(item, found, ManagerOf(scope.Context), Owner, isChanged: true);
+                else
+                    await objects.ApplyUnservedAsync(item, Owner);
+            }
+        }
+        catch (MasterplanException refusal) when (refusal is KubernetesException or ApplicationFailedException)
+        {
+            // The API server quotes the values that it refuses.
+            var message = values.Hide(refusal.Message);
+            throw refusal.IsTransient ? new KubernetesException(message, true) : new RunbookException(message);
+        }
+
+        return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    /// <summary>With a shared field manager, each step would remove the fields of the others.</summary>
+    private static string ManagerOf(ActivityExecutionContext context)
+    {
+#if ELSA
+        var workflow = context.WorkflowExecutionContext.Workflow.Identity.DefinitionId;
+#else
+        var workflow = context.WorkflowExecutionContext.DefinitionId;
+#endif
+        return $"workflow-{CommandUnit.IdOf(workflow, context.Activity.Id)}";
+    }
+
+    /// <summary>References are expanded after parsing, so a value can add no field.</summary>
+    private List<JsonObject> Read(ActivityExecutionContext context, StepValues values)
+    {
+        var (items, faults) = ManifestText.ReadContent(context.Get(Manifest)!);
+        if (items.Count + faults.Count == 0)
+            faults.Add("The manifest has no object.");
+        if (Manifest.IsWritten() && items.Select(ManifestText.Title).Any(StepValues.NamesSecret))
+            faults.Add("The name of an object appears in journals, so it cannot take a secret.");
+
+        StepInputException.ThrowIfAny(faults);
+        if (!Manifest.IsWritten())
+            return items;
+
+        return items.ConvertAll(item => StepValues.Map(item, values.Expand)!.AsObject());
+    }
+}

@@ -1,0 +1,31 @@
+using System.ComponentModel;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Runbooks;
+
+[Browsable(false)]
+[Activity("Masterplan", "Nodes",
+    "Waits until the cluster can do without the current node, and records the run's baseline.",
+    DisplayName = "Check cluster")]
+public sealed class BeginNodeTurn : ClusterActivity, IPreviewed
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var name = Turn.NodeOf(scope.Context) ?? "";
+        if (scope.Plan.FindNode(name) is null)
+        {
+            scope.Warn($"Node '{name}' left the cluster before its turn.");
+            scope.Context.ParentActivityExecutionContext!.SetProperty(NodeTurn.IsGoneKey, true);
+            return Progress.Skipped;
+        }
+
+        if (await NeededMaster.ObstacleAsync(scope, name) is { } needed)
+            return needed;
+        if (scope.Preview is not null)
+            return Progress.Done;
+
+        return await scope.Service<IGate>().NoteBaselineAsync(scope) ?? Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.GateAsync(AttemptAsync);
+}

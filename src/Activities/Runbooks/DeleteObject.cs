@@ -1,0 +1,85 @@
+using k8s.Models;
+using Masterplan.Activities.Applications;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Runbooks;
+
+[Activity("Masterplan", "Actions",
+    "Deletes Kubernetes objects by name or selector, and waits until they are gone. "
+    + "Pods are evicted, so their PodDisruptionBudgets hold.",
+    DisplayName = "Delete objects")]
+public sealed class DeleteObject : ObjectSelection, IPreviewed
+{
+    private const string FoundKey = "Found";
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var api = await scope.AnyApiServerAsync();
+        var found = await FindAsync(scope, api);
+
+        // A controller may create successors, which must stay.
+        if (scope.Context.GetProperty<string>(FoundKey) is not { } uids)
+        {
+            scope.Context.SetProperty(FoundKey, string.Join(' ', found.Select(UidOf)));
+            return found.Count == 0 ? Progress.Skipped : Progress.NotYet("The deletion begins", TimeSpan.Zero);
+        }
+
+        var remaining = found.IntersectBy(uids.Split(' '), UidOf).ToList();
+        if (remaining.Count == 0)
+            return Progress.Done;
+
+        string? refusal = null;
+        foreach (var one in remaining.Where(one => one.Live!["metadata"]!["deletionTimestamp"] is null))
+        {
+            var refused = await scope.ChangeAsync(
+                [ChangeOf(one)],
+                () => DeleteAsync(api, one, scope.CancellationToken),
+                answer => answer is null);
+            refusal ??= refused;
+        }
+
+        return Progress.NotYet(refusal ?? $"{remaining[0].Key} is being deleted");
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var found = await FindAsync(scope, await scope.AnyApiServerAsync());
+        await scope.ListAsync(found.ConvertAll(ChangeOf));
+        foreach (var one in found.Where(one => one.Key.HoldsData()))
+            scope.Preview!.DurableLosses.Enqueue($"{one.Key} is deleted with its data.");
+    }
+
+    private static string UidOf(FoundObject found) => $"{found.Live!["metadata"]!["uid"]}";
+
+    private static Change ChangeOf(FoundObject found) => new(ChangeKind.Api, $"Deleting {found.Key}");
+
+    /// <summary>Returns the refusal of a budget, or null.</summary>
+    private static async Task<string?> DeleteAsync(KubernetesApi api, FoundObject found, CancellationToken token)
+    {
+        var key = found.Key;
+        if (key is not { Group: "", Kind: "Pod" })
+        {
+            await api.DeleteAsync($"{found.Path}?propagationPolicy=Background", token);
+            return null;
+        }
+
+        var pod = new V1Pod { Metadata = new() { Name = key.Name, NamespaceProperty = key.Namespace } };
+        var refusal = await api.EvictAsync(pod, dryRun: false, token);
+        return refusal is null ? null : $"{key} may not leave: {refusal}";
+    }
+
+    private async Task<List<FoundObject>> FindAsync(ClusterScope scope, KubernetesApi api)
+    {
+        if (!HasFilter(scope.Context))
+            throw new StepInputException("A deletion needs an object name, a label or a field.");
+
+        var found = await SelectAsync(scope, api);
+        if (found.Exists(one => one.Key is { Group: "", Kind: "Node" }))
+            throw new StepInputException("This step deletes no Node. Use the operation worker-remove.");
+        if (found.Find(one => one.Key.HoldsData()) is { } precious)
+            Protection.Guard(scope.Plan.Spec, $"The deletion of {precious.Key}");
+
+        return found;
+    }
+}

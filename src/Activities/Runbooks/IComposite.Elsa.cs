@@ -1,0 +1,11 @@
+namespace Masterplan.Activities.Runbooks;
+
+/// <summary>Only our runtime uses it. Elsa finds the steps of an activity in its public properties.</summary>
+internal interface IComposite
+{
+    IEnumerable<IActivity> Steps { get; }
+
+    bool Supplies(IActivity step, string input);
+
+    ValueTask ScheduleAsync(ActivityExecutionContext context);
+}

@@ -1,0 +1,55 @@
+using Masterplan.Activities.Applications;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Runbooks;
+
+/// <summary>A step that selects Kubernetes objects of one kind.</summary>
+public abstract class ObjectSelection : ClusterActivity
+{
+    private const int MostObjects = 500;
+
+    [Required]
+    [Input(DisplayName = "Kind", Order = -9,
+        Description = "As kubectl takes it: Deployment, pods or certificates.cert-manager.io.")]
+    public Input<string> Kind { get; set; } = default!;
+
+    [Input(DisplayName = "Namespace", Order = -8, Description = "Empty is 'default', and * is all namespaces.")]
+    public Input<string> Namespace { get; set; } = new("");
+
+    [Input(DisplayName = "Object name", Order = -7, Description = "Only the object with this name.")]
+    public Input<string> ObjectName { get; set; } = new("");
+
+    [Input(DisplayName = "Label", Order = -6, Description = "A label selector, such as app=shop.")]
+    public Input<string> Label { get; set; } = new("");
+
+    [Input(DisplayName = "Field", Order = -5, Description = "A field selector, such as status.phase=Failed.")]
+    public Input<string> Field { get; set; } = new("");
+
+    private protected bool HasFilter(ActivityExecutionContext context) =>
+        new[] { ObjectName, Label, Field }.Any(input => !string.IsNullOrWhiteSpace(context.Get(input)));
+
+    private protected async Task<List<FoundObject>> SelectAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var values = new StepValues(scope.Context, scope.Cluster);
+        var kind = await ObjectKind.FindAsync(api, values.GetName(Kind, "Kind"), scope.CancellationToken);
+        var space = values.GetName(Namespace, "Namespace") switch
+        {
+            "" => "default",
+            "*" when Namespace.IsWritten() && scope.Context.Get(Namespace)!.Trim() == "*" => "",
+            var named => named,
+        };
+
+        var name = values.GetName(ObjectName, "Object name");
+        var fields = values.GetName(Field, "Field");
+        if (name.Length > 0)
+            fields = $"metadata.name={name},{fields}".TrimEnd(',');
+
+        var labels = Uri.EscapeDataString(values.GetName(Label, "Label"));
+        var query = $"limit={MostObjects + 1}&labelSelector={labels}&fieldSelector={Uri.EscapeDataString(fields)}";
+        var items = await api.ItemsAsync($"{kind.PathIn(space)}?{query}", scope.CancellationToken);
+        if (items.Count > MostObjects)
+            throw new StepInputException($"More than {MostObjects} {kind.Plural} match. Narrow the selection.");
+
+        return [.. items.Select(kind.Describe)];
+    }
+}

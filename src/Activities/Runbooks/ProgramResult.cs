@@ -1,0 +1,35 @@
+namespace Masterplan.Activities.Runbooks;
+
+/// <summary>How a command or a Job has ended.</summary>
+internal sealed record ProgramResult(int ExitCode, string Output)
+{
+    /// <summary>In a step's journal: the lines that `runs show` and the run's page print.</summary>
+    public const string OutputKey = "Output";
+
+    private const int QuotedLines = 5;
+    private const int LongestQuote = 600;
+
+    /// <summary>Set if the program has no exit code of its own. It completes "The command …".</summary>
+    public string? Interruption { get; init; }
+
+    public static void CheckTimeout(TimeSpan timeout)
+    {
+        if (timeout.TotalSeconds < 1 || timeout.TotalDays > 7)
+            throw new StepInputException($"The timeout {timeout} is not between one second and seven days.");
+    }
+
+    /// <summary>Null if the step continues with this result.</summary>
+    public RunbookException? FailureOf(string subject, bool acceptsAnyExitCode)
+    {
+        if (Interruption is null && (ExitCode == 0 || acceptsAnyExitCode))
+            return null;
+
+        var how = Interruption ?? $"ended with exit code {ExitCode}";
+        if (Output.Length == 0)
+            return new($"{subject} {how}.");
+
+        var lines = string.Join('\n', Output.Split('\n').TakeLast(QuotedLines));
+        var quote = string.Concat(lines.EnumerateRunes().TakeLast(LongestQuote));
+        return new($"{subject} {how}. Its output ends with: {quote}");
+    }
+}

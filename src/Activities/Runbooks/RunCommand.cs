@@ -1,0 +1,145 @@
+namespace Masterplan.Activities.Runbooks;
+
+[Activity("Masterplan", "Actions",
+    "Runs a bash command as root on a node. It runs once, even if the host crashes or the connection breaks.",
+    DisplayName = "Run command")]
+public sealed class RunCommand : NodeActivity, IPreviewed
+{
+    private const string MustBeWritten = "The command must be plain text, not an expression. "
+        + "Pass values in 'Arguments' or 'Environment', or as \"${input:NAME}\".";
+
+    private const string MachineKey = "Machine";
+    private const string StartedKey = "Started";
+    private const int LongestTitle = 80;
+
+    [Required]
+    [Input(DisplayName = "Command", Order = -20, UIHint = InputUIHints.MultiLine,
+        Description = "One or more lines for bash -e. Put ${secret:NAME} and ${input:NAME} in double quotes.")]
+    public Input<string> Command { get; set; } = default!;
+
+    [Input(DisplayName = "Arguments", Order = -7, UIHint = InputUIHints.MultiText,
+        Description = "The values of $1, $2 and so on.")]
+    public Input<List<string>> Arguments { get; set; } = new(new List<string>());
+
+    [Input(DisplayName = "Environment", Order = -6, UIHint = InputUIHints.MultiText,
+        Description = "Variables, such as TOKEN=${secret:api-token}.")]
+    public Input<List<string>> Environment { get; set; } = new(new List<string>());
+
+    [Input(DisplayName = "Timeout", Order = -5, DefaultValue = "00:10:00",
+        Description = "The node stops the command after this time, and the step fails.")]
+    public Input<TimeSpan> Timeout { get; set; } = new(TimeSpan.FromMinutes(10));
+
+    [Input(DisplayName = "Accept any exit code", Order = -4, DefaultValue = false,
+        Description = "Otherwise, the step fails unless the command exits with 0.")]
+    public Input<bool> AcceptAnyExitCode { get; set; } = new(false);
+
+    [Output(DisplayName = "Exit code", Description = "The command's exit code.")]
+    public Output<int> ExitCode { get; set; } = default!;
+
+    [Output(DisplayName = "Output", Description = "The last 16 KiB of standard output and standard error.")]
+    public Output<string> Output { get; set; } = default!;
+
+    /// <summary>The reason why a step cannot be published, or null.</summary>
+    internal static string? Check(Activity step) => step is RunCommand run && !run.Command.IsWritten() ? MustBeWritten : null;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    {
+        var context = scope.Context;
+        context.JournalData[Turn.ClusterKey] = scope.Cluster;
+        context.JournalData[Turn.NodeKey] = name;
+
+        // A new machine knows nothing of the command, so its predecessor is stored before the start.
+        var machine = (await scope.InstanceAsync(name)).ResourceId;
+        if (context.GetProperty<string>(MachineKey) is not { } first)
+        {
+            context.SetProperty(MachineKey, machine);
+            return Progress.NotYet($"The command runs on '{name}'", TimeSpan.Zero);
+        }
+
+        await using var node = await scope.OpenAsync(name);
+        var id = CommandUnit.IdOf(context.WorkflowExecutionContext.Id, context.Id);
+        var unit = new CommandUnit(node, id, scope.CancellationToken);
+        var state = await unit.ReadAsync();
+        if (!context.GetProperty<bool>(StartedKey))
+        {
+            if (state.Phase == CommandPhase.Absent && machine == first)
+                await StartAsync(scope, name, unit);
+
+            context.SetProperty(StartedKey, true);
+        }
+        else if (state.Phase != CommandPhase.Running)
+            return await FinishAsync(scope, name, unit, state);
+
+        RenewDeadline(context);
+        await scope.KeepLockAsync();
+        return Progress.NotYet($"The command runs on '{name}'");
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        _ = ScriptOf(scope, NodeOf(scope));
+        scope.Context.Set(ExitCode, 0);
+        scope.Context.Set(Output, "");
+        return scope.ListAsync(ChangeOf(scope, NodeOf(scope)));
+    }
+
+    private Task StartAsync(ClusterScope scope, string name, CommandUnit unit)
+    {
+        var script = ScriptOf(scope, name);
+        return scope.ChangeAsync(
+            [ChangeOf(scope, name)],
+            () => unit.StartAsync(script, scope.Context.Get(Timeout)));
+    }
+
+    private async Task<Progress> FinishAsync(ClusterScope scope, string name, CommandUnit unit, CommandState state)
+    {
+        var context = scope.Context;
+        var result = new ProgramResult(state.ExitCode, new StepValues(context, scope.Cluster).Tail(state.Output))
+        {
+            Interruption = state.Phase switch
+            {
+                CommandPhase.Ended => null,
+                CommandPhase.Timeout => $"was stopped at its timeout of {context.Get(Timeout)}",
+                _ => "has an unknown outcome. The node was rebooted or replaced, or its disk is full",
+            },
+        };
+
+        context.Set(ExitCode, result.ExitCode);
+        context.Set(Output, result.Output);
+        context.JournalData[ProgramResult.OutputKey] = result.Output;
+        if (state.IsRehearsed)
+            scope.Warn("This is a rehearsal, so no command was executed.");
+        if (result.FailureOf($"The command on '{name}'", context.Get(AcceptAnyExitCode)) is not { } failure)
+            return Progress.Done;
+
+        await unit.StopAsync();
+        throw failure;
+    }
+
+    private string ScriptOf(ClusterScope scope, string name)
+    {
+        if (!Command.IsWritten())
+            throw new StepInputException(MustBeWritten);
+
+        ProgramResult.CheckTimeout(scope.Context.Get(Timeout));
+        var values = new StepValues(scope.Context, scope.Cluster);
+        var variables = values.GetEnvironment(Environment);
+        variables["MASTERPLAN_NODE"] = name;
+
+        var command = values.Expand(scope.Context.Get(Command)!, value =>
+        {
+            var variable = $"MASTERPLAN_VALUE_{variables.Count}";
+            variables[variable] = value;
+            return "${" + variable + "}";
+        });
+        return CommandUnit.ScriptOf(command, values.Get(Arguments), variables);
+    }
+
+    private Change ChangeOf(ClusterScope scope, string name)
+    {
+        var line = scope.Context.Get(Command)!.Trim().ReplaceLineEndings("; ");
+        var title = string.Concat(line.EnumerateRunes().Take(LongestTitle));
+        var rest = title == line ? "" : "…";
+        return new(ChangeKind.Api, $"Running `{title}{rest}` on '{name}'");
+    }
+}

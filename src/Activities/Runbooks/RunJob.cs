@@ -1,0 +1,160 @@
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Runbooks;
+
+[Activity("Masterplan", "Actions", "Runs a container once as a Kubernetes Job, and waits for its end.",
+    DisplayName = "Run Job")]
+public sealed class RunJob : ClusterActivity, IPreviewed
+{
+    private const string AnnouncedKey = "Announced";
+    private const string StartedKey = "Started";
+
+    [Required]
+    [Input(DisplayName = "Image", Order = -9, Description = "The container's image.")]
+    public Input<string> Image { get; set; } = default!;
+
+    [Input(DisplayName = "Command", Order = -8, UIHint = InputUIHints.MultiText,
+        Description = "The program and its arguments. Empty runs the image's own command.")]
+    public Input<List<string>> Command { get; set; } = new(new List<string>());
+
+    [Input(DisplayName = "Environment", Order = -7, UIHint = InputUIHints.MultiText,
+        Description = "Variables, such as TOKEN=${secret:api-token}. They reach the pod in a Secret.")]
+    public Input<List<string>> Environment { get; set; } = new(new List<string>());
+
+    [Input(DisplayName = "Namespace", Order = -6, Description = "An existing namespace; empty is 'default'.")]
+    public Input<string> Namespace { get; set; } = new("");
+
+    [Input(DisplayName = "Service account", Order = -5, Description = "Empty gives the pod no API token.")]
+    public Input<string> ServiceAccount { get; set; } = new("");
+
+    [Input(DisplayName = "Run as user", Order = -4, DefaultValue = 65534,
+        Description = "The user's number. Only 0 violates the Pod Security Standard restricted.")]
+    public Input<int> RunAsUser { get; set; } = new(65534);
+
+    [Input(DisplayName = "Timeout", Order = -3, DefaultValue = "00:10:00",
+        Description = "The Job is deleted after this time, and the step fails.")]
+    public Input<TimeSpan> Timeout { get; set; } = new(TimeSpan.FromMinutes(10));
+
+    [Input(DisplayName = "Accept any exit code", Order = -2, DefaultValue = false,
+        Description = "Otherwise, the step fails unless the container exits with 0.")]
+    public Input<bool> AcceptAnyExitCode { get; set; } = new(false);
+
+    [Output(DisplayName = "Exit code", Description = "The container's exit code.")]
+    public Output<int> ExitCode { get; set; } = default!;
+
+    [Output(DisplayName = "Output", Description = "The end of the container's log, up to 16 KiB.")]
+    public Output<string> Output { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var context = scope.Context;
+        var (spec, variables) = Read(scope);
+        context.JournalData[Turn.ClusterKey] = scope.Cluster;
+        context.JournalData[StepJob.NamespaceKey] = spec.Namespace;
+
+        var id = CommandUnit.IdOf(context.WorkflowExecutionContext.Id, context.Id);
+        var job = new StepJob(await scope.AnyApiServerAsync(), spec.Namespace, id, scope.CancellationToken);
+        var subject = $"Job {spec.Namespace}/{job.Name}";
+        if (context.GetProperty<bool>(StartedKey))
+            return await WatchAsync(scope, job, subject);
+
+        // The Job's name follows from the step's execution, which must be stored first.
+        if (!context.GetProperty<bool>(AnnouncedKey))
+        {
+            context.SetProperty(AnnouncedKey, true);
+            return Progress.NotYet($"{subject} is running", TimeSpan.Zero);
+        }
+
+        var live = await job.FindAsync() ?? await scope.ChangeAsync([ChangeOf(spec)], () => job.CreateAsync(spec));
+        await job.SupplyAsync(live, variables);
+        context.SetProperty(StartedKey, true);
+        return Progress.NotYet($"{subject} is running");
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        scope.Context.Set(ExitCode, 0);
+        scope.Context.Set(Output, "");
+        return scope.ListAsync(ChangeOf(Read(scope).Spec));
+    }
+
+    private static Change ChangeOf(JobCheckSpec spec) =>
+        new(ChangeKind.Api, $"Running a Job with {spec.Image} in namespace '{spec.Namespace}'");
+
+    private async Task<Progress> WatchAsync(ClusterScope scope, StepJob job, string subject)
+    {
+        var context = scope.Context;
+        var live = await job.FindAsync()
+            ?? throw new RunbookException($"{subject} was deleted, so its outcome is unknown.");
+        var pod = await job.FindPodAsync(live);
+        var exitCode = pod?.Status?.ContainerStatuses?.FirstOrDefault()?.State?.Terminated?.ExitCode;
+        if (JobChecks.Has(live, "Complete"))
+            exitCode = 0;
+
+        string? interruption = null;
+        if (exitCode is null && JobChecks.Has(live, "Failed"))
+            interruption = "has lost its pod, so its outcome is unknown";
+        else if (exitCode is null)
+        {
+            var obstacle = await job.ObstacleAsync(pod);
+            var state = obstacle.Length == 0 ? "is running" : $"has not started: {obstacle}";
+            if (Spent(context) < context.Get(Timeout))
+            {
+                RenewDeadline(context);
+                await scope.KeepLockAsync();
+                return Progress.NotYet($"{subject} {state}");
+            }
+
+            interruption = $"was deleted at its timeout of {context.Get(Timeout)}. {obstacle}".TrimEnd(' ', '.');
+        }
+
+        var output = new StepValues(context, scope.Cluster).Tail(await job.ReadLogAsync(pod));
+        return await FinishAsync(context, job, subject, new(exitCode ?? -1, output) { Interruption = interruption });
+    }
+
+    private async Task<Progress> FinishAsync(
+        ActivityExecutionContext context, StepJob job, string subject, ProgramResult result)
+    {
+        context.Set(ExitCode, result.ExitCode);
+        context.Set(Output, result.Output);
+        context.JournalData[ProgramResult.OutputKey] = result.Output;
+        if (result.FailureOf(subject, context.Get(AcceptAnyExitCode)) is { } failure)
+        {
+            await job.DeleteAsync();
+            throw failure;
+        }
+
+        await job.DeleteSecretAsync();
+        return Progress.Done;
+    }
+
+    private (JobCheckSpec Spec, Dictionary<string, string> Variables) Read(ClusterScope scope)
+    {
+        var context = scope.Context;
+        ProgramResult.CheckTimeout(context.Get(Timeout));
+        var values = new StepValues(context, scope.Cluster);
+        var variables = values.GetEnvironment(Environment);
+        var space = values.GetName(Namespace, "Namespace");
+        var spec = new JobCheckSpec
+        {
+            Image = values.GetName(Image, "Image"),
+            Namespace = space.Length > 0 ? space : "default",
+            ServiceAccount = values.GetName(ServiceAccount, "Service account"),
+            RunAsUser = context.Get(RunAsUser),
+            TimeoutSeconds = (int)context.Get(Timeout).TotalSeconds,
+            Command = (context.Get(Command) ?? []).ConvertAll(Word),
+        };
+        return (spec, variables);
+
+        string Word(string word) => Command.IsWritten() ? values.Expand(word, Place) : Place(word ?? "");
+
+        // The kubelet replaces $(NAME) once, so the Job has no secret, and a value cannot refer to one.
+        string Place(string value)
+        {
+            var variable = $"MASTERPLAN_VALUE_{variables.Count}";
+            variables[variable] = value;
+            return $"$({variable})";
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using Masterplan.Activities.Applications;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Runbooks;
+
+[Activity("Masterplan", "Actions",
+    "Waits until Kubernetes objects exist, and all of them meet a condition.",
+    DisplayName = "Wait for condition")]
+public sealed class WaitForCondition : ObjectSelection, IUnplanned
+{
+    [Required]
+    [Input(DisplayName = "Condition", Order = -4,
+        Description = "Such as Ready, DiskPressure=False or .status.phase=Bound. "
+            + "'rollout' waits as kubectl rollout status does, and 'delete' until no object matches.")]
+    public Input<string> Condition { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var condition = new StepValues(scope.Context, scope.Cluster).GetName(Condition, "Condition");
+        var found = await SelectAsync(scope, await scope.AnyApiServerAsync());
+        await scope.KeepLockAsync();
+        if (condition == "delete")
+            return found.Count == 0 ? Progress.Done : Progress.NotYet($"{found[0].Key} still exists");
+        if (found.Count == 0)
+            return Progress.NotYet($"No object of the kind '{scope.Context.Get(Kind)}' matches");
+
+        foreach (var one in found)
+        {
+            if (ObstacleOf(one.Live!, condition) is { } obstacle)
+                return Progress.NotYet($"{one.Key} {obstacle}");
+        }
+
+        return Progress.Done;
+    }
+
+    /// <summary>Null if the object meets the condition. It quotes no field, which could be a secret.</summary>
+    internal static string? ObstacleOf(JsonObject live, string condition)
+    {
+        var kind = $"{live["kind"]}";
+        if (condition == "rollout" && kind is not ("Deployment" or "StatefulSet" or "DaemonSet"))
+            throw new StepInputException($"A {kind} has no rollout.");
+        if (condition == "rollout")
+            return Rollouts.Obstacle(kind, live);
+
+        var parts = condition.Split('=', 2, StringSplitOptions.TrimEntries);
+        var wanted = parts.ElementAtOrDefault(1) ?? "True";
+        var status = live["status"] as JsonObject;
+        if (IsOutdated(status))
+            return "has not been seen by its controller since its last change";
+
+        if (parts[0] is ['.', .. var path])
+        {
+            var value = path.Split('.').Aggregate((JsonNode?)live, (node, name) => (node as JsonObject)?[name]);
+            return Is(value, wanted) ? null : $"does not have {condition}";
+        }
+
+        var conditions = (status?["conditions"] as JsonArray ?? []).OfType<JsonObject>();
+        var found = conditions.FirstOrDefault(one => Is(one["type"], parts[0]) && !IsOutdated(one));
+        if (found is null)
+            return $"has no condition {parts[0]}";
+
+        var state = $"has {parts[0]}={found["status"]}. {found["reason"]}".TrimEnd(' ', '.');
+        return Is(found["status"], wanted) ? null : state;
+
+        bool IsOutdated(JsonObject? report) =>
+            report?["observedGeneration"] is { } seen && !Is(seen, $"{live["metadata"]?["generation"]}");
+    }
+
+    private static bool Is(JsonNode? value, string wanted) =>
+        wanted.Equals($"{value}", StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,35 @@
+using System.ComponentModel;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Runbooks;
+
+[Browsable(false)]
+[Activity("Masterplan", "Nodes",
+    "Waits until a node is Ready. A master also needs its etcd members and its API server.",
+    DisplayName = "Check node")]
+public sealed class WaitForNodeReturn : NodeActivity, IUnplanned
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    {
+        var api = await scope.AnyApiServerAsync();
+        var node = await api.NodeAsync(name, scope.CancellationToken);
+        if (node is null)
+            return Progress.NotYet($"Node '{name}' is not registered");
+        if (!node.IsReady())
+            return Progress.NotYet($"Node '{name}' is not Ready: {node.WhyNotReady()}");
+        if (scope.Plan.Node(name).Role == NodeRole.Worker)
+            return Progress.Done;
+
+        foreach (var cluster in EtcdCluster.All)
+        {
+            var health = await EtcdObserver.ObserveAsync(scope, cluster);
+            if (!health.HasQuorum || !health.Healthy.Contains(name))
+                return Progress.NotYet($"{cluster.Id}-etcd: {health.Summary}");
+        }
+
+        var own = await scope.ApiServerAsync(name);
+        var isReady = await own.IsReadyAsync(scope.CancellationToken);
+        return isReady ? Progress.Done : Progress.NotYet($"The API server of '{name}' is not ready");
+    }
+}

@@ -1,0 +1,35 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Runbooks;
+
+namespace Masterplan.Host.Clusters.Runbooks;
+
+/// <summary>Stops the commands and Jobs of a cancelled run, before its nodes take pods again.</summary>
+internal sealed class ProgramCleanup(IServiceProvider services, ClusterRegistry registry)
+    : IWorkflowCancellationHandler
+{
+    public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
+    {
+        var steps = await services.GetRequiredService<IWorkflowInstances>()
+            .ExecutionsAsync(instance.Id, isCompleted: false, cancellationToken: cancellationToken);
+        await Task.WhenAll(steps.Select(step => StopAsync(step, cancellationToken)));
+    }
+
+    private async Task StopAsync(ActivityExecutionRecord step, CancellationToken cancellationToken)
+    {
+        if (RunDetail.Noted(step, Turn.ClusterKey) is not { } cluster)
+            return;
+
+        var plan = await registry.PlanAsync(cluster, cancellationToken);
+        var scope = new ClusterScope(services, step.InstanceId, plan, cancellationToken);
+        var id = CommandUnit.IdOf(step.InstanceId, step.Id);
+        if (RunDetail.Noted(step, StepJob.NamespaceKey) is { } space)
+        {
+            await new StepJob(await scope.AnyApiServerAsync(), space, id, cancellationToken).DeleteAsync();
+            return;
+        }
+
+        await using var node = await scope.OpenAsync(RunDetail.Noted(step, Turn.NodeKey)!);
+        await new CommandUnit(node, id, cancellationToken).StopAsync();
+    }
+}

@@ -1,0 +1,23 @@
+using Masterplan.Activities.Runbooks;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
+
+namespace Masterplan.Host.Clusters.Runbooks;
+
+/// <summary>Gives Elsa's HTTP requests the secrets of their run's cluster.</summary>
+internal sealed class StepSecrets : IStepSecrets
+{
+    public string Expand(ActivityExecutionContext context, string text) =>
+        StepValues.NamesSecret(text) ? ValuesOf(context).ExpandSecrets(text) : text;
+
+    public Func<string, string> MaskOf(ActivityExecutionContext context) => ValuesOf(context).Hide;
+
+    private static StepValues ValuesOf(ActivityExecutionContext context)
+    {
+        var cluster = Turn.ClusterOf(context) ?? context.GetWorkflowInput<string>(RunInput.ClusterName);
+        if (string.IsNullOrEmpty(cluster))
+            throw new StepInputException("Secrets belong to a cluster, so the run needs the input 'Cluster'.");
+
+        return new(context, cluster);
+    }
+}

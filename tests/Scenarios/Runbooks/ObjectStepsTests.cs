@@ -1,0 +1,60 @@
+using Masterplan.Rehearsals.Harness;
+using static Masterplan.Scenarios.Runbooks.Runbook;
+
+namespace Masterplan.Scenarios.Runbooks;
+
+public sealed class ObjectStepsTests
+{
+    private const string Web = """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata:
+          name: ${input:Text}
+        spec:
+          selector: {matchLabels: {app: web}}
+          template:
+            metadata: {labels: {app: web}}
+            spec: {containers: [{name: web, image: nginx}]}
+        """;
+
+    [Fact]
+    public async Task Objects_are_applied_awaited_and_deleted_and_a_failed_job_suspends()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(
+            stage,
+            Step("ApplyObjects", new { manifest = Web }),
+            Step("ApplyObjects", new { manifest = Web }),
+            Step("WaitForCondition", new { kind = "deploy", objectName = "web", condition = "rollout" }),
+            Step("DeleteObject", new { kind = "pods", label = "app=web" }),
+            Step("DeleteObject", new { kind = "deployments.apps", objectName = "missing" }),
+            Step("RunJob", new { image = "busybox", command = Words("true") }),
+            Step("RunJob", new { image = "busybox", command = Words("false") }));
+
+        var ended = (await stage.RunAsync([.. Run, "--input", "Text=web"])).ShouldExitWith(3);
+
+        ended.Incidents.ShouldHaveSingleItem().ShouldContain("exit code 1");
+        (await stage.ChangesAsync(ended.Run)).Select(change => change.Split(' ')[1]).ShouldBe(["Applying", "Deleting", "Running", "Running"]);
+        ended.Lines.Where(line => line["skipped"] == "True").Select(line => line["step"]).ShouldBe(["Apply objects", "Delete objects"]);
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Deletions_that_could_take_too_much_are_obstacles()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(
+            stage,
+            Step("DeleteObject", new { kind = "pods" }),
+            Step("DeleteObject", new { kind = "pods", label = "app=web", objectName = "${input:Text}" }),
+            Step("DeleteObject", new { kind = "nodes", objectName = "demo-worker-1" }),
+            Step("DeleteObject", new { kind = "podz", objectName = "a" }));
+
+        var plan = await stage.RunAsync([.. Run, "--input", "Text=", "--dry-run"]);
+
+        var obstacles = string.Join(' ', plan.Texts("obstacles"));
+        Words("needs an object name", "'Object name' is empty", "deletes no Node", "no kind 'podz'").ShouldAllBe(text => obstacles.Contains(text));
+    }
+}
