@@ -42,7 +42,8 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
     /// <summary>The user's checks have never passed in it.</summary>
     public static Baseline OfNewCluster(ClusterPlan plan)
     {
-        var checks = HealthRules.Checks(plan.Spec.Health).Select(item => new Condition(CheckVerdict.KeyOf(item.Check), "check"));
+        var checks = HealthRules.Checks(plan.Spec.Health)
+            .Select(item => new Condition(CheckVerdict.KeyOf(item.Check), "check"));
         return new(plan.Name, [.. checks]);
     }
 
@@ -55,7 +56,10 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
     public static async Task ForgetHealedAsync(ClusterScope scope, IReadOnlyList<Condition> conditions)
     {
         var healed = conditions.Where(condition => condition.IsTrue).Select(condition => condition.Key);
-        await ChangeAsync(scope, stored => stored with { Problems = [.. stored.Problems.ExceptBy(healed, problem => problem.Key)] });
+        await ChangeAsync(scope, stored => stored with
+        {
+            Problems = [.. stored.Problems.ExceptBy(healed, problem => problem.Key)],
+        });
     }
 
     /// <summary>The nodes from which no traffic has reached a pod or a Service.</summary>

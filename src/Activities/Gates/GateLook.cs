@@ -126,7 +126,8 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
         foreach (var node in nodes)
         {
             var pod = TrafficParts.Subject(TrafficParts.Cni, node);
-            var isHopeless = baseline.Problems.Any(problem => problem is { IsFalse: true, Part: TrafficParts.Cni } && problem.Node == node);
+            var isHopeless = baseline.Problems.Any(problem =>
+                problem is { IsFalse: true, Part: TrafficParts.Cni } && problem.Node == node);
             if (!isHopeless && await ProbePods.RenewAsync(scope, api, node) is { } why)
                 starting.Add(pod.Fails("A new pod does not start", $"{why.TrimEnd('.')}."));
         }

@@ -15,7 +15,8 @@ internal sealed class EtcdRule : IHealthRule
     /// <summary>The key of the fault of etcd that keeps this master's API server from working.</summary>
     public static string? FindCause(ClusterSnapshot snapshot, string? master) =>
         Judge(snapshot, EtcdCluster.Kubernetes.Id)
-            .FirstOrDefault(condition => condition.IsFalse && (condition.IsGrave || (master is not null && condition.Node == master)))?.Key;
+            .Where(condition => condition.IsFalse)
+            .FirstOrDefault(condition => condition.IsGrave || (master is not null && condition.Node == master))?.Key;
 
     public IEnumerable<Condition> Judge(ClusterSnapshot snapshot) =>
         EtcdCluster.All.SelectMany(cluster => Judge(snapshot, cluster.Id));

@@ -146,7 +146,8 @@ internal sealed class NodeRule : IHealthRule
             if (facts.Sysctls.Count == 0)
                 return sysctls.Holds();
 
-            var values = string.Join(", ", facts.Sysctls.Select(drift => $"{drift.Key} is {drift.Actual} instead of {drift.Wanted}"));
+            var drifts = facts.Sysctls.Select(drift => $"{drift.Key} is {drift.Actual} instead of {drift.Wanted}");
+            var values = string.Join(", ", drifts);
             return sysctls
                 .Fails("A kernel setting has changed", $"On '{_node}', {values}.")
                 .AdviseCommand(_bootstrap, "restores the settings");

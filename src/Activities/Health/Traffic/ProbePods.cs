@@ -27,7 +27,8 @@ internal static class ProbePods
             return null;
 
         var property = $"ProbePod:{node}";
-        var pod = (await api.PodsAtAsync($"{Path}&fieldSelector=spec.nodeName%3D{node}", token)).MaxBy(one => one.CreationTimestamp());
+        var pods = await api.PodsAtAsync($"{Path}&fieldSelector=spec.nodeName%3D{node}", token);
+        var pod = pods.MaxBy(one => one.CreationTimestamp());
         var old = scope.Context.GetProperty<string>(property);
         if (old is not null && pod is not null && pod.Uid() != old)
             return Runs(pod) ? null : await WhyNotAsync(scope, api, pod);
@@ -54,7 +55,8 @@ internal static class ProbePods
         ClusterScope scope, KubernetesApi api, IReadOnlyList<V1Node> nodes, IReadOnlyList<V1Pod> probes)
     {
         var admission = await AdmitAsync(scope, api);
-        var pending = await api.PodsAtAsync("/api/v1/pods?fieldSelector=status.phase%3DPending&limit=200", scope.CancellationToken);
+        const string Pending = "/api/v1/pods?fieldSelector=status.phase%3DPending&limit=200";
+        var pending = await api.PodsAtAsync(Pending, scope.CancellationToken);
         var errors = await SandboxErrorsAsync(scope, api, pending);
         var byNode = probes.ToLookup(NodeOf);
         return [admission, .. nodes.Select(Judge)];
@@ -91,7 +93,8 @@ internal static class ProbePods
     private static async Task<string> WhyNotAsync(ClusterScope scope, KubernetesApi api, V1Pod pod)
     {
         var errors = await SandboxErrorsAsync(scope, api, [pod]);
-        var error = errors.Values.FirstOrDefault() ?? pod.Status?.ContainerStatuses?.FirstOrDefault()?.State?.Waiting?.Message;
+        var container = pod.Status?.ContainerStatuses?.FirstOrDefault();
+        var error = errors.Values.FirstOrDefault() ?? container?.State?.Waiting?.Message;
         var waiting = $"A new pod has not started on '{pod.Spec.NodeName}' yet";
         return string.IsNullOrEmpty(error) ? waiting : $"{waiting}: {error}";
     }
@@ -106,19 +109,22 @@ internal static class ProbePods
     private static bool IsUnschedulable(V1Pod pod) => pod.Status?.Conditions?.Any(one => one.Reason == "Unschedulable") == true;
 
     /// <summary>By node. Only events distinguish a pod without a network from one that waits for its image or volume.</summary>
-    private static async Task<Dictionary<string, string>> SandboxErrorsAsync(ClusterScope scope, KubernetesApi api, IEnumerable<V1Pod> pods)
+    private static async Task<Dictionary<string, string>> SandboxErrorsAsync(
+        ClusterScope scope, KubernetesApi api, IEnumerable<V1Pod> pods)
     {
         var errors = new Dictionary<string, string>(StringComparer.Ordinal);
         var waiting = pods.Where(pod => pod is { Spec.NodeName: not null, Status.PodIP: null }).ToList();
         if (waiting.Count == 0)
             return errors;
 
-        var events = await api.ItemsAsync("/api/v1/events?fieldSelector=reason%3DFailedCreatePodSandBox", scope.CancellationToken);
+        const string Failures = "/api/v1/events?fieldSelector=reason%3DFailedCreatePodSandBox";
+        var events = await api.ItemsAsync(Failures, scope.CancellationToken);
         var byPod = events.ToLookup(one => $"{one["involvedObject"]?["uid"]}", one => $"{one["message"]}");
         foreach (var pod in waiting)
         {
             // A single failure is usual while a node starts.
-            if (byPod[pod.Uid()].Where(text => text.Contains("network", StringComparison.Ordinal)).ToList() is [_, .., var last])
+            var ofNetwork = byPod[pod.Uid()].Where(text => text.Contains("network", StringComparison.Ordinal));
+            if (ofNetwork.ToList() is [_, .., var last])
                 errors[pod.Spec.NodeName] = last.Split("\": ", 2)[^1];
         }
 
@@ -135,7 +141,8 @@ internal static class ProbePods
         if (!IsRefused(path) || !addOns.CoreDns)
             return path;
 
-        var isInstalled = await api.GetAsync("/api/v1/namespaces/kube-system/serviceaccounts/coredns", scope.CancellationToken) is not null;
+        const string Account = "/api/v1/namespaces/kube-system/serviceaccounts/coredns";
+        var isInstalled = await api.GetAsync(Account, scope.CancellationToken) is not null;
         var vital = await DryRunAsync(scope, api, AddOnManifests.CoreDns, "kube-system");
         return isInstalled && IsRefused(vital) ? vital.Failed(vital.Detail) : path;
 
@@ -145,7 +152,8 @@ internal static class ProbePods
     private static async Task<TrafficPath> DryRunAsync(ClusterScope scope, KubernetesApi api, string addOn, string space)
     {
         const string Name = "masterplan-dry-run";
-        var template = AddOn.Named(addOn).Render(scope.Plan).Select(item => item["spec"]?["template"]).OfType<JsonObject>().First();
+        var objects = AddOn.Named(addOn).Render(scope.Plan);
+        var template = objects.Select(item => item["spec"]?["template"]).OfType<JsonObject>().First();
         (template["apiVersion"], template["kind"]) = ("v1", "Pod");
         template["metadata"]!["name"] = Name;
 

@@ -16,7 +16,8 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)
     {
         JudgeNetwork();
         JudgeServices();
-        _faults.AddRange(reading.Nodes.Where(node => node.Value.LacksPodAddresses).Select(node => _describe.NoAddresses(node.Key)));
+        var exhausted = reading.Nodes.Where(node => node.Value.LacksPodAddresses);
+        _faults.AddRange(exhausted.Select(node => _describe.NoAddresses(node.Key)));
         _faults.AddRange(Failing(Cni).Select(_describe.NoSandbox));
         _faults.AddRange(Failing(Admission).Select(TrafficFaults.NoAdmission));
 

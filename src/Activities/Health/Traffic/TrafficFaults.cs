@@ -173,10 +173,12 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
     {
         var later = fallbacks.OfType<string>().ToList();
         var advice = $"Run `masterplan {first}`.";
+        var listed = string.Join(", then ", later.Select(command => $"`masterplan {command}`"));
         if (later.Count > 0)
-            advice += " If that does not help, try " + string.Join(", then ", later.Select(command => $"`masterplan {command}`")) + ".";
+            advice += $" If that does not help, try {listed}.";
 
-        return fault.Advise(advice, [Remedy.Run(Remedy.Always, first), .. later.Select(command => Remedy.Run(StillFails, command))]);
+        var remedies = later.Select(command => Remedy.Run(StillFails, command));
+        return fault.Advise(advice, [Remedy.Run(Remedy.Always, first), .. remedies]);
     }
 
     private Condition NoForwarding(string node, IReadOnlyList<string> links)
@@ -190,7 +192,10 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
         var fault = Try(Subject(PodNetwork, node).Fails("Pods are cut off", cause), On(node, $"sysctl -q -w {assignments}"));
 
         var isInSpec = plan.FindNode(node)?.Pool.Sysctls.Keys.Intersect(names).Any() == true;
-        return isInSpec ? fault with { Advice = $"{fault.Advice} Then remove the sysctl from the spec, and apply it." } : fault;
+        if (!isInSpec)
+            return fault;
+
+        return fault with { Advice = $"{fault.Advice} Then remove the sysctl from the spec, and apply it." };
     }
 
     private Condition FullConntrack(string node, NodeNetwork facts)
@@ -212,7 +217,9 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
         if (!rules.All(rule => rule.All(letter => char.IsAsciiLetterOrDigit(letter) || " -_.,:/!".Contains(letter))))
             return explained.Advise($"Delete {quoted}.", Remedy.Work(Remedy.Always, "Delete the node's rules that drop the packets."));
 
-        var commands = rules.Select(rule => rule.Split(' ', 2)).Select(rule => On(fault.Node!, $"iptables -t {rule[0]} -D {rule[^1]}"));
+        var commands = rules
+            .Select(rule => rule.Split(' ', 2))
+            .Select(rule => On(fault.Node!, $"iptables -t {rule[0]} -D {rule[^1]}"));
         var listed = string.Join(" and ", commands.Select(command => $"`masterplan {command}`"));
         return explained.Advise($"Unless you need these rules, run {listed}.", Remedy.Run(Remedy.Always, commands));
     }

@@ -31,7 +31,10 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         var targets = await TrafficTargets.ReadAsync(scope, api, nodes);
         var probe = new TrafficProbe(scope, api, targets);
         var starts = ProbePods.ReadAsync(scope, api, tested, targets.Probes);
-        await Task.WhenAll(starts, focus is null ? probe.SendAsync(targets.Nodes.SelectMany(targets.TestsOf)) : probe.FocusAsync(focus));
+        var sending = focus is null
+            ? probe.SendAsync(targets.Nodes.SelectMany(targets.TestsOf))
+            : probe.FocusAsync(focus);
+        await Task.WhenAll(starts, sending);
 
         // The backend of a webhook may be waiting for the drained node.
         var ofPods = (await starts).Where(path => focus is null || path.Kind != PathKinds.Admission);
@@ -52,7 +55,8 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
     private async Task FocusAsync(string focus)
     {
         var own = TestsOf(focus).ToList();
-        if (targets.PodOn(focus) is { } pod && targets.Probes.Contains(pod) && await ProbePods.ServiceAsync(scope, api) is { } address)
+        var pod = targets.PodOn(focus);
+        if (targets.Probes.Contains(pod) && await ProbePods.ServiceAsync(scope, api) is { } address)
             own.Add(new(focus, TrafficProbeAddOn.Id, PathKinds.NewEndpoint, address, pod));
 
         var inbound = targets.NextTo(focus).SelectMany(TestsOf).Where(test => test.To == focus);
@@ -129,7 +133,8 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
                 return path.Skipped("A backend is on a node that does not answer.");
 
             // No policy keeps a node from its own pods.
-            if (path.Kind is not (PathKinds.DnsServer or PathKinds.NewEndpoint) && pods.Find(guarded.Contains) is { } selected)
+            var isLocal = path.Kind is PathKinds.DnsServer or PathKinds.NewEndpoint;
+            if (!isLocal && pods.Find(guarded.Contains) is { } selected)
                 return path.Skipped($"A network policy applies to the pod '{selected.Name()}'.");
             return path;
         }
@@ -147,8 +152,10 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         {
             if (isCilium && await ExistsAsync($"namespaces/{pods.Key}/ciliumnetworkpolicies"))
                 guarded.UnionWith(pods);
-            foreach (var policy in await api.ItemsAsync($"/apis/networking.k8s.io/v1/namespaces/{pods.Key}/networkpolicies", token))
-                guarded.UnionWith(pods.Where(pod => VitalWrites.SelectsLabels(policy["spec"]?["podSelector"], pod.Metadata.Labels)));
+
+            var policies = await api.ItemsAsync($"/apis/networking.k8s.io/v1/namespaces/{pods.Key}/networkpolicies", token);
+            foreach (var selector in policies.Select(policy => policy["spec"]?["podSelector"]))
+                guarded.UnionWith(pods.Where(pod => VitalWrites.SelectsLabels(selector, pod.Metadata.Labels)));
         }
 
         return guarded;
