@@ -26,8 +26,10 @@ const visibleSize = ({ container }) => {
 
 // Studio draws a few steps at a time.
 const untilDrawn = async graph => {
-  for (let before, still = 0; still < 2 && graph.container.isConnected;) {
+  for (let before, still = 0; still < 2;) {
     await nextFrame();
+    if (!graph.container.isConnected)
+      return;
     const isDrawn = graph.container.querySelectorAll('.x6-node .activity-label').length >= graph.getNodes().length;
     const area = isDrawn && JSON.stringify([areaOf(graph), visibleSize(graph)]);
     still = area && area === before ? still + 1 : 0;

@@ -250,7 +250,8 @@
   const soon = () => new Promise(done => setTimeout(done, 3000));
   const load = name => new Promise((done, failed) => document.head.append(Object.assign(document.createElement('script'), { src: `_content/BlazorMonaco/lib/monaco-editor/min/vs/${name}`, onload: done, onerror: failed })));
   let loading;
-  const codeEditor = () => loading ??= Promise.race([drawn, soon()]).then(() => load('loader.js')).then(() => load('editor/editor.main.js')).then(() => new Promise(done => require(['vs/editor/editor.main'], done)));
+  const codeEditor = () => loading ??= Promise.race([drawn, soon()]).then(() => load('loader.js')).then(() => load('editor/editor.main.js')).then(() => new Promise(done => require(['vs/editor/editor.main'], done)))
+    .then(() => monaco.editor.onDidCreateEditor(awaitHandOver));
   for (const name of ['create', 'createDiffEditor', 'createModel', 'defineTheme', 'setTheme']) {
     const call = blazorMonaco.editor[name];
     blazorMonaco.editor[name] = async (...parameters) => {
@@ -262,6 +263,35 @@
       return isGone ? new Promise(() => {}) : call.apply(blazorMonaco.editor, parameters);
     };
   }
+
+  // Studio takes over a script 500 ms after its last change, and drops it if its step was left before.
+  // Clicks outside the code editor wait until then.
+  let handOver;
+  const heldClicks = [];
+  const releaseClicks = () => {
+    handOver = null;
+    for (const { target, event } of heldClicks.splice(0)) {
+      const receiver = target.isConnected ? target : document.elementFromPoint(event.clientX, event.clientY);
+      receiver?.dispatchEvent(new event.constructor(event.type, event));
+    }
+  };
+  const awaitHandOver = editor => editor.onDidChangeModelContent(({ isFlush }) => {
+    if (isFlush)
+      return;
+    clearTimeout(handOver);
+    // The outer timer lets Studio start its own first.
+    handOver = setTimeout(() => handOver = setTimeout(releaseClicks, 700));
+  });
+  const holdClick = event => {
+    if (!handOver || event.target.closest('.monaco-editor'))
+      return;
+    event.stopImmediatePropagation();
+    if (event.type === 'click')
+      event.preventDefault();
+    heldClicks.push({ target: event.target, event });
+  };
+  for (const type of ['pointerdown', 'mousedown', 'pointerup', 'mouseup', 'click'])
+    addEventListener(type, holdClick, { capture: true });
 
   document.addEventListener('click', event => {
     const link = event.target.closest('a[href]');
