@@ -70,6 +70,6 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges
         if (!Manifest.IsWritten())
             return items;
 
-        return items.ConvertAll(item => StepValues.Map(item, values.Expand)!.AsObject());
+        return items.ConvertAll(item => values.ExpandManifest(item)!.AsObject());
     }
 }

@@ -11,7 +11,7 @@ public abstract class NodeSelection : ClusterActivity
 
     [Input(DisplayName = "Role", Order = -9, UIHint = InputUIHints.DropDown,
         Options = new[] { "", "worker", "master", "any" },
-        Description = "Empty selects workers, or the named nodes.")]
+        Description = "worker, master or any. Empty selects workers, or the named nodes.")]
     public Input<string> Role { get; set; } = new("");
 
     [Input(DisplayName = "Pool", Order = -6, Description = "Only the workers of this pool.")]
@@ -36,11 +36,13 @@ public abstract class NodeSelection : ClusterActivity
         var context = scope.Context;
         StepInputException.ThrowIfAny([.. Faults(context)]);
 
+        var values = new StepValues(context, scope.Cluster);
         var built = await NodeSurvey.BuiltAsync(scope);
-        var nodes = Candidates(scope).IntersectBy(built.Select(node => node.Name), node => node.Name);
-        if (context.Get(Pool)?.Trim() is { Length: > 0 } pool)
+        var nodes = Candidates(scope, values.GetName(Names, "Names"))
+            .IntersectBy(built.Select(node => node.Name), node => node.Name);
+        if (values.GetName(Pool, "Pool") is { Length: > 0 } pool)
             nodes = nodes.Intersect(scope.Plan.WorkersOf(pool));
-        if (context.Get(Label)?.Trim() is { Length: > 0 } label)
+        if (values.GetName(Label, "Label") is { Length: > 0 } label)
             nodes = nodes.IntersectBy(await LabelledAsync(scope, label), node => node.Name);
         if (context.Get(OlderThanDays) > 0)
             nodes = await OldestAsync(scope, nodes, context.Get(OlderThanDays));
@@ -73,11 +75,10 @@ public abstract class NodeSelection : ClusterActivity
             select node;
     }
 
-    private IEnumerable<PlannedNode> Candidates(ClusterScope scope)
+    private IEnumerable<PlannedNode> Candidates(ClusterScope scope, string text)
     {
         var role = RoleOf(scope.Context);
-        var text = scope.Context.Get(Names);
-        if (string.IsNullOrWhiteSpace(text))
+        if (text.Length == 0)
         {
             return role switch
             {
@@ -103,12 +104,5 @@ public abstract class NodeSelection : ClusterActivity
             yield return $"The role '{context.Get(Role)}' is not worker, master or any.";
         if (context.Get(OlderThanDays) < 0 || context.Get(Limit) < 0)
             yield return "'Older than days' and 'Limit' must not be negative.";
-
-        (string Name, Input<string> Input)[] filters = [("Pool", Pool), ("Label", Label), ("Names", Names)];
-        foreach (var (name, input) in filters)
-        {
-            if (!input.IsWritten() && string.IsNullOrWhiteSpace(context.Get(input)))
-                yield return $"The expression of '{name}' is empty, which would select every node.";
-        }
     }
 }

@@ -36,6 +36,7 @@ public abstract class ObjectSelection : ClusterActivity
         {
             "" => "default",
             "*" when Namespace.IsWritten() && scope.Context.Get(Namespace)!.Trim() == "*" => "",
+            "*" => throw new StepInputException("Only the workflow itself can select all namespaces."),
             var named => named,
         };
 

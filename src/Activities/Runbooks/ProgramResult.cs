@@ -6,6 +6,9 @@ internal sealed record ProgramResult(int ExitCode, string Output)
     /// <summary>In a step's journal: the lines that `runs show` and the run's page print.</summary>
     public const string OutputKey = "Output";
 
+    public const string Assumption = "The plan assumes that commands and Jobs exit with 0 and print nothing. "
+        + "Other results may lead to other steps.";
+
     private const int QuotedLines = 5;
     private const int LongestQuote = 600;
 

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Runbooks;
     DisplayName = "Run command")]
 public sealed class RunCommand : NodeActivity, IPreviewed
 {
-    private const string MustBeWritten = "The command must be plain text, not an expression. "
+    internal const string MustBeWritten = "The command must be plain text, not an expression. "
         + "Pass values in 'Arguments' or 'Environment', or as \"${input:NAME}\".";
 
     private const string MachineKey = "Machine";
@@ -38,9 +38,6 @@ public sealed class RunCommand : NodeActivity, IPreviewed
 
     [Output(DisplayName = "Output", Description = "The last 16 KiB of standard output and standard error.")]
     public Output<string> Output { get; set; } = default!;
-
-    /// <summary>The reason why a step cannot be published, or null.</summary>
-    internal static string? Check(Activity step) => step is RunCommand run && !run.Command.IsWritten() ? MustBeWritten : null;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -80,6 +77,7 @@ public sealed class RunCommand : NodeActivity, IPreviewed
         _ = ScriptOf(scope, NodeOf(scope));
         scope.Context.Set(ExitCode, 0);
         scope.Context.Set(Output, "");
+        scope.Warn(ProgramResult.Assumption);
         return scope.ListAsync(ChangeOf(scope, NodeOf(scope)));
     }
 
@@ -108,7 +106,7 @@ public sealed class RunCommand : NodeActivity, IPreviewed
         context.Set(Output, result.Output);
         context.JournalData[ProgramResult.OutputKey] = result.Output;
         if (state.IsRehearsed)
-            scope.Warn("This is a rehearsal, so no command was executed.");
+            scope.Warn("This is a rehearsal, so no command was executed. A few are simulated.");
         if (result.FailureOf($"The command on '{name}'", context.Get(AcceptAnyExitCode)) is not { } failure)
             return Progress.Done;
 

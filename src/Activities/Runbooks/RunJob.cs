@@ -76,6 +76,7 @@ public sealed class RunJob : ClusterActivity, IPreviewed
     {
         scope.Context.Set(ExitCode, 0);
         scope.Context.Set(Output, "");
+        scope.Warn(ProgramResult.Assumption);
         return scope.ListAsync(ChangeOf(Read(scope).Spec));
     }
 

@@ -10,12 +10,17 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
 {
     private const int LongestOutput = 16 * 1024;
 
+    private static readonly string[] TextFields =
+        ["metadata", "selector", "data", "stringData", "env", "command", "args"];
+
     private readonly ClusterSecrets _secrets = context.GetRequiredService<ClusterSecrets>();
 
     /// <summary>It knows all secrets of the cluster, because an earlier step may have left one in a file.</summary>
     private SecretMask Mask => field ??= new(_secrets.OwnNames(cluster).SelectMany(LinesOf), "***");
 
     public static bool NamesSecret(string text) => text.Contains("${secret:", StringComparison.Ordinal);
+
+    public static bool IsReference(string text) => text.Length > 0 && Reference().Match(text).Value == text;
 
     public static JsonNode? Map(JsonNode? node, Func<string, string> change) => node switch
     {
@@ -30,6 +35,15 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
     /// <summary>Each reference becomes the text that <paramref name="place"/> returns for its value.</summary>
     public string Expand(string text, Func<string, string> place) =>
         Reference().Replace(text, match => place(ValueOf(match.Groups[1].Value, match.Groups[2].Value)));
+
+    /// <summary>A lone reference to a number or Boolean keeps its type, unless Kubernetes wants a string there.</summary>
+    public JsonNode? ExpandManifest(JsonNode? node) => node switch
+    {
+        { Parent: JsonObject } when TextFields.Contains(node.GetPropertyName()) => Map(node, Expand),
+        JsonObject fields => new JsonObject(fields.ToDictionary(one => one.Key, one => ExpandManifest(one.Value))),
+        JsonArray items => new JsonArray([.. items.Select(ExpandManifest)]),
+        _ => FindTyped($"{node}") ?? Map(node, Expand),
+    };
 
     public string ExpandSecrets(string text) =>
         Reference().Replace(text, match => NamesSecret(match.Value) ? Expand(match.Value) : match.Value);
@@ -107,12 +121,26 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
             return secret ?? throw new RunbookException($"Cluster '{cluster}' has no secret '{name}'. {remedy}");
         }
 
-        string? value;
-        if (source == "input")
-            context.TryGetWorkflowInput(name, out value);
-        else
-            value = context.GetVariable<string>(name);
+        return Find<string>(source, name)
+            ?? throw new StepInputException($"The {source} '{name}' has no value in this run.");
+    }
 
-        return value ?? throw new StepInputException($"The {source} '{name}' has no value in this run.");
+    private JsonNode? FindTyped(string text)
+    {
+        if (!IsReference(text) || NamesSecret(text))
+            return null;
+
+        var parts = Reference().Match(text).Groups;
+        var value = Find<object>(parts[1].Value, parts[2].Value);
+        return value is bool or int or long or double ? JsonSerializer.SerializeToNode(value) : null;
+    }
+
+    private T? Find<T>(string source, string name)
+    {
+        if (source == "variable")
+            return context.GetVariable<T>(name);
+
+        context.TryGetWorkflowInput<T>(name, out var value);
+        return value;
     }
 }

@@ -51,6 +51,16 @@ internal static class OwnInputs
                 values[$"{input["name"]}"] = value;
         }
 
+        var missing = Elsa.Definitions.RunbookChecks.NeededInputs(workflow.Document)
+            .Except([.. texts.Keys, .. faults.Select(fault => fault.Path)], StringComparer.OrdinalIgnoreCase);
+        foreach (var input in declared.IntersectBy(missing, input => $"{input["name"]}"))
+        {
+            if (input["defaultValue"] is { } standard)
+                values[$"{input["name"]}"] = standard.DeepClone();
+            else
+                faults.Add(new($"{input["name"]}", "It is missing, and a step needs it."));
+        }
+
         return values;
     }
 

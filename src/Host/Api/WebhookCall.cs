@@ -37,7 +37,11 @@ internal sealed class WebhookCall(HttpRequestData request, IHeaderDictionary hea
             return "GitHub's ping starts no run.";
 
         var unmet = endpoint.OnlyIf?.Where(condition => Text(condition.Key) != condition.Value);
-        return unmet?.Select(one => $"The field '{one.Key}' does not match 'Only if'.").FirstOrDefault();
+        if (unmet?.FirstOrDefault().Key is not { } path)
+            return null;
+
+        var reason = $"The field '{path}' does not match 'Only if'.";
+        return Text(path) is null ? $"{reason} The body lacks it, or its Content-Type is not JSON." : reason;
     }
 
     /// <summary>The same for every repetition. Null if repetitions cannot be recognized.</summary>

@@ -22,6 +22,7 @@ internal static class SecretsCommand
     {
         await host.PostAsync(PathOf(parsed), new SecretRequest(ReadValue()), cancellationToken);
         Console.WriteLine($"The next `masterplan bootstrap {parsed.GetValue(CommonOptions.Cluster)}` applies the secret.");
+        Console.WriteLine("Your own workflows use it at once.");
     }
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)

@@ -57,8 +57,9 @@ internal static class HostServices
             FaultOnIncident = true,
             InheritedInput = ClusterScope.InheritedInput,
             NamingInput = "Node",
-            PublishingCheck = (step, name, inputs) =>
-                ClusterSource.Check(step, name, inputs) ?? Activities.Runbooks.RunCommand.Check(step),
+            PublishingCheck = ClusterSource.Check,
+            DocumentCheck = Elsa.Definitions.RunbookChecks.Of,
+            SuspendsWith = Elsa.Definitions.RunbookChecks.Covers,
             FiresSchedules = firesSchedules,
             Begin = begin ?? Task.CompletedTask,
             AllowPrivateAddresses = Settings.Read("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES") == "true",

@@ -34,10 +34,16 @@ public sealed record RuntimeOptions
     /// <summary>The default for definitions without an incident strategy. False suspends the run with an incident.</summary>
     public bool FaultOnIncident { get; init; }
 
+    /// <summary>A definition with an activity of such a type suspends by default.</summary>
+    public Func<Type, bool> SuspendsWith { get; init; } = _ => false;
+
     public InheritedInput? InheritedInput { get; init; }
 
     /// <summary>Applies when a version is published. Versions that are published already stay usable.</summary>
     public StepCheck? PublishingCheck { get; init; }
+
+    /// <summary>The same for faults that only the JSON shows. It gets the document, and a step's id and type.</summary>
+    public Func<JsonObject, string, ActivityDescriptor, IEnumerable<string>>? DocumentCheck { get; init; }
 
     /// <summary>The input whose text becomes the name of a dispatched run.</summary>
     public string? NamingInput { get; init; }

@@ -3,11 +3,16 @@ namespace Masterplan.Runtime.Definitions;
 /// <summary>Faults that prevent publishing. Unlike those of the reader, they never keep a stored version from opening or running.</summary>
 internal static class PublishingChecks
 {
-    public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, StepCheck? check)
+    public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, RuntimeOptions options)
     {
         var faults = AmbiguousDurations.In(document["root"]).ToList();
+        faults.AddRange(
+            from node in graph.OwnNodes
+            from reason in options.DocumentCheck?.Invoke(document, node.Activity.Id, node.Descriptor) ?? []
+            select new DefinitionFault(ActivityPath.Of(document, node.Activity.Id), reason));
+
         // Such a workflow sees the inputs of the one that embeds it, and is checked there.
-        if (check is null || WorkflowActivityDescriptor.IsUsable(document))
+        if (options.PublishingCheck is not { } check || WorkflowActivityDescriptor.IsUsable(document))
             return faults;
         var inputs = graph.Workflow.Inputs.Select(input => input.Name).ToList();
         foreach (var own in graph.OwnNodes)

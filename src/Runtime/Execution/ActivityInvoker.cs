@@ -161,7 +161,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.AddExecutionLogEntry("Faulted", error.Message);
         workflow.Checkpoint.Executions[context.Id] = context;
         workflow.Checkpoint.NewIncidents.Add(IncidentOf(context, error));
-        if (workflow.Graph.Workflow.FaultsOnIncident ?? options.FaultOnIncident)
+        var suspends = workflow.Graph.Nodes.Any(node => options.SuspendsWith(node.Descriptor.ClrType));
+        if (workflow.Graph.Workflow.FaultsOnIncident ?? (options.FaultOnIncident && !suspends))
         {
             workflow.Checkpoint.Resolved.Add((context.Id, "Faulted"));
             workflow.FinishReason = FinishReason.Faulted;

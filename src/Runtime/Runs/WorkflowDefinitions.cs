@@ -146,13 +146,13 @@ internal sealed partial class WorkflowDefinitions(
     private IReadOnlyList<DefinitionFault> PublishingFaults(JsonObject document)
     {
         var (graph, faults) = reader.TryRead(document);
-        return graph is null ? faults : PublishingChecks.Faults(document, graph, options.PublishingCheck);
+        return graph is null ? faults : PublishingChecks.Faults(document, graph, options);
     }
 
     private WorkflowGraph ReadForPublishing(JsonObject document, DefinitionReader? staged = null)
     {
         var graph = (staged ?? reader).Read(document);
-        if (PublishingChecks.Faults(document, graph, options.PublishingCheck) is { Count: > 0 } faults)
+        if (PublishingChecks.Faults(document, graph, options) is { Count: > 0 } faults)
             throw new DefinitionException(IdOf(document), faults);
         return graph;
     }

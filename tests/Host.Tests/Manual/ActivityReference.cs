@@ -41,6 +41,8 @@ internal static class ActivityReference
     private static void Describe(Markdown page, ActivityDescriptor activity)
     {
         var outcomes = activity.Ports.Where(port => port is { IsBrowsable: true, Type: PortType.Flow }).Select(port => port.Name).ToList();
+        var bodies = activity.Ports.Where(port => port is { IsBrowsable: true, Type: PortType.Embedded })
+            .Select(port => System.Text.Json.JsonNamingPolicy.CamelCase.ConvertName(port.Name)).ToList();
         var inputs = activity.Inputs.Where(input => input.IsBrowsable && !IsRetryInput(input) && !IsClusterInput(input));
         var outputs = activity.Outputs.Where(output => output.IsBrowsable);
 
@@ -48,6 +50,7 @@ internal static class ActivityReference
         page.Paragraph(Markdown.Sentences(
             $"`{activity.TypeName}`.",
             activity.Description,
+            bodies.Count > 0 ? $"Inner steps: {Markdown.Codes(bodies)}." : null,
             outcomes.Count > 1 ? $"Outcomes: {Markdown.Codes(outcomes)}." : null));
         page.Table(Columns, [.. inputs.OrderBy(input => input.Order).Select(Row), .. outputs.Select(Row)]);
     }

@@ -19,6 +19,7 @@ public sealed class ForEachNodeTests
         string[] expected = [.. TurnOf("demo-worker-1"), .. TurnOf("demo-worker-2")];
         (await stage.ChangesAsync(ended.Run)).ShouldBe(expected.Select(change => $"api: {change}"));
         plan.Output.ShouldContain("`df` on 'demo-worker-2'");
+        plan.Output.ShouldContain("The plan assumes");
         ended.Lines.Where(line => line["step"] == "Run command" && line.Event == "Completed").Select(line => line["node"]).ShouldBe(["demo-worker-1", "demo-worker-2"]);
         ended.Summary["warnings"].ShouldContain("no command was executed");
 

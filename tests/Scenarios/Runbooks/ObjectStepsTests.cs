@@ -10,7 +10,9 @@ public sealed class ObjectStepsTests
         kind: Deployment
         metadata:
           name: ${input:Text}
+          labels: {size: "${input:Count}"}
         spec:
+          replicas: ${input:Count}
           selector: {matchLabels: {app: web}}
           template:
             metadata: {labels: {app: web}}
@@ -27,12 +29,13 @@ public sealed class ObjectStepsTests
             Step("ApplyObjects", new { manifest = Web }),
             Step("ApplyObjects", new { manifest = Web }),
             Step("WaitForCondition", new { kind = "deploy", objectName = "web", condition = "rollout" }),
-            Step("DeleteObject", new { kind = "pods", label = "app=web" }),
-            Step("DeleteObject", new { kind = "deployments.apps", objectName = "missing" }),
+            Step("DeleteObjects", new { kind = "pods", label = "app=web" }),
+            Step("DeleteObjects", new { kind = "deployments.apps", objectName = "missing" }),
             Step("RunJob", new { image = "busybox", command = Words("true") }),
             Step("RunJob", new { image = "busybox", command = Words("false") }));
 
-        var ended = (await stage.RunAsync([.. Run, "--input", "Text=web"])).ShouldExitWith(3);
+        (await stage.RunAsync(Run)).ShouldExitWith(2).ToString().ShouldContain("Count: It is missing");
+        var ended = (await stage.RunAsync([.. Run, "--input", "Text=web", "--input", "Count=1"])).ShouldExitWith(3);
 
         ended.Incidents.ShouldHaveSingleItem().ShouldContain("exit code 1");
         (await stage.ChangesAsync(ended.Run)).Select(change => change.Split(' ')[1]).ShouldBe(["Applying", "Deleting", "Running", "Running"]);
@@ -47,10 +50,10 @@ public sealed class ObjectStepsTests
         await stage.BootstrapAsync();
         await PublishAsync(
             stage,
-            Step("DeleteObject", new { kind = "pods" }),
-            Step("DeleteObject", new { kind = "pods", label = "app=web", objectName = "${input:Text}" }),
-            Step("DeleteObject", new { kind = "nodes", objectName = "demo-worker-1" }),
-            Step("DeleteObject", new { kind = "podz", objectName = "a" }));
+            Step("DeleteObjects", new { kind = "pods" }),
+            Step("DeleteObjects", new { kind = "pods", label = "app=web", objectName = "${input:Text}" }),
+            Step("DeleteObjects", new { kind = "nodes", objectName = "demo-worker-1" }),
+            Step("DeleteObjects", new { kind = "podz", objectName = "a" }));
 
         var plan = await stage.RunAsync([.. Run, "--input", "Text=", "--dry-run"]);
 

@@ -78,16 +78,4 @@ public sealed class RunCommandTests
         files.ShouldNotBeEmpty();
         files.ShouldAllBe(file => !File.ReadAllText(file).Contains(Secret));
     }
-
-    [Fact]
-    public async Task A_callers_value_is_never_the_command()
-    {
-        await using var stage = new Stage();
-        await stage.BootstrapAsync();
-        await PublishAsync(stage, Step("RunCommand", new { node = "worker-1", command = "=getInput('Text')" }));
-
-        var plan = await stage.RunAsync([.. Run, "--input", "Text=reboot", "--dry-run"]);
-
-        plan.Texts("obstacles").ShouldHaveSingleItem().ShouldContain("must be plain text");
-    }
 }

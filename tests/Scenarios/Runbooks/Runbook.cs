@@ -33,8 +33,8 @@ internal static class Runbook
     public static List<string> Words(params string[] words) => [.. words];
 
     public static Task PublishAsync(Stage stage, params JsonObject[] steps) => ImportAsync(stage, $$"""
-        {"definitionId": "mine", "options": {"incidentStrategyType": "ContinueWithIncidentsStrategy"},
-         "inputs": [{"name": "Cluster", "type": "String"}, {"name": "Text", "type": "String"}],
+        {"definitionId": "mine",
+         "inputs": [{"name": "Cluster", "type": "String"}, {"name": "Text", "type": "String"}, {"name": "Count", "type": "Int32"}],
          "root": {{Sequence(steps)}} }
         """);
 

@@ -29,6 +29,6 @@ internal static class TriggerWarnings
         _ => null,
     };
 
-    private static bool IsOpen(JsonNode? authorize) =>
+    public static bool IsOpen(JsonNode? authorize) =>
         authorize is null || DefinitionNodes.Literal(authorize) is "false" or "False";
 }

@@ -50,6 +50,8 @@ public static partial class Checks
                 Containers(type, value, value.At("spec"), "spec");
                 break;
             case "deployments" or "daemonsets" or "replicasets" or "statefulsets":
+                if (value.At("spec", "replicas")?.GetValueKind() == System.Text.Json.JsonValueKind.String)
+                    throw new ApiException(400, "BadRequest", "cannot unmarshal string into spec.replicas of type int32");
                 Template(type, value);
                 break;
             case "services" when type.Group.Length == 0 && value.Text("spec", "type") is { } kind

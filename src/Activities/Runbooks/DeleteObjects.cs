@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Runbooks;
     "Deletes Kubernetes objects by name or selector, and waits until they are gone. "
     + "Pods are evicted, so their PodDisruptionBudgets hold.",
     DisplayName = "Delete objects")]
-public sealed class DeleteObject : ObjectSelection, IPreviewed
+public sealed class DeleteObjects : ObjectSelection, IPreviewed
 {
     private const string FoundKey = "Found";
 

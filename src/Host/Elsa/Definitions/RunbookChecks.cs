@@ -1,0 +1,151 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Runbooks;
+using Masterplan.Runtime.Authoring;
+
+namespace Masterplan.Host.Elsa.Definitions;
+
+/// <summary>Mistakes in the general steps that a run would find late, or never. They prevent publishing.</summary>
+internal sealed partial class RunbookChecks(JsonObject document, JsonObject step, ActivityDescriptor kind)
+{
+    public static bool Covers(Type activity) => activity.Namespace == typeof(ForEachNode).Namespace;
+
+    public static IEnumerable<string> Of(JsonObject document, string id, ActivityDescriptor kind)
+    {
+        if (!Covers(kind.ClrType))
+            return [];
+
+        return DefinitionNodes.All(document["root"])
+            .Where(step => $"{step["id"]}" == id)
+            .SelectMany(step => new RunbookChecks(document, step, kind).Faults());
+    }
+
+    /// <summary>The inputs that a workflow's steps refer to.</summary>
+    public static IEnumerable<string> NeededInputs(JsonObject document) =>
+        from step in DefinitionNodes.All(document["root"])
+        where $"{step["type"]}".StartsWith("Masterplan.", StringComparison.Ordinal)
+        from member in step
+        from reference in Reference().Matches(WrittenText(member.Value) ?? "")
+        where reference.Groups["source"].Value == "input"
+        select reference.Groups["name"].Value;
+
+    private static JsonObject? ExpressionOf(JsonNode? input) => (input as JsonObject)?["expression"] as JsonObject;
+
+    /// <summary>Null if the input is unset or computed.</summary>
+    private static string? WrittenText(JsonNode? input)
+    {
+        var expression = ExpressionOf(input);
+        return $"{expression?["type"]}" is "Literal" or "Object" ? $"{expression!["value"]}" : null;
+    }
+
+    private static IEnumerable<string> TextsOf(JsonNode? list, string field) =>
+        (list as JsonArray ?? []).OfType<JsonObject>().Select(item => $"{item[field]}");
+
+    private static bool IsOpenEndpoint(JsonObject step) =>
+        $"{step["type"]}" == HttpEndpoint.TypeName && TriggerWarnings.IsOpen(step["authorize"]);
+
+    private static bool NeedsLock(JsonObject step) =>
+        $"{step["type"]}" == "Masterplan.RunOperation"
+        && Operation.Find(WrittenText(step["operation"]) ?? "") is not { Disrupts: false };
+
+    /// <summary>It also finds near misses, but not the shell's ${input:-default}.</summary>
+    [GeneratedRegex(@"\$\{(?<source>\s*(secret|input|variable)s?)[:.](?<name>\s*\w[^}]*)\}", RegexOptions.IgnoreCase)]
+    private static partial Regex Reference();
+
+    [GeneratedRegex("""\\.|"(\\.|[^"\\\n])*"|'[^'\n]*'""")]
+    private static partial Regex Quoted();
+
+    private IEnumerable<string> Faults()
+    {
+        var isOpen = DefinitionNodes.All(document["root"]).Where(DefinitionNodes.IsTrigger).Any(IsOpenEndpoint);
+        if (isOpen)
+            yield return "Anybody could start this step. Switch on 'Authorize' in the HTTP endpoint.";
+
+        var ofKind = kind.Name switch
+        {
+            nameof(ForEachNode) => OfLoop(),
+            nameof(Activities.Runbooks.RunCommand) => OfCommand(),
+            nameof(ApplyObjects) when WrittenText(step["manifest"]) is { } text =>
+                ManifestText.ReadContent(text).Faults,
+            _ => [],
+        };
+        var ofInputs = step.SelectMany(member => OfInput(member.Key, member.Value));
+        foreach (var fault in ofInputs.Concat(OfOutputs()).Concat(ofKind))
+            yield return fault;
+    }
+
+    private IEnumerable<string> OfInput(string name, JsonNode? value)
+    {
+        if ($"{ExpressionOf(value)?["value"]}".Length == 0)
+            yield break;
+
+        // A misspelt filter would select everything.
+        if (kind.Inputs.FirstOrDefault(one => one.JsonName == name) is not { } input)
+        {
+            var known = string.Join(", ", kind.Inputs.Where(one => one.Category is null).Select(one => one.JsonName));
+            yield return $"There is no input '{name}'. The step has: {known}.";
+            yield break;
+        }
+
+        if (WrittenText(value) is not { } text)
+            yield break;
+        if (input.Options is string[] choices && !choices.Contains(text.Trim().ToLowerInvariant()))
+        {
+            var allowed = string.Join(", ", choices.Except([""]));
+            yield return $"'{input.DisplayName}' is '{text}', but must be one of {allowed}.";
+        }
+
+        if (input.Type == typeof(TimeSpan) && text.All(char.IsAsciiDigit) && $"{value!["typeName"]}" != "TimeSpan")
+            yield return $"The duration '{text}' has no unit. Write it as 90s, 1h30m or 2d.";
+
+        foreach (var fault in Reference().Matches(text).Select(one => OfReference(one, input)).OfType<string>())
+            yield return fault;
+    }
+
+    private string? OfReference(Match reference, InputDescriptor input)
+    {
+        var (source, name) = (reference.Groups["source"].Value, reference.Groups["name"].Value);
+        if (!StepValues.IsReference(reference.Value))
+            return $"'{reference}' is misspelt. Write ${{secret:NAME}}, ${{input:NAME}} or ${{variable:NAME}}.";
+        if (input.Name is nameof(NodeActivity.Node) or nameof(NodeActivity.Cluster))
+            return $"'{input.DisplayName}' takes no reference. Give it the expression type Input or Variable.";
+        if (source == "input" && !TextsOf(document["inputs"], "name").Contains(name))
+            return $"The workflow declares no input '{name}'.";
+
+        return null;
+    }
+
+    private IEnumerable<string> OfOutputs()
+    {
+        var scopes = DefinitionNodes.All(document["root"]).Prepend(document);
+        var lists = scopes.Select(scope => scope["variables"]).Append(document["outputs"]);
+        var declared = lists.SelectMany(list => TextsOf(list, "id").Concat(TextsOf(list, "name")));
+        return
+            from output in kind.Outputs
+            let binding = (step[output.JsonName] as JsonObject)?["memoryReference"] as JsonObject
+            let target = $"{binding?["id"]}"
+            where target.Length > 0 && !declared.Contains(target)
+            select $"The output '{output.DisplayName}' is bound to '{target}', which is no declared variable.";
+    }
+
+    private IEnumerable<string> OfLoop()
+    {
+        var body = DefinitionNodes.All(step["body"]).ToList();
+        if (body.TrueForAll(inner => $"{inner["type"]}" is "Elsa.Flowchart" or "Elsa.Sequence"))
+            yield return "The body is empty. Put the steps for each node into it.";
+
+        foreach (var name in body.Where(NeedsLock).Select(DefinitionNodes.NameOf))
+            yield return $"The operation '{name}' would wait for this loop's lock. Use 'List nodes' and 'For Each'.";
+    }
+
+    private IEnumerable<string> OfCommand()
+    {
+        if (WrittenText(step["command"]) is not { } command)
+            return [Activities.Runbooks.RunCommand.MustBeWritten];
+
+        return
+            from quoted in Quoted().Matches(command)
+            where quoted.Value.StartsWith('\'')
+            from reference in Reference().Matches(quoted.Value)
+            select $"{reference} is in single quotes, where bash does not expand it. Use double quotes.";
+    }
+}
