@@ -121,7 +121,7 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
             return secret ?? throw new RunbookException($"Cluster '{cluster}' has no secret '{name}'. {remedy}");
         }
 
-        return Find<string>(source, name)
+        return Find(source, name)?.ToString()
             ?? throw new StepInputException($"The {source} '{name}' has no value in this run.");
     }
 
@@ -131,16 +131,17 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
             return null;
 
         var parts = Reference().Match(text).Groups;
-        var value = Find<object>(parts[1].Value, parts[2].Value);
-        return value is bool or int or long or double ? JsonSerializer.SerializeToNode(value) : null;
+        var value = Find(parts[1].Value, parts[2].Value);
+        return value is JsonValue ? value : null;
     }
 
-    private T? Find<T>(string source, string name)
+    /// <summary>After a wait, an Elsa server returns a variable as JSON, whatever its type was.</summary>
+    private JsonNode? Find(string source, string name)
     {
         if (source == "variable")
-            return context.GetVariable<T>(name);
+            return JsonSerializer.SerializeToNode(context.GetVariable<object>(name));
 
-        context.TryGetWorkflowInput<T>(name, out var value);
-        return value;
+        context.TryGetWorkflowInput<object>(name, out var value);
+        return JsonSerializer.SerializeToNode(value);
     }
 }
