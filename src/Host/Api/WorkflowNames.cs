@@ -7,6 +7,7 @@ internal sealed class WorkflowNames(
     IWorkflowDefinitions definitions, IWorkflowInstances instances, ShippedWorkflows shipped, ActiveRuns active)
 {
     private KnownWorkflows? _known;
+    private NamedClusters? _named;
 
     /// <summary>Gives the run of a user's own workflow that workflow's name, and its cluster.</summary>
     public async Task<RunLine> CompleteAsync(RunLine run, CancellationToken cancellationToken)
@@ -23,11 +24,13 @@ internal sealed class WorkflowNames(
     {
         if (filter.CorrelationId is not { } cluster)
             return filter;
+        var named = await NamedClustersAsync(cancellationToken);
         var unfinished = filter.HasIncidents is null ? [] : await active.LinesAsync(cluster, cancellationToken);
         return filter with
         {
             CorrelationId = null,
             CorrelationIdOrTag = cluster,
+            TaggedVersionIds = [.. named.Keys.Where(version => named[version] == cluster)],
             RootDefinitionIds = ClusterWorkflows.Ids,
             SuspendedIds = [.. unfinished.Where(run => run.Incidents > 0).Select(run => run.Id)],
         };
@@ -70,8 +73,32 @@ internal sealed class WorkflowNames(
             return run.Cluster;
 
         var recorded = RunLine.ClusterOf(instance with { CorrelationId = run.Cluster });
-        return recorded ?? RunDetail.Input(instance, RunInput.ClusterName);
+        return recorded
+            ?? RunDetail.Input(instance, RunInput.ClusterName)
+            ?? (await NamedClustersAsync(cancellationToken)).GetValueOrDefault(instance.DefinitionVersionId);
     }
+
+    /// <summary>
+    /// The cluster that each version's steps name. Runs of earlier releases have recorded none, and new ones
+    /// have none before their first step on a cluster.
+    /// </summary>
+    private async Task<Dictionary<string, string?>> NamedClustersAsync(CancellationToken cancellationToken)
+    {
+        var changes = definitions.Changes;
+        if (_named is { } known && known.Changes == changes)
+            return known.ByVersion;
+        if ((await AllAsync(cancellationToken)).Keys.All(shipped.Has))
+            return [];
+
+        var versions = await definitions.ListAsync(VersionOptions.All, cancellationToken);
+        var clusters = versions
+            .Where(version => !shipped.Has(version.DefinitionId))
+            .ToDictionary(version => version.Id, version => Describe(version).Cluster);
+        _named = new(changes, clusters);
+        return clusters;
+    }
+
+    private sealed record NamedClusters(long Changes, Dictionary<string, string?> ByVersion);
 
     private sealed record KnownWorkflows(long Changes, IReadOnlyDictionary<string, KnownWorkflow> ById);
 }

@@ -19,6 +19,9 @@ public sealed record InstanceFilter
 
     public string? CorrelationIdOrTag { get; init; }
 
+    /// <summary>The runs of these versions count as tagged, if they have no correlation id.</summary>
+    public IReadOnlyCollection<string> TaggedVersionIds { get; init; } = [];
+
     public WorkflowStatus? Status { get; init; }
 
     public IReadOnlyCollection<WorkflowStatus> Statuses { get; init; } = [];
@@ -116,7 +119,7 @@ internal static class InstanceSelection
         if (filter.DefinitionVersionId is { } version) rows = rows.Where(row => row.DefinitionVersionId == version);
         if (filter.Version is { } number) rows = rows.Where(row => row.Version == number);
         if (filter.CorrelationId is { } id) rows = rows.Where(row => row.CorrelationId == id);
-        if (filter.CorrelationIdOrTag is { } name) rows = CorrelatedOrTagged(context, rows, name);
+        if (filter.CorrelationIdOrTag is not null) rows = CorrelatedOrTagged(context, rows, filter);
         if (filter.Status is { } status) rows = rows.Where(row => row.Status == status);
         if (filter.Statuses.Count > 0) rows = rows.Where(row => filter.Statuses.Contains(row.Status));
         if (filter.SubStatuses.Count > 0) rows = rows.Where(row => filter.SubStatuses.Contains(row.SubStatus));
@@ -164,11 +167,17 @@ internal static class InstanceSelection
             : rows.Where(row => row.ParentInstanceId == null || definitions.Contains(row.DefinitionId));
 
     private static IQueryable<InstanceRow> CorrelatedOrTagged(
-        RuntimeDbContext context, IQueryable<InstanceRow> rows, string name)
+        RuntimeDbContext context, IQueryable<InstanceRow> rows, InstanceFilter filter)
     {
+        var (name, versions) = (filter.CorrelationIdOrTag, filter.TaggedVersionIds);
         var key = PartKeys.TagPrefix + name;
         var tagged = context.Parts.Where(part => part.Key == key).Select(part => part.InstanceId);
-        return rows.Where(row => row.CorrelationId == name || tagged.Contains(row.Id));
+        if (versions.Count == 0)
+            return rows.Where(row => row.CorrelationId == name || tagged.Contains(row.Id));
+
+        return rows.Where(row => row.CorrelationId == name
+            || tagged.Contains(row.Id)
+            || (row.CorrelationId == null && versions.Contains(row.DefinitionVersionId)));
     }
 
     private static IQueryable<InstanceRow> WithIncidents(

@@ -16,7 +16,7 @@ internal sealed class ClusterTimeline(
 {
     public const int Length = 20;
 
-    /// <summary>The store cannot filter by work, so this many rows are searched.</summary>
+    /// <summary>The store cannot filter by work, nor by the input of a user's own workflow, so this many rows are searched.</summary>
     private const int Searched = 100;
 
     /// <summary>The audited requests that reach a cluster without starting a run.</summary>
@@ -49,9 +49,9 @@ internal sealed class ClusterTimeline(
         var entries = new List<TimelineEntry>();
         foreach (var instance in await CandidatesAsync(cluster, cancellationToken))
         {
-            if (!await work.IncludesAsync(instance, cancellationToken))
-                continue;
             var run = await names.NameAsync(instance, cancellationToken);
+            if (run.Cluster != cluster.Name || !await work.IncludesAsync(instance, cancellationToken))
+                continue;
             var origin = await starters.FindAsync(instance, cancellationToken);
             var isChange = instance.DefinitionId == WorkflowIds.Bootstrap && instance.CreatedAt > cluster.CreatedAt;
             entries.Add(new(run.StartedAt, isChange ? "Apply spec" : run.Workflow, origin.Who, origin.Why, run.Path) { Run = run });
@@ -70,10 +70,17 @@ internal sealed class ClusterTimeline(
             new() { CorrelationIdOrTag = cluster.Name, RootsOnly = true, Take = Length },
             new() { CorrelationId = cluster.Name, DefinitionIds = ClusterWorkflows.Ids, Take = Searched },
         ];
+        if (await names.OwnWorkflowsAsync(cancellationToken) is { Count: > 0 } own)
+            filters.Add(new() { DefinitionIds = own, RootsOnly = true, Take = Searched });
 
         var found = new List<WorkflowInstance>();
         foreach (var filter in filters)
-            found.AddRange((await instances.ListAsync(filter, cancellationToken)).Items);
+        {
+            var page = await instances.ListAsync(filter, cancellationToken);
+            foreach (var run in page.Items)
+                found.Add(run with { CorrelationId = filter.CorrelationIdOrTag ?? run.CorrelationId });
+        }
+
         return found.DistinctBy(run => run.Id).Where(run => !(run.FinishedAt < cluster.CreatedAt)).OrderByDescending(run => run.CreatedAt);
     }
 }
