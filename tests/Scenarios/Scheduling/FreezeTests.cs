@@ -17,6 +17,7 @@ public sealed class FreezeTests
     [InlineData("RebootNode")]
     [InlineData("AcquireDisruptionLock")]
     [InlineData("RunOperation")]
+    [InlineData("ForEachNode")]
     public Task Other_disruptions_wait_too(string type) => ShouldWaitAsync(type);
 
     [Fact]
@@ -70,6 +71,7 @@ public sealed class FreezeTests
         await stage.PublishChoreAsync(Cron(OnMonday), type switch
         {
             "AcquireDisruptionLock" => Step(type, new { cluster, deadline, purpose = "chores" }),
+            "ForEachNode" => Step(type, new { cluster, drain = false }),
             "RunOperation" => Step(type, new { cluster, operation, inputs }),
             _ => Step(type, new { cluster, deadline, node = "worker-1" }),
         });

@@ -30,18 +30,26 @@ public sealed class SpecTriggerTests
     {
         await using var stage = new Stage();
         await stage.PublishChoreAsync(Step("WaitForControlPlane"));
+        await stage.ImportAsync("""
+            {"definitionId": "listener", "inputs": [{"name": "Cluster", "type": "String"}],
+             "root": {"id": "All", "type": "Elsa.Flowchart", "activities": [
+               {"id": "Event", "type": "Elsa.Event", "customProperties": {"canStartWorkflow": true},
+                "eventName": {"expression": {"type": "Literal", "value": "deployed"}}}]}}
+            """);
 
         var refused = await stage.ApplyAsync(workers: 1, """
             triggers:
             - {name: a, workflow: missing, cron: "@daily"}
             - {name: b, workflow: chore, cron: "@daily", inputs: {Size: large}}
             - {name: c, workflow: worker-add, finding: pressure}
+            - {name: d, workflow: listener, cron: "@daily"}
             """);
 
         var errors = refused.ShouldExitWith(2).Errors;
         errors.ShouldContain("triggers[0].workflow");
         errors.ShouldContain("triggers[1].inputs['Size']");
         errors.ShouldContain("triggers[2].inputs['workers']");
+        errors.ShouldContain("triggers[3].workflow: A run would only wait");
     }
 
     [Fact]

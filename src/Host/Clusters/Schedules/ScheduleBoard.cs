@@ -76,14 +76,35 @@ internal sealed class ScheduleBoard(
         var steps = own.ConvertAll(schedule => schedule.ActivityId);
         if (AfterStart(workflow) is [_, ..] next)
             return next.Find(steps.Contains);
-        if (steps.Count <= 1)
-            return steps.FirstOrDefault();
+        if (steps is [var only])
+            return only;
 
-        var ids = string.Join(", ", own.Select(FullId));
-        var problem = $"It begins with several schedules: {ids}. "
-            + "Start one with `masterplan schedules run`, or add a step Start.";
-        var name = workflow.Name ?? workflow.DefinitionId;
-        throw new ConfigurationException($"The workflow '{name}'", "", problem);
+        var subject = $"The workflow '{workflow.Name ?? workflow.DefinitionId}'";
+        if (steps.Count > 1)
+        {
+            var ids = string.Join(", ", own.Select(FullId));
+            var problem = $"It begins with several schedules: {ids}. "
+                + "Start one with `masterplan schedules run`, or add a step Start.";
+            throw new ConfigurationException(subject, "", problem);
+        }
+
+        if (!BeginsWithCaller(workflow))
+            return null;
+
+        const string Waits = "A run would only wait for its request or event. "
+            + "Add a step Start, and connect it to the step after the trigger.";
+        throw new ConfigurationException(subject, "", Waits);
+    }
+
+    private static bool BeginsWithCaller(WorkflowDefinition workflow)
+    {
+        var root = workflow.Document["root"];
+        if ($"{root?["type"]}" != "Elsa.Flowchart" || root?["start"] is not null)
+            return false;
+
+        return (root?["activities"] as JsonArray ?? [])
+            .Where(step => $"{step?["type"]}" is HttpEndpoint.TypeName or "Elsa.Event")
+            .Any(step => References.IsTrue((step?["customProperties"] as JsonObject)?["canStartWorkflow"]));
     }
 
     private static List<string> AfterStart(WorkflowDefinition workflow)
