@@ -51,7 +51,7 @@ internal static class OwnInputs
                 values[$"{input["name"]}"] = value;
         }
 
-        var missing = Elsa.Definitions.RunbookChecks.NeededInputs(workflow.Document)
+        var missing = RunbookChecks.NeededInputs(workflow.Document)
             .Except([.. texts.Keys, .. faults.Select(fault => fault.Path)], StringComparer.OrdinalIgnoreCase);
         foreach (var input in declared.IntersectBy(missing, input => $"{input["name"]}"))
         {

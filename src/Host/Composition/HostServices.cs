@@ -28,7 +28,7 @@ internal static class HostServices
         .AddCloud(setup.Cloud)
         .AddBucketKey()
         .AddMessages(setup.Store)
-        .AddSingleton<Runtime.Activities.Http.IStepSecrets, Clusters.Runbooks.StepSecrets>()
+        .AddSingleton<IStepSecrets, Clusters.Runbooks.StepSecrets>()
         .AddSingleton<IWorkflowCancellationHandler, Clusters.Runbooks.ProgramCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, CancellationCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
@@ -58,8 +58,8 @@ internal static class HostServices
             InheritedInput = ClusterScope.InheritedInput,
             NamingInput = "Node",
             PublishingCheck = ClusterSource.Check,
-            DocumentCheck = Elsa.Definitions.RunbookChecks.Of,
-            SuspendsWith = Elsa.Definitions.RunbookChecks.Covers,
+            DocumentCheck = RunbookChecks.Of,
+            SuspendsWith = RunbookChecks.Covers,
             FiresSchedules = firesSchedules,
             Begin = begin ?? Task.CompletedTask,
             AllowPrivateAddresses = Settings.Read("MASTERPLAN_ALLOW_PRIVATE_ADDRESSES") == "true",

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Runbooks;
 

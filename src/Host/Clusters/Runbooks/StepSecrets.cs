@@ -1,6 +1,4 @@
 using Masterplan.Activities.Runbooks;
-using Masterplan.Runtime.Activities.Http;
-using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Clusters.Runbooks;
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Runbooks;
-using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Elsa.Definitions;
 
