@@ -9,6 +9,8 @@ namespace Masterplan.Browser;
 /// <summary>Elsa Studio's designer, as hands use it.</summary>
 internal sealed class Designer(Window window)
 {
+    public const string Root = ".mud-breadcrumbs a:has-text('Root')";
+
     private const string Flaws = """
         () => {
           const canvas = document.querySelector('.graph-container');
@@ -50,6 +52,44 @@ internal sealed class Designer(Window window)
             await window.ShootAsync($"not-opened-{definition}");
             throw new TimeoutException($"Studio did not open. Its errors: {string.Join("; ", window.Errors)}", timeout);
         }
+    }
+
+    /// <summary>Returns the id of the new workflow.</summary>
+    public async Task<string> CreateAsync(string name, string template = "")
+    {
+        await Page.GotoAsync("/studio/workflows/definitions");
+        await Page.WaitForSelectorAsync("td[data-label='ID']");
+        var field = Page.Locator(".mud-dialog .mud-input-control:has(label:text-is('Name')) input");
+        var soon = new PageClickOptions { Timeout = Window.Soon };
+
+        // Studio closes its dialogs when the list has loaded.
+        await Window.RepeatAsync(async () =>
+        {
+            if (!await Page.IsVisibleAsync(".mud-dialog"))
+                await Page.ClickAsync("button:has-text('Create workflow')", soon);
+            await Page.SelectOptionAsync(".template select", template, new() { Timeout = Window.Soon });
+            await field.FillAsync(name, new() { Timeout = Window.Soon });
+            await field.PressAsync("Tab", new() { Timeout = Window.Soon });
+            await window.ShootAsync("new-workflow");
+            await Page.ClickAsync(".mud-dialog-actions button:has-text('OK')", soon);
+        });
+        await Page.WaitForSelectorAsync(".x6-graph");
+        return Page.Url.Split('/')[^2];
+    }
+
+    /// <summary>Opens the body of a loop.</summary>
+    public Task EnterAsync(string loop) => Window.RepeatAsync(async () =>
+    {
+        var port = Node(loop).Locator(".embedded-port");
+        if (!await Page.IsVisibleAsync(Root))
+            await port.ClickAsync(new() { Force = true, Timeout = Window.Soon });
+        await Node(loop).WaitForAsync(new() { State = WaitForSelectorState.Detached, Timeout = Window.Soon });
+    });
+
+    public async Task LeaveAsync(string loop)
+    {
+        await Page.ClickAsync(Root);
+        await Node(loop).WaitForAsync();
     }
 
     /// <summary>Navigates within Studio, without reloading the page.</summary>

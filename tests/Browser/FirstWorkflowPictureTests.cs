@@ -20,7 +20,7 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1440, 900);
         var (page, designer) = (window.Page, new Designer(window));
 
-        await CreateAsync(page, "Safe backup");
+        await designer.CreateAsync("Safe backup");
         var check = await designer.AddAsync("Actions", "Wait for control plane", 120, 180);
         var backup = await designer.AddAsync("Actions", "Back up etcd", 500, 180);
         await designer.ConnectAsync(check, "Done", backup);
@@ -39,21 +39,6 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         window.Errors.ShouldBeEmpty();
     }
 
-    private static async Task CreateAsync(IPage page, string name)
-    {
-        await page.GotoAsync("/studio/workflows/definitions");
-        await page.WaitForSelectorAsync("td:has-text('bootstrap')");
-        // Studio closes its dialogs when the list has loaded.
-        await Window.RepeatAsync(async () =>
-        {
-            if (!await page.IsVisibleAsync(".mud-dialog"))
-                await page.ClickAsync("button:has-text('Create workflow')", new() { Timeout = Window.Soon });
-            await FillAsync(page, "Name", name, Window.Soon);
-            await page.ClickAsync(".mud-dialog-actions button:has-text('OK')", new() { Timeout = Window.Soon });
-        });
-        await page.WaitForSelectorAsync(".x6-graph");
-    }
-
     private static async Task RunAsActionAsync(IPage page, string workflow)
     {
         await page.GotoAsync("/clusters/demo");
@@ -70,16 +55,6 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         var answer = await page.RunAndWaitForResponseAsync(
             () => page.ClickAsync("dialog button[value=run]"), response => response.Url.EndsWith("/execute", StringComparison.Ordinal));
         return (await answer.HeaderValueAsync("x-elsa-workflow-instance-id")).ShouldNotBeNull();
-    }
-
-    private static ILocator Field(IPage page, string label) =>
-        page.Locator(".mud-dialog .mud-input-control").Filter(new() { Has = page.Locator($"label:text-is('{label}')") });
-
-    private static async Task FillAsync(IPage page, string label, string value, float timeout = Window.Patience)
-    {
-        var field = Field(page, label).Locator("input");
-        await field.FillAsync(value, new() { Timeout = timeout });
-        await field.PressAsync("Tab", new() { Timeout = timeout });
     }
 
     private static async Task TakeAsync(IPage page, string name)
