@@ -77,6 +77,18 @@ internal sealed class Designer(Window window)
         return Page.Url.Split('/')[^2];
     }
 
+    /// <summary>Gives a new loop a flowchart as its body, and opens it.</summary>
+    public async Task CreateBodyAsync(string loop)
+    {
+        await Window.RepeatAsync(async () =>
+        {
+            if (!await Page.IsVisibleAsync(".mud-dialog"))
+                await Node(loop).Locator(".embedded-port").ClickAsync(new() { Force = true, Timeout = Window.Soon });
+            await Page.ClickAsync(".mud-dialog-actions button:has-text('OK')", new() { Timeout = Window.Soon });
+        });
+        await Node(loop).WaitForAsync(new() { State = WaitForSelectorState.Detached });
+    }
+
     /// <summary>Opens the body of a loop.</summary>
     public Task EnterAsync(string loop) => Window.RepeatAsync(async () =>
     {

@@ -28,12 +28,12 @@ public sealed class RunbookTests(Chromium chromium) : BrowserTests
         var designer = new Designer(window);
         var id = await designer.CreateAsync("Sunday cleanup");
 
-        var loop = await designer.AddAsync("Actions", "For each node", 420, 120);
         var cron = await designer.AddAsync("Scheduling", "Cron", 100, 120);
+        var loop = await designer.AddAsync("Actions", "For each node", 420, 120);
         await designer.ConnectAsync(cron, "Done", loop);
         await designer.WriteAsync(cron, "Cron Expression", "0 3 * * SUN");
         await designer.ChooseAsync(loop, "Cluster", "demo");
-        await designer.EnterAsync(loop);
+        await designer.CreateBodyAsync(loop);
         var command = await designer.AddAsync("Actions", "Run command", 200, 120);
         await designer.WriteAsync(command, "Command", "df -h");
         await window.ShootAsync("runbook-body");

@@ -16,6 +16,8 @@ internal static class Palette
 
     public static string CategoryOf(ActivityDescriptor step)
     {
+        if (step.ClrType == typeof(Workflow))
+            return Inner;
         if (step.Namespace != "Masterplan" || step.Category == General)
             return step.Category;
 
