@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Masterplan.Activities.Nodes;
 
 namespace Masterplan.Activities.Tests.Etcd;
@@ -18,6 +19,22 @@ internal sealed class ScriptedNode : INode, INodeConnector
     {
         answers.Add((part, new(exitCode, output, error)));
         return this;
+    }
+
+    /// <summary>Three members, of which the second leads.</summary>
+    public ScriptedNode HasHealthyEtcd()
+    {
+        int[] ids = [1, 2, 3];
+        var members = ids.Select(id => new { ID = id, name = $"demo-master-{id}", peerURLs = new[] { $"https://192.0.2.{id}:2380" } });
+        var states = ids.Select(id => new
+        {
+            Endpoint = $"https://192.0.2.{id}:2379",
+            Status = new { header = new { cluster_id = 7, member_id = id }, version = "3.6.15", dbSize = 1, leader = 2, raftIndex = 1, raftTerm = 1, raftAppliedIndex = 1 },
+        });
+        return Answers("member list", JsonSerializer.Serialize(new { members }))
+            .Answers("endpoint status", JsonSerializer.Serialize(states))
+            .Answers("get health", "{}")
+            .Answers("alarm list", "");
     }
 
     public Task<CommandResult> RunAsync(NodeCommand command, CancellationToken cancellationToken = default)

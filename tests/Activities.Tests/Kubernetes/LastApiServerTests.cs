@@ -11,7 +11,7 @@ public sealed class LastApiServerTests
     public async Task A_master_reboots_unless_its_API_server_is_the_only_ready_one(int[] unready, bool reboots)
     {
         await using var host = await StartAsync(unready);
-        host.Node.Answers("boot_id", "first\n").Answers("PreparingForShutdown", "b false\n").Answers("systemctl reboot", "");
+        host.Node.HasHealthyEtcd().Answers("boot_id", "first\n").Answers("PreparingForShutdown", "b false\n").Answers("systemctl reboot", "");
         host.Node.Content.SetResult("");
 
         await host.EndAsync(await host.RunAsync("Masterplan.RebootNode", ("cluster", "demo"), ("node", "demo-master-1"), ("deadline", "00:00:08")));

@@ -9,7 +9,7 @@ public sealed class RebootNodeTests
     {
         await using var host = await TestHost.StartAsync();
         await host.LaunchMastersAsync();
-        host.Node.Answers("boot_id", "first\n").Answers("PreparingForShutdown", $"{shuttingDown}\n").Answers("systemctl reboot", "");
+        host.Node.HasHealthyEtcd().Answers("boot_id", "first\n").Answers("PreparingForShutdown", $"{shuttingDown}\n").Answers("systemctl reboot", "");
         host.Node.Content.SetResult("");
 
         await host.EndAsync(await host.RunAsync("Masterplan.RebootNode", ("cluster", "demo"), ("node", "demo-master-1"), ("deadline", "00:00:08")));

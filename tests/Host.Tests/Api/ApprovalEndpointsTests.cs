@@ -32,7 +32,7 @@ public sealed class ApprovalEndpointsTests
         (await EndAsync(server, run, id)).Outcome().ShouldBe("was approved by Operator. Looks good.");
         (await DecideAsync(server, id, "reject", AccessRole.Admin)).ShouldBe(HttpStatusCode.Conflict);
         var audit = await server.Services.GetRequiredService<AuditLog>().ReadAsync("demo", 0, 10, Token);
-        var entry = audit.Single(line => line.Outcome == "done");
+        var entry = audit.Single(line => line.Outcome == "done" && line.Who != $"run {run}");
         (entry.Who, entry.Run, entry.Detail).ShouldBe(("Operator", run, $"Approve {id}: Upgrade demo. Plan: <b>Drain</b> all nodes. Reason: Looks good."));
     }
 

@@ -68,7 +68,7 @@ public sealed class ForEachNodeTests
         await using var stage = new Stage();
         await stage.BootstrapAsync(masters: 3);
         var reboot = Step("RebootNode", new { force = true, node = isInLoop ? "" : "master-1" });
-        await PublishAsync(stage, isInLoop ? Step("ForEachNode", new { role = "master" }, reboot) : reboot);
+        await PublishAsync(stage, Step("ListNodes"), isInLoop ? Step("ForEachNode", new { role = "master" }, reboot) : reboot);
         using var portal = new Portal(stage);
         await stage.HangAsync("demo-master-3");
 
