@@ -17,6 +17,9 @@ public sealed record InstanceFilter
 
     public string? CorrelationId { get; init; }
 
+    /// <summary>The runs of these definitions match <see cref="CorrelationId"/> too, if they have none.</summary>
+    public IReadOnlyCollection<string> CorrelatedDefinitionIds { get; init; } = [];
+
     public string? CorrelationIdOrTag { get; init; }
 
     /// <summary>The runs of these versions count as tagged, if they have no correlation id.</summary>
@@ -118,7 +121,7 @@ internal static class InstanceSelection
         if (filter.ExceptDefinitionId is { } other) rows = rows.Where(row => row.DefinitionId != other);
         if (filter.DefinitionVersionId is { } version) rows = rows.Where(row => row.DefinitionVersionId == version);
         if (filter.Version is { } number) rows = rows.Where(row => row.Version == number);
-        if (filter.CorrelationId is { } id) rows = rows.Where(row => row.CorrelationId == id);
+        if (filter.CorrelationId is { } correlation) rows = Correlated(rows, correlation, filter.CorrelatedDefinitionIds);
         if (filter.CorrelationIdOrTag is not null) rows = CorrelatedOrTagged(context, rows, filter);
         if (filter.Status is { } status) rows = rows.Where(row => row.Status == status);
         if (filter.Statuses.Count > 0) rows = rows.Where(row => filter.Statuses.Contains(row.Status));
@@ -165,6 +168,11 @@ internal static class InstanceSelection
         definitions.Count == 0
             ? rows.Where(row => row.ParentInstanceId == null)
             : rows.Where(row => row.ParentInstanceId == null || definitions.Contains(row.DefinitionId));
+
+    private static IQueryable<InstanceRow> Correlated(IQueryable<InstanceRow> rows, string id, IReadOnlyCollection<string> definitions) =>
+        definitions.Count == 0
+            ? rows.Where(row => row.CorrelationId == id)
+            : rows.Where(row => row.CorrelationId == id || (row.CorrelationId == null && definitions.Contains(row.DefinitionId)));
 
     private static IQueryable<InstanceRow> CorrelatedOrTagged(
         RuntimeDbContext context, IQueryable<InstanceRow> rows, InstanceFilter filter)
