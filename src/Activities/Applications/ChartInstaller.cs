@@ -22,9 +22,10 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
             return null;
         if (!isCurrent)
         {
-            var verb = history.Exists(release => release.WasDeployed) ? "Upgrading" : "Installing";
+            var verb = history.Exists(release => release.WasDeployed) ? Verbs.Upgrade : Verbs.Install;
             var source = chart.Url.Length > 0 ? PinnedDownloads.Shown(chart.Url) : $"{chart.ChartName()} {chart.Version}";
-            await scope.ChangeAsync([new(ChangeKind.Api, $"{verb} {inventory.Title} in namespace {chart.Namespace}: {source}")],
+            await scope.ChangeAsync(
+                [Change.Of(verb, Subjects.Chart, $"{chart.Namespace}/{inventory.Name}", detail: source)],
                 () => InstallAsync(chart, secrets.Expand(chart.Values.ToJson()), history));
             objects.Rediscover();
             if (scope.Preview is not null)
@@ -62,7 +63,8 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
                 scope.Preview?.Losses.Enqueue($"{key} of {inventory.Title} is deleted.");
         }
 
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Removing {inventory.Title} from namespace {inventory.Namespace}")], async () =>
+        var removal = Change.Of(Verbs.Remove, Subjects.Chart, $"{inventory.Namespace}/{inventory.Name}");
+        await scope.ChangeAsync([removal], async () =>
         {
             await BeginAsync(history);
             await last.ListOnlyAsync(doomed, objects.Api, scope.CancellationToken);

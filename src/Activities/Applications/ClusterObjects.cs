@@ -52,7 +52,8 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
             throw new NotYetException(unserved);
         if (!MayGetKinds)
             scope.Warn($"The run would wait at {owner}. {unserved}.");
-        return scope.ChangeAsync([new(ChangeKind.Api, $"Applying {ManifestText.Title(item)} of {owner}")], () => Task.CompletedTask);
+        return scope.ChangeAsync(
+            [ObjectKey.Of(item, "").ChangeBy(Verbs.Apply, owner)], () => Task.CompletedTask);
     }
 
     /// <summary>Applies the object if that changes it. With <paramref name="isChanged"/>, fields may have left it too.</summary>
@@ -74,8 +75,8 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
                 return;
         }
 
-        var verb = isChanged && fields is not null ? "Updating" : "Applying";
-        await scope.ChangeAsync([new(ChangeKind.Api, $"{verb} {ManifestText.Title(item)} of {owner}") { Fields = fields }],
+        var verb = isChanged && fields is not null ? Verbs.Update : Verbs.Apply;
+        await scope.ChangeAsync([ObjectKey.Of(item, "").ChangeBy(verb, owner) with { Fields = fields }],
             () => api.ApplyAsAsync(manager, found.Path, desired, isDryRun: false, scope.CancellationToken));
         if (found.Key.IsDefinition())
         {

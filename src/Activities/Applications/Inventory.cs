@@ -123,6 +123,9 @@ internal sealed record ObjectKey(string Group, string Kind, string Namespace, st
         $"{item["metadata"]!["namespace"]}" is { Length: > 0 } space ? space : otherwise,
         $"{item["metadata"]!["name"]}");
 
+    public Change ChangeBy(string verb, string? cause = null) =>
+        Change.Of(verb, Kind, Namespace.Length > 0 ? $"{Namespace}/{Name}" : Name, cause: cause);
+
     public bool IsDefinition() => (Group, Kind) is ("apiextensions.k8s.io", "CustomResourceDefinition");
 
     public bool IsNamespace() => (Group, Kind) is ("", "Namespace");

@@ -43,8 +43,11 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
         return objects.ApplyAsync(desired, found, Manager, inventory.Title, isChanged);
     }
 
-    private bool IsRemovedFirst(FoundObject found) =>
-        scope.Preview?.Changes.Any(change => change.What == $"Deleting {Uri.UnescapeDataString(found.Path)}") == true;
+    private bool IsRemovedFirst(FoundObject found)
+    {
+        var deletion = Change.Of(Verbs.Delete, Subjects.ApiPath, Uri.UnescapeDataString(found.Path));
+        return scope.Preview?.Changes.Contains(deletion) == true;
+    }
 
     private async Task CreateNamespaceAsync(string name)
     {
@@ -52,7 +55,7 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
         if (name is "default" or "kube-system" || await objects.Api.GetAsync(path, scope.CancellationToken) is not null)
             return;
         var space = new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Namespace", ["metadata"] = new JsonObject { ["name"] = name } };
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Creating Namespace {name}")],
+        await scope.ChangeAsync([ObjectKey.OfNamespace(name).ChangeBy(Verbs.Create)],
             () => objects.Api.ApplyAsAsync(Manager, path, space, isDryRun: false, scope.CancellationToken));
     }
 }

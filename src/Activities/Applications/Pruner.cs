@@ -20,7 +20,8 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
             await PruneAsync(inventory, [.. left.Union(inventory.Stale)]);
         }
 
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting the inventory of {inventory.Title}")],
+        await scope.ChangeAsync(
+            [Change.Of(Verbs.Delete, Subjects.Inventory, inventory.Name, cause: inventory.Title)],
             () => objects.Api.DeleteAsync(inventory.Path, scope.CancellationToken));
         if (scope.Preview is null)
             DurableActivity.RenewDeadline(scope.Context);
@@ -66,7 +67,7 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
         if (found.Live!["metadata"]!["deletionTimestamp"] is null)
         {
             // Without the policy, the pods of a Job would stay.
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting {found.Key} of {inventory.Title}")],
+            await scope.ChangeAsync([found.Key.ChangeBy(Verbs.Delete, inventory.Title)],
                 () => objects.Api.DeleteAsync($"{found.Path}?propagationPolicy=Background", scope.CancellationToken));
         }
 

@@ -67,12 +67,12 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
     private static async Task<bool> TryTurnBackAsync(ClusterScope scope)
     {
         var log = scope.Context.GetRequiredService<ChangeLog>();
-        var changes = await log.ListAsync(scope.Run, scope.CancellationToken);
+        var changes = await log.ReadAsync(scope.Run, scope.CancellationToken);
         var swaps =
             from master in scope.Plan.Masters
             from etcd in EtcdCluster.All
-            select Swap(master.Name, etcd).What;
-        if (swaps.Any(swap => changes.Any(change => change.EndsWith(swap, StringComparison.Ordinal))))
+            select Swap(master.Name, etcd).Data;
+        if (changes.IntersectBy(swaps, change => change.Data).Any())
             return false;
 
         var inService = await JoinEtcd.InServiceAsync(scope, except: "");
@@ -115,7 +115,7 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
     }
 
     private static Change Swap(string master, EtcdCluster etcd) =>
-        new(ChangeKind.File, $"{master}: {etcd.DataFolder}");
+        Change.Of(Verbs.Write, Subjects.File, etcd.DataFolder, master);
 
     /// <summary>All masters stop together, so they also start etcd together again.</summary>
     internal static Task TakeOutOfServiceAsync(ClusterScope scope, string master) =>
@@ -145,7 +145,7 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
         var inactive = await node.InactiveAsync([NodeUnits.InfraEtcd], scope.CancellationToken);
         if (inactive.Count == 0)
         {
-            var stop = new Change(ChangeKind.Restart, $"{node.Name}: {NodeUnits.InfraEtcd} stopped");
+            var stop = Change.Of(Verbs.Stop, Subjects.Unit, NodeUnits.InfraEtcd, node.Name);
             await scope.ChangeAsync([stop], () => KillInfraEtcdAsync(node, scope.CancellationToken));
         }
 

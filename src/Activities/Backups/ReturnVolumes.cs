@@ -101,7 +101,7 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
     {
         foreach (var attachment in attachments.Where(IsReportedAttached))
         {
-            var change = new Change(ChangeKind.Api, $"Returning volume '{volume.Name}' to node '{NodeNameOf(attachment)}'");
+            var change = Change.Of(Verbs.Return, Subjects.Volume, volume.Name, NodeNameOf(attachment));
             var path = $"{Attachments}/{attachment["metadata"]!["name"]}/status";
             var patch = new JsonObject { ["status"] = new JsonObject { ["attached"] = false } };
             await scope.ChangeAsync([change], () => api.PatchAsync(path, patch, scope.CancellationToken));

@@ -27,7 +27,7 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
                 .Select(metadata => $"/api/v1/namespaces/{metadata["namespace"]}/secrets/{metadata["name"]}")
                 .ToList();
 
-            var changes = paths.Select(path => new Change(ChangeKind.Api, $"Encrypting {path}"));
+            var changes = paths.Select(path => Change.Of(Verbs.Encrypt, Subjects.ApiPath, path));
             await scope.ChangeAsync([.. changes], () => RewriteAllAsync(api, paths, scope.CancellationToken));
 
             next = page?["metadata"]?["continue"]?.GetValue<string>() ?? "";

@@ -1,4 +1,3 @@
-using Masterplan.Exoscale.Operations;
 using Masterplan.Exoscale.PrivateNetworks;
 
 namespace Masterplan.Activities.Cloud;
@@ -29,8 +28,11 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
         var attached = networks.Where(network => instance.PrivateNetworks.Any(one => one.Id == network.Id)).ToList();
         foreach (var former in attached.Except(planned).Where(network => given.Contains($"{network.Id}")).ToList())
         {
-            var verb = $"Detaching '{node.Name}' from";
-            if (await ChangeAsync(scope, verb, former, instance.Id, scope.Cloud.PrivateNetworks.DetachAsync) is { IsSettled: false } step)
+            var step = await CloudStep.ChangeAsync(
+                scope,
+                Change.Of(Verbs.Detach, Subjects.PrivateNetwork, former.Name, node.Name),
+                () => scope.Cloud.PrivateNetworks.DetachAsync(former.Id, instance.Id, scope.CancellationToken));
+            if (!step.IsSettled)
                 return step;
             attached.Remove(former);
         }
@@ -52,7 +54,10 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
         (await ListAsync(scope)).Single(network => network.Name == scope.Plan.Spec.Network.Private).Id, scope.CancellationToken);
 
     internal static Task<CloudStep> AttachAsync(ClusterScope scope, PlannedNode node, PrivateNetwork network, Guid instance) =>
-        ChangeAsync(scope, $"Attaching '{node.Name}' to", network, instance, scope.Cloud.PrivateNetworks.AttachAsync);
+        CloudStep.ChangeAsync(
+            scope,
+            Change.Of(Verbs.Attach, Subjects.PrivateNetwork, network.Name, node.Name),
+            () => scope.Cloud.PrivateNetworks.AttachAsync(network.Id, instance, scope.CancellationToken));
 
     private static async Task<IReadOnlyList<PrivateNetwork>> ListAsync(ClusterScope scope)
     {
@@ -61,10 +66,6 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
             ? throw new ConfigurationException($"The plan of cluster '{scope.Cluster}'", faults)
             : networks;
     }
-
-    private static Task<CloudStep> ChangeAsync(
-        ClusterScope scope, string verb, PrivateNetwork network, Guid instance, Func<Guid, Guid, CancellationToken, Task<Operation>> act) =>
-        CloudStep.ChangeAsync(scope, $"{verb} private network '{network.Name}'", () => act(network.Id, instance, scope.CancellationToken));
 
     /// <summary>Precedes the attachment: a network's DHCP server may offer a default route, and the node would no longer answer.</summary>
     private static async Task ConfigureAsync(ClusterScope scope, INode machine, string address, IReadOnlyList<PrivateNetwork> planned)

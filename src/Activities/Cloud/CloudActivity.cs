@@ -91,38 +91,56 @@ public sealed record CloudStep(IReadOnlyList<(Operation Operation, string What)>
         return Settled;
     }
 
+    public static Task<CloudStep> ChangeAsync(ClusterScope scope, string what, Func<Task<Operation>> begin) =>
+        ChangeAsync(scope, new Change(ChangeKind.Api, what), begin);
+
+    public static Task<CloudStep> CreateAsync(
+        ClusterScope scope, string kind, string name, string what, Func<Task<Operation>> begin) =>
+        CreateAsync(scope, kind, name, new Change(ChangeKind.Api, what), begin);
+
+    public static Task<CloudStep> ChangeAllAsync<T>(
+        ClusterScope scope, IReadOnlyList<T> wanted, Func<T, Task<Operation>> begin, Func<T, string> what) =>
+        ChangeAllAsync(scope, wanted, begin, one => new Change(ChangeKind.Api, what(one)));
+
     /// <summary>In a preview, a change is settled at once, so that the step continues with its next decision.</summary>
-    public static async Task<CloudStep> ChangeAsync(ClusterScope scope, string what, Func<Task<Operation>> begin)
+    internal static async Task<CloudStep> ChangeAsync(
+        ClusterScope scope, Change change, Func<Task<Operation>> begin)
     {
-        var operation = await scope.ChangeAsync([new(ChangeKind.Api, what)], begin);
-        return scope.Preview is null ? new([(operation, what)]) : Settled;
+        var operation = await scope.ChangeAsync([change], begin);
+        return scope.Preview is null ? new([(operation, change.What)]) : Settled;
     }
 
+    internal static Task<CloudStep> CreateAsync(
+        ClusterScope scope, string name, Change change, Func<Task<Operation>> begin) =>
+        CreateAsync(scope, change.Data.Kind, name, change, begin);
+
     /// <summary>The ledger has the name before the request, and the id after it.</summary>
-    public static async Task<CloudStep> CreateAsync(ClusterScope scope, string kind, string name, string what, Func<Task<Operation>> begin)
+    private static async Task<CloudStep> CreateAsync(
+        ClusterScope scope, string kind, string name, Change change, Func<Task<Operation>> begin)
     {
-        if (await scope.Service<ChangeLog>().CountAsync(scope.Run, what, scope.CancellationToken) >= MostOrders)
+        var orders = await scope.Service<ChangeLog>().TimesAsync(scope.Run, change, scope.CancellationToken);
+        if (orders >= MostOrders)
             throw new ConfigurationException(
                 $"The {kind} '{name}'", "",
                 $"This run has created it {MostOrders} times, but the cloud does not list it. Look at what the cloud lists, delete what is "
                     + $"left over, cancel this run, and run `masterplan bootstrap {scope.Cluster}`.");
         await scope.AnnounceAsync(kind, name);
-        var step = await ChangeAsync(scope, what, begin);
+        var step = await ChangeAsync(scope, change, begin);
         if (!step.IsSettled)
             await scope.RecordAsync(kind, name, step.Changes[0].Operation.ReferenceId.ToString());
         return step;
     }
 
     /// <summary>Begins independent changes before it waits for any. If a later one cannot begin, the next attempt reports why.</summary>
-    public static async Task<CloudStep> ChangeAllAsync<T>(ClusterScope scope, IReadOnlyList<T> wanted, Func<T, Task<Operation>> begin,
-        Func<T, string> what)
+    internal static async Task<CloudStep> ChangeAllAsync<T>(
+        ClusterScope scope, IReadOnlyList<T> wanted, Func<T, Task<Operation>> begin, Func<T, Change> change)
     {
         var begun = new List<(Operation, string)>();
         foreach (var one in wanted)
         {
             try
             {
-                begun.AddRange((await ChangeAsync(scope, what(one), () => begin(one))).Changes);
+                begun.AddRange((await ChangeAsync(scope, change(one), () => begin(one))).Changes);
             }
             catch (ExoscaleException) when (begun.Count > 0)
             {

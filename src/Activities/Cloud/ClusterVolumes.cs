@@ -29,7 +29,8 @@ public static class ClusterVolumes
         try
         {
             return await CloudStep.ChangeAllAsync(scope, volumes, volume =>
-                scope.Cloud.BlockStorage.DetachAsync(volume.Id, scope.CancellationToken), volume => $"Detaching volume '{volume.Name}'");
+                scope.Cloud.BlockStorage.DetachAsync(volume.Id, scope.CancellationToken),
+                volume => Change.Of(Verbs.Detach, Subjects.Volume, volume.Name));
         }
         catch (ExoscaleException exception) when (exception.Kind is ExoscaleErrorKind.Conflict or ExoscaleErrorKind.Refused)
         {

@@ -17,7 +17,8 @@ public sealed class CreateSecurityGroup : CloudActivity, IPreviewed
     {
         if (await SecurityGroupLookup.FindAsync(scope, group.Name) is not null)
             return CloudStep.Settled;
-        return await CloudStep.CreateAsync(scope, ResourceKinds.SecurityGroup, group.Name, $"Creating security group '{group.Name}'",
+        return await CloudStep.CreateAsync(
+            scope, group.Name, Change.Of(Verbs.Create, Subjects.SecurityGroup, group.Name),
             () => scope.Cloud.SecurityGroups.CreateAsync(group.Name, Ownership.OfSecurityGroup(scope, group), scope.CancellationToken));
     }
 }
@@ -43,7 +44,8 @@ public sealed class CreateAntiAffinityGroup : CloudActivity, IPreviewed
             return await CloudStep.FoundAsync(scope, ResourceKinds.AntiAffinityGroup, name, found.Id.ToString());
         }
 
-        return await CloudStep.CreateAsync(scope, ResourceKinds.AntiAffinityGroup, name, $"Creating anti-affinity group '{name}'",
+        return await CloudStep.CreateAsync(
+            scope, name, Change.Of(Verbs.Create, Subjects.AntiAffinityGroup, name),
             () => scope.Cloud.AntiAffinityGroups.CreateAsync(name, Ownership.OfAntiAffinityGroups(scope), scope.CancellationToken));
     }
 }

@@ -36,14 +36,14 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
         var desired = VolumePolicy.Of(scope.Plan.Spec);
         if (await CloudResources.IamRolesAsync(scope) is not [var listed, ..])
         {
-            return await CloudStep.CreateAsync(scope, ResourceKinds.IamRole, name, $"Creating IAM role '{name}'",
+            return await CloudStep.CreateAsync(scope, name, Change.Of(Verbs.Create, Subjects.IamRole, name),
                 () => iam.CreateRoleAsync(new(name, $"Volumes of cluster {scope.Cluster}", desired, Labels.Of(scope)),
                     scope.CancellationToken));
         }
 
         await scope.RecordAsync(ResourceKinds.IamRole, name, listed.Id.ToString());
         if (await iam.FindRoleAsync(listed.Id, scope.CancellationToken) is { Policy: { } policy } && !VolumePolicy.AreSame(policy, desired))
-            return await CloudStep.ChangeAsync(scope, $"Correcting the policy of IAM role '{name}'",
+            return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Correct, Subjects.IamRole, name),
                 () => iam.UpdatePolicyAsync(listed.Id, desired, scope.CancellationToken));
         return CloudStep.Settled;
     }
@@ -60,7 +60,7 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
         if (!isGood)
         {
             await scope.AnnounceAsync(ResourceKinds.ApiKey, name);
-            var made = await scope.ChangeAsync([new(ChangeKind.Api, $"Creating API key '{name}'")],
+            var made = await scope.ChangeAsync([Change.Of(Verbs.Create, Subjects.ApiKey, name)],
                 () => scope.Cloud.Iam.CreateKeyAsync(name, role, scope.CancellationToken));
             known = scope.Preview is null ? new(made.Key, made.Secret, now) : new("a new key", "its secret", now);
             scope.Secrets.SaveVolumeKey(scope.Cluster, known);

@@ -61,7 +61,7 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     internal static async Task PreviewAsync(ClusterScope scope, string node)
     {
         if (scope.IsAssumed(node))
-            await scope.ListAsync(new Change(ChangeKind.Api, Deleting(node)));
+            await scope.ListAsync(Deleting(node));
         else if (await CloudResources.InstancesAsync(scope, node) is [var instance, ..])
             await PreviewAsync(scope, instance);
 
@@ -94,9 +94,10 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     }
 
     internal static Task<CloudStep> StopAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
-        scope, $"Stopping instance '{instance.Name}'", () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken));
+        scope, Change.Of(Verbs.Stop, Subjects.Instance, instance.Name),
+        () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken));
 
-    private static string Deleting(string name) => $"Deleting instance '{name}'";
+    private static Change Deleting(string name) => Change.Of(Verbs.Delete, Subjects.Instance, name);
 
     /// <summary>Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.</summary>
     private static async Task<CloudStep?> DetachVolumesAsync(ClusterScope scope, Instance instance)

@@ -51,7 +51,7 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
 
             try
             {
-                var what = $"Deleting {kind} '{resource.Name}'";
+                var what = Change.Of(Verbs.Delete, kind, resource.Name);
                 if (await CloudStep.ChangeAsync(scope, what, () => DeleteAsync(scope, kind, resource)) is { IsSettled: false } deleting)
                     return deleting;
             }

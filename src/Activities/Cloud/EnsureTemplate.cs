@@ -46,6 +46,6 @@ public sealed class EnsureTemplate : CloudActivity, IPreviewed
                 scope,
                 missing,
                 template => scope.Cloud.Templates.RegisterAsync(template, scope.CancellationToken),
-                template => $"Registering template '{template.Name}'");
+                template => Change.Of(Verbs.Register, Subjects.Template, template.Name));
     }
 }

@@ -17,7 +17,7 @@ internal static class InstanceGroups
             return CloudStep.Settled;
 
         scope.Preview?.Closed.TryAdd(node.Name, "Its instance has left its security group. A run compares its files after its return.");
-        return await CloudStep.ChangeAsync(scope, $"Returning '{node.Name}' to its security group",
+        return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Return, Subjects.Instance, node.Name),
             () => scope.Cloud.SecurityGroups.AttachAsync(own, instance.Id, scope.CancellationToken));
     }
 }

@@ -93,7 +93,9 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
     {
         scope.Preview?.Losses.Enqueue($"Instance '{instance.Name}' ({instance.Id}), {why}, is deleted with everything on its disk.");
         await Protection.AllowDeletionAsync(scope, instance);
-        return await CloudStep.ChangeAsync(scope, $"Deleting instance '{instance.Name}' ({instance.Id}), {why}",
+        return await CloudStep.ChangeAsync(
+            scope,
+            Change.Of(Verbs.Delete, Subjects.Instance, instance.Name, cause: why, detail: $"{instance.Id}"),
             () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
     }
 
@@ -108,7 +110,8 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         var request = scope.Preview is null ? await RequestAsync(scope, node) : null;
         if (old is not null)
             await scope.ForgetAsync(ResourceKinds.Instance, node.Name);
-        return await CloudStep.CreateAsync(scope, ResourceKinds.Instance, node.Name, $"Creating instance '{node.Name}'",
+        return await CloudStep.CreateAsync(
+            scope, node.Name, Change.Of(Verbs.Create, Subjects.Instance, node.Name),
             () => OrderAsync(scope, node, request!));
     }
 
@@ -130,7 +133,8 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
     }
 
     internal static Task<CloudStep> StartAsync(ClusterScope scope, PlannedNode node, Guid instance) => CloudStep.ChangeAsync(
-        scope, $"Starting instance '{node.Name}'", () => scope.Cloud.Instances.StartAsync(instance, scope.CancellationToken));
+        scope, Change.Of(Verbs.Start, Subjects.Instance, node.Name),
+        () => scope.Cloud.Instances.StartAsync(instance, scope.CancellationToken));
 
     /// <summary>Security groups filter only the public interface. No source says whether Exoscale accepts them without one.</summary>
     private static async Task<Operation> OrderAsync(ClusterScope scope, PlannedNode node, NewInstance request)

@@ -28,8 +28,8 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         var elasticIps = (await ElasticIpsAsync(scope)).ToDictionary(ip => ServiceOf(scope, ip), ip => ip.Ip!, StringComparer.Ordinal);
         foreach (var change in ExposedServices.Changes(services, decided, elasticIps, workers, scope.Clock.GetUnshiftedNow()).ToList())
         {
-            var verb = change.Content is null ? "Deleting" : "Applying";
-            var listed = new Change(ChangeKind.Api, $"{verb} {change.Path}") { Fields = change.Fields };
+            var verb = change.Content is null ? Verbs.Delete : Verbs.Apply;
+            var listed = Change.Of(verb, Subjects.ApiPath, change.Path) with { Fields = change.Fields };
             await scope.ChangeAsync([listed], () => change.ApplyAsync(api, scope.CancellationToken));
         }
 
@@ -76,15 +76,17 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         foreach (var ip in surplus)
             scope.Preview?.Losses.Enqueue($"The address {ip.Ip} of Service '{ServiceOf(scope, ip)}' is released.");
         var held = (await WorkersAsync(scope))
-            .SelectMany(worker => worker.ElasticIps.Where(held => surplus.Exists(ip => ip.Id == held.Id))
-                .Select(held => (Ip: held, Worker: worker))).ToList();
+            .SelectMany(worker => surplus.Where(ip => worker.ElasticIps.Any(held => held.Id == ip.Id))
+                .Select(ip => (Ip: ip, Worker: worker))).ToList();
         var detaching = await CloudStep.ChangeAllAsync(scope, held,
             pair => scope.Cloud.ElasticIps.DetachAsync(pair.Ip.Id, pair.Worker.Id, scope.CancellationToken),
-            pair => $"Detaching elastic IP {pair.Ip.Ip} from '{pair.Worker.Name}'");
+            pair => Change.Of(
+                Verbs.Detach, Subjects.ElasticIp, ServiceOf(scope, pair.Ip), pair.Worker.Name,
+                detail: pair.Ip.Ip));
         if (!detaching.IsSettled)
             return detaching;
         return await CloudStep.ChangeAllAsync(scope, surplus, ip => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken),
-            ip => $"Releasing elastic IP {ip.Ip} of Service '{ServiceOf(scope, ip)}'");
+            ip => Change.Of(Verbs.Release, Subjects.ElasticIp, ServiceOf(scope, ip), detail: ip.Ip));
     }
 
     private static async Task<CloudStep> ReserveAllAsync(ClusterScope scope, IReadOnlyList<ExposedService> published)
@@ -108,7 +110,8 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         };
         if (ip is null)
         {
-            return await CloudStep.CreateAsync(scope, ResourceKinds.ElasticIp, name, $"Reserving an elastic IP for Service '{service.Id}'",
+            return await CloudStep.CreateAsync(
+                scope, name, Change.Of(Verbs.Reserve, Subjects.ElasticIp, service.Id),
                 () => scope.Cloud.ElasticIps.CreateAsync(new() { Description = name, Labels = Labels.Of(scope), Healthcheck = check },
                     scope.CancellationToken));
         }
@@ -118,7 +121,8 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         await scope.RecordAsync(ResourceKinds.ElasticIp, name, ip.Id.ToString(), ip.Ip);
         if (ip.Healthcheck?.Port == check.Port)
             return CloudStep.Settled;
-        return await CloudStep.ChangeAsync(scope, $"Changing the health check of elastic IP {ip.Ip}",
+        return await CloudStep.ChangeAsync(
+            scope, Change.Of(Verbs.Change, Subjects.HealthCheck, service.Id, detail: ip.Ip),
             () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ip.Id, check, scope.CancellationToken));
     }
 
@@ -149,7 +153,7 @@ public sealed class PublishServices : CloudActivity, IPreviewed
             elasticIps.Where(ip => worker.ElasticIps.All(held => held.Id != ip.Id)).Select(ip => (Ip: ip, Worker: worker))).ToList();
         return await CloudStep.ChangeAllAsync(scope, missing,
             pair => scope.Cloud.ElasticIps.AttachAsync(pair.Ip.Id, pair.Worker.Id, scope.CancellationToken),
-            pair => $"Attaching the elastic IP of Service '{ServiceOf(scope, pair.Ip)}' to '{pair.Worker.Name}'");
+            pair => Change.Of(Verbs.Attach, Subjects.ElasticIp, ServiceOf(scope, pair.Ip), pair.Worker.Name));
     }
 
     /// <summary>Lists do not show which elastic IPs an instance has.</summary>

@@ -81,7 +81,7 @@ internal static class SecurityGroupLookup
             scope,
             rules,
             rule => scope.Cloud.SecurityGroups.AddRuleAsync(group.Id, New(rule), scope.CancellationToken),
-            rule => $"Opening '{rule.Description}' in security group '{group.Name}'");
+            rule => Change.Of(Verbs.Open, Subjects.SecurityRule, rule.Description, detail: group.Name));
 
         NewSecurityGroupRule New(PlannedRule rule) => new()
         {
@@ -101,7 +101,8 @@ internal static class SecurityGroupLookup
         scope,
         rules,
         found => scope.Cloud.SecurityGroups.DeleteRuleAsync(found.Group.Id, found.Rule.Id, scope.CancellationToken),
-        found => $"Removing rule '{SecurityRules.NameOf(found.Rule)}' from security group '{found.Group.Name}'");
+        found => Change.Of(
+            Verbs.Remove, Subjects.SecurityRule, SecurityRules.NameOf(found.Rule), detail: found.Group.Name));
 }
 
 public static class SecurityRules

@@ -20,7 +20,8 @@ public sealed class ReserveElasticIp : CloudActivity, IPreviewed
             .FirstOrDefault(ip => ip.Description?.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal) != true);
         var check = HealthCheck(scope.Plan.Spec.Kubernetes.ApiPort);
         if (ours?.Healthcheck is { } found && (found.Mode, found.Port, found.Uri) != (check.Mode, check.Port, check.Uri))
-            return await CloudStep.ChangeAsync(scope, "Correcting the health check of the elastic IP",
+            return await CloudStep.ChangeAsync(
+                scope, Change.Of(Verbs.Correct, Subjects.HealthCheck, Subjects.OfApi),
                 () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ours.Id, check, scope.CancellationToken));
         if (ours is { Ip.Length: > 0 })
             return await CloudStep.FoundAsync(scope, ResourceKinds.ElasticIp, name, ours.Id.ToString(), ours.Ip);
@@ -29,7 +30,8 @@ public sealed class ReserveElasticIp : CloudActivity, IPreviewed
         if (await scope.FindAsync(ResourceKinds.ElasticIp, name) is { Address: { } lost })
             scope.Warn($"The elastic IP {lost} was deleted, so the API gets a new address. Create kubeconfigs again, and change DNS.");
         var desired = new NewElasticIp { Description = name, Labels = Labels.Of(scope), Healthcheck = check };
-        return await CloudStep.CreateAsync(scope, ResourceKinds.ElasticIp, name, "Reserving the elastic IP",
+        return await CloudStep.CreateAsync(
+            scope, name, Change.Of(Verbs.Reserve, Subjects.ElasticIp, Subjects.OfApi),
             () => scope.Cloud.ElasticIps.CreateAsync(desired, scope.CancellationToken));
     }
 
@@ -64,7 +66,8 @@ public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
         var id = Guid.Parse(ip.ResourceId);
         return current.ElasticIps.Any(attached => attached.Id == id)
             ? CloudStep.Settled
-            : await CloudStep.ChangeAsync(scope, $"Attaching the elastic IP to '{node.Name}'",
+            : await CloudStep.ChangeAsync(
+                scope, Change.Of(Verbs.Attach, Subjects.ElasticIp, Subjects.OfApi, node.Name),
                 () => scope.Cloud.ElasticIps.AttachAsync(id, current.Id, scope.CancellationToken));
     }
 }

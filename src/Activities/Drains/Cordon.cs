@@ -40,9 +40,9 @@ public static class Cordon
         return changes is null || await changes.IsClaimedAsync(owner, scope.CancellationToken);
     }
 
-    internal static Change Adding(string node) => new(ChangeKind.Api, $"Cordoning node '{node}'");
+    internal static Change Adding(string node) => Change.Of(Verbs.Cordon, Subjects.Node, node);
 
-    internal static Change Removing(string node) => new(ChangeKind.Api, $"Uncordoning node '{node}'");
+    internal static Change Removing(string node) => Change.Of(Verbs.Uncordon, Subjects.Node, node);
 
     internal static JsonObject Patch(bool unschedulable, string? run) => new()
     {

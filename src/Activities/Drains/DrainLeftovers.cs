@@ -26,7 +26,7 @@ public sealed class DrainLeftovers(IServiceProvider services)
     internal async Task UncordonAsync(string cluster, string run, string name, CancellationToken cancellationToken)
     {
         var changes = services.GetRequiredService<ChangeLog>();
-        if (await changes.CountAsync(run, Cordon.Adding(name).What, cancellationToken) == 0)
+        if (await changes.TimesAsync(run, Cordon.Adding(name), cancellationToken) == 0)
             return;
         if (await FindApiServerAsync(cluster, cancellationToken) is not { } api)
             return;

@@ -56,7 +56,7 @@ internal static class NodeDrain
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(200);
 
     public static Change Eviction(V1Pod pod, string node) =>
-        new(ChangeKind.Api, $"Evicting pod '{pod.Namespace()}/{pod.Name()}' from '{node}'");
+        Change.Of(Verbs.Evict, Subjects.Pod, $"{pod.Namespace()}/{pod.Name()}", node);
 
     public static async Task<V1Node> RegisteredAsync(ClusterScope scope, KubernetesApi api, string name)
     {

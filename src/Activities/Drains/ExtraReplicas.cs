@@ -16,9 +16,11 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
     /// <summary>The Deployments that have an extra replica for this drain.</summary>
     public HashSet<WorkloadId> Raised { get; } = [];
 
-    public static Change Adding(WorkloadId id) => new(ChangeKind.Api, $"Scaling {id} up by an extra replica");
+    public static Change Adding(WorkloadId id) =>
+        Change.Of(Verbs.ScaleUp, id.Kind, $"{id.Namespace}/{id.Name}");
 
-    public static Change Removing(WorkloadId id) => new(ChangeKind.Api, $"Scaling {id} back");
+    public static Change Removing(WorkloadId id) =>
+        Change.Of(Verbs.ScaleBack, id.Kind, $"{id.Namespace}/{id.Name}");
 
     public static Task RestoreAsync(ClusterScope scope, KubernetesApi api, ExtraReplica extra) =>
         scope.ChangeAsync(

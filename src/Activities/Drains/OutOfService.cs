@@ -20,7 +20,7 @@ internal static class OutOfService
         SetTaints(patch, node, [.. taints, new() { Key = Key, Value = Value, Effect = "NoExecute" }]);
 
         await scope.ChangeAsync(
-            [new(ChangeKind.Api, $"Marking node '{node.Name()}' as out of service")],
+            [Change.Of(Verbs.Fence, Subjects.Node, node.Name())],
             () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
     }
 

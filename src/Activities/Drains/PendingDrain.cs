@@ -19,7 +19,7 @@ internal static class PendingDrain
 
         var others = node.Spec?.Taints ?? [];
         var pending = new V1Taint { Key = Key, Effect = "PreferNoSchedule" };
-        return SetAsync(scope, api, node, $"Tainting node '{node.Name()}' until its drain", [.. others, pending]);
+        return SetAsync(scope, api, node, Verbs.Taint, [.. others, pending]);
     }
 
     public static Task RemoveAsync(ClusterScope scope, KubernetesApi api, V1Node node)
@@ -28,7 +28,7 @@ internal static class PendingDrain
             return Task.CompletedTask;
 
         var others = node.Spec.Taints.Where(taint => !Is(taint));
-        return SetAsync(scope, api, node, $"Untainting node '{node.Name()}'", [.. others]);
+        return SetAsync(scope, api, node, Verbs.Untaint, [.. others]);
     }
 
     /// <summary>Spare workers take the pods of the first drains. Once a worker of the pool is done, later pods should go there.</summary>
@@ -50,7 +50,8 @@ internal static class PendingDrain
     }
 
     /// <summary>A patch replaces the whole list, so it must fail if the node has changed.</summary>
-    private static Task SetAsync(ClusterScope scope, KubernetesApi api, V1Node node, string what, List<V1Taint> taints)
+    private static Task SetAsync(
+        ClusterScope scope, KubernetesApi api, V1Node node, string verb, List<V1Taint> taints)
     {
         var patch = new JsonObject
         {
@@ -59,7 +60,7 @@ internal static class PendingDrain
         };
 
         return scope.ChangeAsync(
-            [new(ChangeKind.Api, what)],
+            [Change.Of(verb, Subjects.Node, node.Name())],
             () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
     }
 }

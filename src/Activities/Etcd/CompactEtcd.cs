@@ -56,7 +56,7 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
         return hasLock || health.IsNearlyFull ? null : "another run holds the disruption lock";
     }
 
-    public static Change ChangeOf(EtcdCluster cluster) => new(ChangeKind.Api, $"Compacting {cluster.Id}-etcd");
+    public static Change ChangeOf(EtcdCluster cluster) => Change.Of(Verbs.Compact, Subjects.Etcd, cluster.Id);
 
     public static IReadOnlyList<string> Order(EtcdObservation seen, string? leader) =>
     [
@@ -82,7 +82,7 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
                 continue;
             }
 
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Defragmenting {cluster.Id}-etcd on '{member}'")],
+            await scope.ChangeAsync([Change.Of(Verbs.Defragment, Subjects.Etcd, cluster.Id, member)],
                 () => At(member).DefragmentAsync(scope.CancellationToken));
             (_, health) = await ObserveAsync();
         }
@@ -110,7 +110,7 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
         if (health.Size >= EtcdCluster.Quota)
             throw new EtcdException($"{cluster.Id}-etcd is still full without its history: it has {health.Size >> 20} MiB. "
                 + "It still accepts deletions. Delete objects that nobody needs, then retry the step.", isTransient: false);
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Letting {cluster.Id}-etcd accept changes again")],
+        await scope.ChangeAsync([Change.Of(Verbs.Disarm, Subjects.Etcd, cluster.Id)],
             () => _all.DisarmAsync(scope.CancellationToken));
     }
 

@@ -34,12 +34,12 @@ public sealed class DefragmentEtcd : ClusterActivity, IPreviewed, IOnlyChanges
         {
             done.Add(member);
             var master = masters.Single(master => master.Key == member);
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Defragmenting {cluster.Id}-etcd on '{member}'")],
+            await scope.ChangeAsync([Change.Of(Verbs.Defragment, Subjects.Etcd, cluster.Id, member)],
                 () => new EtcdCtl(node, cluster, [master]).DefragmentAsync(scope.CancellationToken));
         }
 
         if (Defragmentation.MayDisarm(await all.ObserveAsync(scope.CancellationToken)))
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Letting {cluster.Id}-etcd accept changes again")],
+            await scope.ChangeAsync([Change.Of(Verbs.Disarm, Subjects.Etcd, cluster.Id)],
                 () => all.DisarmAsync(scope.CancellationToken));
     }
 }

@@ -29,10 +29,10 @@ public sealed class WriteFlannelNetwork : ClusterActivity, IPreviewed, IOnlyChan
         var desired = NetworkFiles.FlannelNetwork(scope.Plan.Spec.Network);
         var isEmpty = await scope.StartsEmptyAsync();
         if (isEmpty || await etcdctl.GetAsync(Key, scope.CancellationToken) != desired)
-            await scope.ChangeAsync([new(ChangeKind.Api, $"infra-etcd: {Key}")],
+            await scope.ChangeAsync([Change.Of(Verbs.Write, Subjects.EtcdKey, Key)],
                 () => etcdctl.PutAsync(Key, desired, scope.CancellationToken));
         if (isEmpty || !await etcdctl.HasAuthenticationAsync(scope.CancellationToken))
-            await scope.ChangeAsync([new(ChangeKind.Api, "infra-etcd: users and roles")],
+            await scope.ChangeAsync([Change.Of(Verbs.Write, Subjects.EtcdUsers, EtcdCluster.Infra.Id)],
                 () => etcdctl.EnableAuthenticationAsync(EtcdUsers.Flanneld, Key, Subnets, IssuedUsers(scope), scope.CancellationToken));
     }
 

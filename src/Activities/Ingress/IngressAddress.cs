@@ -34,7 +34,8 @@ internal static class IngressAddress
             if (await EntryAsync(scope) is { Address: { } lost })
                 scope.Warn($"The elastic IP {lost} was deleted, so ingress gets a new address. Change DNS.");
             var desired = new NewElasticIp { Description = name, Labels = Labels.Of(scope), Healthcheck = CheckOf(scope) };
-            return await CloudStep.CreateAsync(scope, ResourceKinds.ElasticIp, name, "Reserving the elastic IP of ingress",
+            return await CloudStep.CreateAsync(
+                scope, name, Change.Of(Verbs.Reserve, Subjects.ElasticIp, Subjects.OfIngress),
                 () => scope.Cloud.ElasticIps.CreateAsync(desired, scope.CancellationToken));
         }
 
@@ -53,7 +54,8 @@ internal static class IngressAddress
         var check = CheckOf(scope);
         if (ip.Healthcheck is not { } found || (found.Mode, found.Port, check.Uri ?? found.Uri) == (check.Mode, check.Port, found.Uri))
             return CloudStep.Settled;
-        return await CloudStep.ChangeAsync(scope, "Changing the health check of the elastic IP of ingress",
+        return await CloudStep.ChangeAsync(
+            scope, Change.Of(Verbs.Change, Subjects.HealthCheck, Subjects.OfIngress),
             () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ip.Id, check, scope.CancellationToken));
     }
 
@@ -77,7 +79,7 @@ internal static class IngressAddress
     public static Task<CloudStep> DetachAsync(ClusterScope scope, Guid ip, IReadOnlyList<Instance> workers) =>
         CloudStep.ChangeAllAsync(scope, workers,
             worker => scope.Cloud.ElasticIps.DetachAsync(ip, worker.Id, scope.CancellationToken),
-            worker => $"Detaching the elastic IP of ingress from '{worker.Name}'");
+            worker => Change.Of(Verbs.Detach, Subjects.ElasticIp, Subjects.OfIngress, worker.Name));
 
     public static bool Has(this Instance instance, Guid ip) => instance.ElasticIps.Any(attached => attached.Id == ip);
 

@@ -68,7 +68,9 @@ internal static class IngressHandover
         else if (scope.Plan.Workers.Count > 0 && !await IsNginxReadyAsync(api, token))
             return "Traefik serves until NGINX is ready";
 
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting {TraefikPorts}")], () => api.DeleteAsync(TraefikPorts, token));
+        await scope.ChangeAsync(
+            [Change.Of(Verbs.Delete, Subjects.ApiPath, TraefikPorts)],
+            () => api.DeleteAsync(TraefikPorts, token));
         return null;
     }
 

@@ -56,7 +56,7 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
 
         return await CloudStep.ChangeAllAsync(scope, missing,
             worker => scope.Cloud.ElasticIps.AttachAsync(ip, worker.Id, scope.CancellationToken),
-            worker => $"Attaching the elastic IP of ingress to '{worker.Name}'");
+            worker => Change.Of(Verbs.Attach, Subjects.ElasticIp, Subjects.OfIngress, worker.Name));
     }
 
     /// <summary>The next step may take another worker away.</summary>
@@ -82,7 +82,8 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
             if (await IngressAddress.DetachAsync(scope, ip.Id, [.. holders]) is { IsSettled: false } detaching)
                 return detaching;
 
-            var releasing = await CloudStep.ChangeAsync(scope, "Releasing the elastic IP of ingress",
+            var releasing = await CloudStep.ChangeAsync(
+                scope, Change.Of(Verbs.Release, Subjects.ElasticIp, Subjects.OfIngress),
                 () => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken));
             if (!releasing.IsSettled)
                 return releasing;

@@ -44,7 +44,7 @@ internal static class InstanceLinks
     {
         foreach (var (name, providerId) in providerIds)
             if (Missing(nodes[name], scope.Plan.TopologyLabels, providerId) is { Count: > 0 } patch)
-                await scope.ChangeAsync([new(ChangeKind.Api, $"Linking node '{name}' to its instance")],
+                await scope.ChangeAsync([Change.Of(Verbs.Link, Subjects.Node, name)],
                     () => api.PatchAsync($"/api/v1/nodes/{name}", patch, scope.CancellationToken));
     }
 

@@ -104,7 +104,7 @@ public static class ClusterScopeExtensions
         if (scope.Preview is { } preview && !preview.GetsNewMachine(name) && await api.NodeAsync(name, token) is null)
             return;
 
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting Node object '{name}'")],
+        await scope.ChangeAsync([Change.Of(Verbs.Delete, Subjects.Node, name)],
             () => api.DeleteAsync($"/api/v1/nodes/{Uri.EscapeDataString(name)}", token), isMade => isMade);
     }
 

@@ -31,7 +31,7 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
         await LabelAsync(scope, api, nodes);
     }
 
-    private static Change Labelling(string node) => new(ChangeKind.Api, $"Labelling node '{node}'");
+    private static Change Labelling(string node) => Change.Of(Verbs.Label, Subjects.Node, node);
 
     private static Task LabelAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
     {

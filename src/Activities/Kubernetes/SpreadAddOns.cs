@@ -58,7 +58,8 @@ public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
         if (evictions >= MostEvictions)
             return GiveUp(scope, name, node);
 
-        var change = new Change(ChangeKind.Api, $"Evicting pod '{crowded.Namespace()}/{crowded.Name()}' from '{node}' to spread '{name}'");
+        var change = Change.Of(
+            Verbs.Evict, Subjects.Pod, $"{crowded.Namespace()}/{crowded.Name()}", node, cause: name);
         var refusal = await scope.ChangeAsync([change], () => api.EvictAsync(crowded, dryRun: false, scope.CancellationToken),
             refused => refused is null);
         if (refusal is not null)

@@ -44,8 +44,8 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
     /// <summary>A kubelet registers only when it starts. One that this run has started needs only time.</summary>
     internal static async Task RegisterAgainAsync(ClusterScope scope, string name)
     {
-        var restart = $"{name}: {NodeUnits.Kubelet}";
-        if (await scope.Service<ChangeLog>().CountAsync(scope.Run, restart, scope.CancellationToken) > 0
+        var restart = Change.Of(Verbs.Restart, Subjects.Unit, NodeUnits.Kubelet, name);
+        if (await scope.Service<ChangeLog>().TimesAsync(scope.Run, restart, scope.CancellationToken) > 0
             || (await scope.NodeAsync(name)).ConfiguredAt is null)
             return;
         await using var node = await scope.OpenAsync(name);

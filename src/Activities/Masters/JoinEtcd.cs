@@ -122,10 +122,10 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
     }
 
     private static Change Removal(EtcdMember lost, EtcdCluster cluster) =>
-        new(ChangeKind.Api, $"Removing member '{lost.Name}' at {lost.PeerUrl} from {cluster.Id}-etcd");
+        Change.Of(Verbs.Remove, Subjects.EtcdMember, lost.Name, cause: lost.PeerUrl, detail: cluster.Id);
 
     private static Change Addition(string name, EtcdCluster cluster) =>
-        new(ChangeKind.Api, $"Adding member '{name}' to {cluster.Id}-etcd");
+        Change.Of(Verbs.Add, Subjects.EtcdMember, name, detail: cluster.Id);
 
     private static async Task<EtcdJoin> AdvanceAsync(
         ClusterScope scope, EtcdCluster cluster, string name, Dictionary<string, NodeRow> members, bool mayAdd)

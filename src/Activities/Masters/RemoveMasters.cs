@@ -45,7 +45,7 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
     }
 
     private static Change Removal(string master, EtcdCluster cluster) =>
-        new(ChangeKind.Api, $"Removing member '{master}' from {cluster.Id}-etcd");
+        Change.Of(Verbs.Remove, Subjects.EtcdMember, master, detail: cluster.Id);
 
     private static async Task<string> LoweredAsync(ClusterScope scope, MasterRemoval masters)
     {

@@ -157,7 +157,8 @@ public static class ClusterScopeExtensions
     public static async Task UploadAsync(this ClusterScope scope, INode node, IReadOnlyList<NodeFile> files)
     {
         if (files.Count > 0)
-            await scope.ChangeAsync([.. files.Select(file => new Change(ChangeKind.File, $"{node.Name}: {file.Path}"))],
+            await scope.ChangeAsync(
+                [.. files.Select(file => Change.Of(Verbs.Write, Subjects.File, file.Path, node.Name))],
                 () => node.UploadAsync(files, scope.CancellationToken));
         scope.Preview?.Part<AssumedFiles>().Write(node.Name, files);
     }
@@ -165,7 +166,8 @@ public static class ClusterScopeExtensions
     public static async Task RemoveAsync(this ClusterScope scope, INode node, IReadOnlyList<string> paths)
     {
         if (paths.Count > 0)
-            await scope.ChangeAsync([.. paths.Select(path => new Change(ChangeKind.File, $"{node.Name}: {path} removed"))],
+            await scope.ChangeAsync(
+                [.. paths.Select(path => Change.Of(Verbs.Remove, Subjects.File, path, node.Name))],
                 () => node.DeleteAsync(paths, scope.CancellationToken));
         scope.Preview?.Part<AssumedFiles>().Remove(node.Name, paths);
     }
@@ -174,7 +176,7 @@ public static class ClusterScopeExtensions
     {
         if (units.Count > 0)
             await scope.ChangeAsync(
-                [.. units.Select(unit => new Change(ChangeKind.Restart, $"{node.Name}: {unit}"))],
+                [.. units.Select(unit => Change.Of(Verbs.Restart, Subjects.Unit, unit, node.Name))],
                 () => node.MustRunAsync(scope.CancellationToken, ["systemctl", "restart", "--no-block", .. units]));
     }
 }

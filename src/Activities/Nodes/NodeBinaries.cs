@@ -73,7 +73,7 @@ internal static class NodeBinaries
     private static async Task FetchAsync(ClusterScope scope, INode node, string url)
     {
         var artifact = await PrepareNodes.ArtifactAsync(scope, url, NodeArtifacts.Path(url));
-        await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {artifact.Path}")],
+        await scope.ChangeAsync([Change.Of(Verbs.Write, Subjects.File, artifact.Path, node.Name)],
             () => (Task)node.FetchAsync(artifact, scope.CancellationToken));
     }
 }

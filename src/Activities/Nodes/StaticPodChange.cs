@@ -49,8 +49,8 @@ internal static class StaticPodChange
     {
         var changes = pods.SelectMany(pod => new Change[]
         {
-            new(ChangeKind.File, $"{node.Name}: {pod.Manifest.Path}"),
-            new(ChangeKind.Restart, $"{node.Name}: static pod {pod.Name}"),
+            Change.Of(Verbs.Write, Subjects.File, pod.Manifest.Path, node.Name),
+            Change.Of(Verbs.Restart, Subjects.StaticPod, pod.Name, node.Name),
         });
         if (pods.Count > 0)
             await scope.ChangeAsync([.. changes], () => node.UploadAsync([.. pods.Select(pod => pod.Manifest)], scope.CancellationToken));

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Masterplan.Activities.Lifecycle.Planning;
 
 /// <summary>
@@ -16,13 +14,30 @@ public sealed record PlannedStep(string? Node, string Action, string Kind, strin
 
     /// <summary>The fields that differ, for an existing Kubernetes object.</summary>
     public IReadOnlyList<string> Fields { get; init; } = [];
+
+    /// <summary>What the step does, such as "evict". Empty in a plan of a release up to 0.3.0.</summary>
+    public string Verb { get; init; } = "";
+
+    /// <summary>What the step concerns, such as "pod", "file" or "Deployment".</summary>
+    public string SubjectKind { get; init; } = "";
+
+    /// <summary>The subject's name, after its namespace if it has one.</summary>
+    public string SubjectName { get; init; } = "";
+
+    /// <summary>The manifest, chart or circumstance for which the step is made.</summary>
+    public string? Cause { get; init; }
+
+    /// <summary>A further value, such as a version or an address.</summary>
+    public string? Detail { get; init; }
+
+    internal ChangeData Data => string.IsNullOrEmpty(Verb)
+        ? ReleasedText.ReadChange(ChangeLog.KindOf(Kind), What)
+        : new(Verb, SubjectKind, SubjectName, Node, Cause, Detail);
 }
 
 /// <summary>Sorts the changes of a preview by node, and says what each does.</summary>
-internal sealed partial class StepReader(Preview preview, bool onlyReverts)
+internal sealed class StepReader(Preview preview, bool onlyReverts)
 {
-    private const string Removed = " removed";
-
     private readonly Dictionary<string, int> _order = preview.AllNodes
         .Index()
         .ToDictionary(node => node.Item, node => node.Index);
@@ -30,29 +45,37 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
     public IReadOnlyList<PlannedStep> Read(IEnumerable<Change> changes)
     {
         var all = changes.DistinctBy(change => (change.Kind, change.What)).ToList();
-        var texts = all.Select(change => change.What).ToHashSet(StringComparer.Ordinal);
-        return [.. all.Select(change => StepOf(change, texts)).OrderBy(PositionOf)];
+        var meanings = all.Select(change => change.Data).ToHashSet();
+        return [.. all.Select(change => StepOf(change, meanings)).OrderBy(PositionOf)];
     }
 
-    private PlannedStep StepOf(Change change, HashSet<string> all)
+    private PlannedStep StepOf(Change change, HashSet<ChangeData> all)
     {
+        var data = change.Data;
         var node = NodeOf(change);
         var action = ActionOf(change, node, all);
-        return new(node, action, ChangeLog.Word(change.Kind), change.What) { Fields = change.Fields ?? [] };
+        return new(node, action, ChangeLog.Word(change.Kind), change.What)
+        {
+            Fields = change.Fields ?? [],
+            Verb = data.Verb,
+            SubjectKind = data.Kind,
+            SubjectName = data.Name,
+            Cause = data.Cause,
+            Detail = data.Detail,
+        };
     }
 
-    private int PositionOf(PlannedStep step) => step.Node is null ? -1 : _order[step.Node];
+    private int PositionOf(PlannedStep step) => _order.GetValueOrDefault(step.Node ?? "", -1);
 
-    private string? NodeOf(Change change) => NamesIn(change).FirstOrDefault(_order.ContainsKey);
-
-    private static IEnumerable<string> NamesIn(Change change)
+    private string? NodeOf(Change change)
     {
-        if (change.Kind != ChangeKind.Api)
-            return [change.What.Split(':')[0]];
-        if (change.What.Contains("group '"))
-            return [];
+        var data = change.Data;
+        if (data.Node is null)
+            return ReleasedText.NamesIn(data).FirstOrDefault(_order.ContainsKey);
 
-        return Quoted().Matches(change.What).Select(match => match.Groups[1].Value);
+        // A stray instance or member is no node of the cluster, and a user's text may begin with any word.
+        var isCertain = change.Kind == ChangeKind.Api && !Subjects.IsNamedAsNode(data.Kind);
+        return isCertain || _order.ContainsKey(data.Node) ? data.Node : null;
     }
 
     private bool IsNew(string? node)
@@ -63,7 +86,7 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
         return preview.Plan.Masters.All(master => preview.GetsNewMachine(master.Name));
     }
 
-    private string ActionOf(Change change, string? node, HashSet<string> all)
+    private string ActionOf(Change change, string? node, HashSet<ChangeData> all)
     {
         var isNew = IsNew(node);
         if (change.Kind == ChangeKind.Restart)
@@ -72,9 +95,9 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
             return ActionOfCall(change, isNew);
 
         // A static pod restarts by the removal and return of its manifest.
-        if (change.What.EndsWith(Removed, StringComparison.Ordinal))
+        if (change.Data.Verb == Verbs.Remove)
         {
-            var returns = all.Contains(change.What[..^Removed.Length]);
+            var returns = all.Contains(change.Data with { Verb = Verbs.Write });
             return returns ? PlannedStep.Restart : PlannedStep.Delete;
         }
 
@@ -82,27 +105,25 @@ internal sealed partial class StepReader(Preview preview, bool onlyReverts)
             return PlannedStep.Create;
 
         // Logins at registries change without the spec.
-        var hasLogins = change.What.EndsWith(NodePaths.RegistryLogins, StringComparison.Ordinal)
-            || change.What.Contains(NodePaths.MirrorsPrefix, StringComparison.Ordinal);
+        var hasLogins = change.Data.Name.EndsWith(NodePaths.RegistryLogins, StringComparison.Ordinal)
+            || change.Data.Name.Contains(NodePaths.MirrorsPrefix, StringComparison.Ordinal);
         return hasLogins ? PlannedStep.Change : OfExisting();
     }
 
-    private string ActionOfCall(Change change, bool isNew) => change.What.Split(' ')[0] switch
+    private string ActionOfCall(Change change, bool isNew) => change.Data.Verb switch
     {
-        "Creating" or "Registering" or "Reserving" or "Opening" or "Adding" or "Installing" => PlannedStep.Create,
-        "Deleting" or "Removing" or "Releasing" or "Evicting" => PlannedStep.Delete,
-        "Applying" when change.Fields is null => PlannedStep.Create,
-        "Applying" when change.Fields is ["status"] => PlannedStep.Change,
-        "Applying" => OfExisting(),
-        "Cordoning" or "Scaling" or "Detaching" => PlannedStep.Change,
+        Verbs.Create or Verbs.Register or Verbs.Reserve or Verbs.Open or Verbs.Add or Verbs.Install =>
+            PlannedStep.Create,
+        Verbs.Delete or Verbs.Remove or Verbs.Release or Verbs.Evict => PlannedStep.Delete,
+        Verbs.Apply when change.Fields is null => PlannedStep.Create,
+        Verbs.Apply when change.Fields is ["status"] => PlannedStep.Change,
+        Verbs.Apply => OfExisting(),
+        Verbs.Cordon or Verbs.Scale or Verbs.ScaleUp or Verbs.ScaleBack or Verbs.Detach => PlannedStep.Change,
         _ when isNew => PlannedStep.Create,
-        "Starting" or "Restarting" => PlannedStep.Restart,
-        "Labelling" or "Correcting" or "Returning" => OfExisting(),
+        Verbs.Start or Verbs.Restart => PlannedStep.Restart,
+        Verbs.Label or Verbs.Correct or Verbs.Return => OfExisting(),
         _ => PlannedStep.Change,
     };
 
     private string OfExisting() => onlyReverts ? PlannedStep.Revert : PlannedStep.Change;
-
-    [GeneratedRegex("'([^']+)'")]
-    private static partial Regex Quoted();
 }

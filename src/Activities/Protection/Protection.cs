@@ -41,13 +41,16 @@ internal static class Protection
     private static Task SetAsync(ClusterScope scope, string name, Guid instance, bool isProtected)
     {
         var (cloud, token) = (scope.Cloud, scope.CancellationToken);
-        var what = isProtected ? $"Protecting instance '{name}'" : $"Removing the protection of instance '{name}'";
-        return scope.ChangeAsync([new(ChangeKind.Api, what)], async () =>
+        var change = isProtected
+            ? Change.Of(Verbs.Protect, Subjects.Instance, name)
+            : Change.Of(Verbs.Remove, Subjects.Protection, name);
+        return scope.ChangeAsync([change], async () =>
         {
             var operation = isProtected
                 ? await cloud.Instances.AddProtectionAsync(instance, token)
                 : await cloud.Instances.RemoveProtectionAsync(instance, token);
-            await new OperationWaiter(cloud.Operations, scope.Clock, scope.Tempo.Speed).WaitAsync(operation, what, atMost: null, token);
+            await new OperationWaiter(cloud.Operations, scope.Clock, scope.Tempo.Speed).WaitAsync(
+                operation, change.What, atMost: null, token);
             await Databases(scope).ChangeDocumentAsync<Guid[]>(DocumentOf(scope), Record, token);
         });
 

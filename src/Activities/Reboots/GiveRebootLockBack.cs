@@ -12,7 +12,7 @@ public sealed class GiveRebootLockBack : NodeActivity, IUnplanned, IOnlyChanges
         if (memory.MachineId is null || memory.RebootBegan is not { } began)
             return Progress.Done;
 
-        var release = new Change(ChangeKind.Api, $"infra-etcd: reboot lock released for '{name}'");
+        var release = Change.Of(Verbs.Release, Subjects.RebootLock, EtcdCluster.Infra.Id, name);
         await scope.ChangeAsync([release], () =>
         {
             var rebootLock = scope.Context.GetRequiredService<RebootLock>();

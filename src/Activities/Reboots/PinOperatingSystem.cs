@@ -66,7 +66,8 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
         if (System.Version.TryParse(running, out var current) && current > System.Version.Parse(pin))
             scope.Warn($"Node '{node.Name}' runs Flatcar {running}, and goes back to {pin}.");
 
-        await scope.ChangeAsync([new(ChangeKind.Api, $"Installing Flatcar {pin} on '{node.Name}' for its next reboot")], async () =>
+        var change = Change.Of(Verbs.Install, Subjects.OperatingSystem, "Flatcar", node.Name, detail: pin);
+        await scope.ChangeAsync([change], async () =>
         {
             // flatcar-update refuses to work while another version waits.
             if (isWaiting)

@@ -66,7 +66,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
         return flags.Count > 0;
     }
 
-    internal static Change Reboot(string node) => new(ChangeKind.Restart, $"{node}: reboot");
+    internal static Change Reboot(string node) => Change.Of(Verbs.Reboot, Subjects.Machine, node);
 
     /// <summary>Stores the boot id first, so that a repeat knows whether the node has rebooted.</summary>
     private static async Task<Progress> RebootAsync(ClusterScope scope, INode node, string boot, bool hasUpdate)

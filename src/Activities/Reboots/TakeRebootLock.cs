@@ -25,7 +25,7 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode
         await ClaimAsync(scope, name, machineId);
         try
         {
-            var taking = new Change(ChangeKind.Api, $"infra-etcd: reboot lock taken for '{name}'");
+            var taking = Change.Of(Verbs.Take, Subjects.RebootLock, EtcdCluster.Infra.Id, name);
             return await scope.ChangeAsync(
                 [taking],
                 () => scope.Service<RebootLock>().TakeAsync(scope.Cluster, machineId, scope.CancellationToken),

@@ -1,3 +1,5 @@
+using System.Linq.Expressions;
+
 namespace Masterplan.Activities.Records;
 
 /// <summary>Changes are recorded before they are made, so that a killed host leaves no gap.</summary>
@@ -13,12 +15,13 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
         Func<T, bool>? isMade = null, CancellationToken cancellationToken = default)
     {
         // One statement for all rows. EF Core would insert and update them one by one.
-        var rows = string.Join(", ", changes.Select((_, i) => $"({{{(2 * i) + 3}}}, {{{(2 * i) + 4}}})"));
+        var rows = string.Join(", ", changes.Select((_, i) => Placeholders(first: 3 + (3 * i))));
         object[] values = [run, cluster, ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow()),
-            .. changes.SelectMany(change => new[] { Word(change.Kind), change.What })];
+            .. changes.SelectMany(change => new[] { Word(change.Kind), change.What, change.Data.ToJson() })];
         // SQLite compares each row with the whole result of NOT IN, so that leaves out other nodes' changes.
         var added = await ExecuteAsync($$"""
-            INSERT INTO Changes (Run, Cluster, At, IsMade, Kind, What) SELECT {0}, {1}, {2}, FALSE, column1, column2 FROM given
+            INSERT INTO Changes (Run, Cluster, At, IsMade, Kind, What, Data)
+            SELECT {0}, {1}, {2}, FALSE, column1, column2, column3 FROM given
             WHERE (column1, column2) NOT IN (SELECT Kind, What FROM Changes WHERE {{Begun}} AND {{Given}})
             """);
         var answer = await make();
@@ -43,34 +46,51 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
         async database => await database.Changes.Where(row => row.Run == run).OrderBy(row => row.Id)
             .Select(row => row.Kind + ": " + row.What).ToListAsync(cancellationToken), cancellationToken);
 
+    /// <summary>How often the run has begun this change, whatever its wording was.</summary>
+    internal async Task<int> TimesAsync(string run, Change change, CancellationToken cancellationToken)
+    {
+        var (kind, data) = (Word(change.Kind), change.Data.ToJson());
+        var rows = await RowsAsync(
+            row => row.Run == run && row.Kind == kind && (row.Data == data || row.Data == null),
+            cancellationToken);
+        return rows.Count(row => ChangeOf(row).Data == change.Data);
+    }
+
+    internal async Task<List<Change>> ReadAsync(string run, CancellationToken cancellationToken = default)
+    {
+        var rows = await RowsAsync(row => row.Run == run, cancellationToken);
+        return rows.ConvertAll(ChangeOf);
+    }
+
     /// <summary>By node: when the run has restarted the unit there.</summary>
-    internal async Task<ILookup<string, DateTimeOffset>> RestartsAsync(
+    internal async Task<ILookup<string?, DateTimeOffset>> RestartsAsync(
         string run, string unit, DateTimeOffset since, CancellationToken cancellationToken)
     {
-        var ending = $": {unit}";
-        var rows = await databases.UseAsync(
-            database => database.Changes.AsNoTracking()
-                .Where(row => row.Run == run && row.At >= since && row.What.EndsWith(ending))
-                .ToListAsync(cancellationToken),
-            cancellationToken);
-        return rows.ToLookup(row => row.What[..^ending.Length], row => row.At, StringComparer.Ordinal);
+        var kind = Word(ChangeKind.Restart);
+        var rows =
+            await RowsAsync(row => row.Run == run && row.At >= since && row.Kind == kind, cancellationToken);
+        return rows.Select(row => (ChangeOf(row).Data, row.At))
+            .Where(one => one.Data.Verb == Verbs.Restart && one.Data.Name == unit)
+            .ToLookup(one => one.Data.Node, one => one.At, StringComparer.Ordinal);
     }
 
     public Task DeleteAsync(string run, CancellationToken cancellationToken = default) => databases.UseAsync(
         database => database.Changes.Where(row => row.Run == run).ExecuteDeleteAsync(cancellationToken), cancellationToken);
 
     internal static string Word(ChangeKind kind) => kind.ToString().ToLowerInvariant();
-}
 
-public sealed record Change(ChangeKind Kind, string What)
-{
-    /// <summary>For a plan: the fields of an existing object that differ. Null if the change is not that of an existing object.</summary>
-    public IReadOnlyList<string>? Fields { get; init; }
-}
+    internal static ChangeKind KindOf(string word) =>
+        Enum.TryParse<ChangeKind>(word, ignoreCase: true, out var kind) ? kind : ChangeKind.Api;
 
-public enum ChangeKind
-{
-    Api,
-    File,
-    Restart,
+    private static string Placeholders(int first) => $"({{{first}}}, {{{first + 1}}}, {{{first + 2}}})";
+
+    private static Change ChangeOf(ChangeRow row) =>
+        new(KindOf(row.Kind), row.What) { Data = row.Data is null ? null : ChangeData.FromJson(row.Data) };
+
+    private Task<List<ChangeRow>> RowsAsync(
+        Expression<Func<ChangeRow, bool>> filter, CancellationToken token) =>
+        databases.UseAsync(
+            database =>
+                database.Changes.AsNoTracking().Where(filter).OrderBy(row => row.Id).ToListAsync(token),
+            token);
 }

@@ -35,6 +35,7 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
         modelBuilder.Entity<LedgerRow>().HasIndex(row => new { row.Cluster, row.Kind, row.Name }).IsUnique();
         modelBuilder.Entity<NodeRow>().HasKey(row => new { row.Cluster, row.Name });
         modelBuilder.Entity<ChangeRow>().HasIndex(row => new { row.Run, row.IsMade });
+        modelBuilder.Entity<ChangeRow>().Property(row => row.Data);
         modelBuilder.Entity<ArtifactPinRow>().HasKey(row => new { row.Cluster, row.Url });
         modelBuilder.Entity<ClaimRow>().HasKey(row => new { row.Cluster, row.Kind, row.Subject });
         modelBuilder.Entity<BackupRow>().HasKey(row => new { row.Cluster, row.Id });
@@ -135,6 +136,9 @@ public sealed class ChangeRow
 
     /// <summary>A host may have been killed between a change and its confirmation.</summary>
     public bool IsMade { get; set; }
+
+    /// <summary>The <see cref="ChangeData"/> as JSON. Null in the rows of releases up to 0.3.0.</summary>
+    internal string? Data { get; init; }
 }
 
 public sealed class ClusterRow

@@ -62,7 +62,8 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
             InstanceState.Stopping => CloudStep.Waiting($"Instance '{master}' is stopping"),
             InstanceState.Stopped => await LaunchCoreOsNode.StartAsync(scope, scope.Plan.Node(master), instance.Id),
             InstanceState.Running when !hadItsChance => await CloudStep.ChangeAsync(
-                scope, $"Rebooting instance '{master}'", () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken)),
+                scope, Change.Of(Verbs.Reboot, Subjects.Instance, master),
+                () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken)),
             _ => CloudStep.Settled,
         };
 

@@ -46,7 +46,7 @@ public sealed class RebootInstance : CloudNodeActivity
         }
 
         await scope.NoteAsync(repair => repair with { Remedy = "Its machine was powered off, and was started." });
-        return await CloudStep.ChangeAsync(scope, $"Starting instance '{name}'",
+        return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Start, Subjects.Instance, name),
             () => scope.Cloud.Instances.StartAsync(instance.Id, scope.CancellationToken));
     }
 
@@ -62,7 +62,7 @@ public sealed class RebootInstance : CloudNodeActivity
         }
 
         await scope.NoteAsync(repair => repair with { Remedy = "Its machine was rebooted." });
-        return await CloudStep.ChangeAsync(scope, $"Rebooting instance '{instance.Name}'",
+        return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Reboot, Subjects.Instance, instance.Name),
             () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken));
     }
 }

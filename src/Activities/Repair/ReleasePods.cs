@@ -37,7 +37,8 @@ public sealed class ReleasePods : NodeActivity, IOnlyChanges
             scope.Warn(loss);
         foreach (var pod in pods)
         {
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting pod '{pod.Namespace()}/{pod.Name()}' of stopped node '{name}'")],
+            await scope.ChangeAsync(
+                [Change.Of(Verbs.Delete, Subjects.Pod, $"{pod.Namespace()}/{pod.Name()}", name)],
                 () => api.ForceDeleteAsync(pod, scope.CancellationToken), isMade => isMade);
         }
     }

@@ -10,7 +10,8 @@ public sealed class StopInstance : CloudNodeActivity, IDisruptsNode
         await new BrokenWorker(scope, node.Name).FindInstanceAsync() switch
         {
             null or { State: InstanceState.Stopped } => CloudStep.Settled,
-            { State: InstanceState.Running } instance => await CloudStep.ChangeAsync(scope, $"Stopping instance '{node.Name}'",
+            { State: InstanceState.Running } instance =>
+                await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Stop, Subjects.Instance, node.Name),
                 () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken)),
             _ => CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped"),
         };

@@ -31,7 +31,7 @@ public sealed class DropOldTrust : ClusterActivity, IUnplanned
         foreach (var (space, name) in await TokenSecrets.OfOtherKeysAsync(api, rotation.New.ServiceAccount, scope.CancellationToken))
         {
             await scope.ChangeAsync(
-                [new(ChangeKind.Api, $"Replacing the token of Secret {space}/{name}")],
+                [Change.Of(Verbs.Replace, Subjects.Token, $"{space}/{name}")],
                 () => api.PatchAsync($"/api/v1/namespaces/{space}/secrets/{name}", patch, scope.CancellationToken));
         }
     }
@@ -54,7 +54,7 @@ public sealed class DropOldTrust : ClusterActivity, IUnplanned
             return;
 
         await scope.ChangeAsync(
-            [new(ChangeKind.Api, "Removing old authorities from the trust of aggregated APIs")],
+            [Change.Of(Verbs.Remove, Subjects.AggregatedTrust, ConfigMap)],
             () => api.PatchAsync(ConfigMap, patch, scope.CancellationToken));
     }
 }

@@ -53,7 +53,7 @@ public sealed class RestartAddOns : ClusterActivity, IPreviewed, IOnlyChanges
             return;
 
         await scope.ChangeAsync(
-            [new(ChangeKind.Api, $"Restarting {key}")],
+            [key.ChangeBy(Verbs.Restart)],
             () => objects.Api.PatchAsync(found.Path, patch, scope.CancellationToken));
     }
 }

@@ -15,7 +15,7 @@ internal static class SshKeyChange
 
     public static async Task AuthorizeAsync(ClusterScope scope, SshKey key)
     {
-        await ChangeEachAsync(scope, "the new SSH key is authorized", async node =>
+        await ChangeEachAsync(scope, Verbs.Authorize, "new", async node =>
         {
             var existing = await node.InspectAsync(Authorized, scope.CancellationToken);
             foreach (var path in existing.Keys)
@@ -27,7 +27,7 @@ internal static class SshKeyChange
     /// <summary>Removing the key would not last: at each boot, Exoscale's image installs the instance's first key.</summary>
     public static async Task RevokeAsync(ClusterScope scope, SshKey key)
     {
-        await ChangeEachAsync(scope, "the old SSH key is revoked", async node =>
+        await ChangeEachAsync(scope, Verbs.Revoke, "old", async node =>
         {
             // Without the list, sshd would refuse every key.
             await AppendAsync(node, Revoked, key.PublicKey, scope.CancellationToken);
@@ -49,21 +49,22 @@ internal static class SshKeyChange
         if (found is not null && scope.Preview is null && !await scope.OwnsAsync(found))
             throw Ownership.Foreign(scope, ResourceKinds.SshKey, name);
 
-        var what = $"Replacing SSH key '{name}'";
+        var change = Change.Of(Verbs.Replace, Subjects.SshKey, name);
         var waiter = new OperationWaiter(cloud.Operations, scope.Clock, scope.Tempo.Speed);
         var patience = TimeSpan.FromMinutes(1);
-        await scope.ChangeAsync([new(ChangeKind.Api, what)], async () =>
+        await scope.ChangeAsync([change], async () =>
         {
             if (found is not null)
-                await waiter.WaitAsync(await cloud.SshKeys.DeleteAsync(name), what, patience);
-            await waiter.WaitAsync(await cloud.SshKeys.RegisterAsync(name, ours), what, patience);
+                await waiter.WaitAsync(await cloud.SshKeys.DeleteAsync(name), change.What, patience);
+            await waiter.WaitAsync(await cloud.SshKeys.RegisterAsync(name, ours), change.What, patience);
         });
     }
 
-    private static Task<Progress> ChangeEachAsync(ClusterScope scope, string what, Func<INode, Task> change) =>
+    private static Task<Progress> ChangeEachAsync(
+        ClusterScope scope, string verb, string key, Func<INode, Task> change) =>
         scope.OnEachAsync(scope.Plan.AllNodes, async node =>
         {
-            await scope.ChangeAsync([new(ChangeKind.File, $"{node.Name}: {what}")], () => change(node));
+            await scope.ChangeAsync([Change.Of(verb, Subjects.LoginKey, key, node.Name)], () => change(node));
             return null;
         });
 

@@ -52,7 +52,7 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
 
     private static string UidOf(FoundObject found) => $"{found.Live!["metadata"]!["uid"]}";
 
-    private static Change ChangeOf(FoundObject found) => new(ChangeKind.Api, $"Deleting {found.Key}");
+    private static Change ChangeOf(FoundObject found) => found.Key.ChangeBy(Verbs.Delete);
 
     /// <summary>Returns the refusal of a budget, or null.</summary>
     private static async Task<string?> DeleteAsync(KubernetesApi api, FoundObject found, CancellationToken token)

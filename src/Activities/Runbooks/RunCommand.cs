@@ -138,6 +138,6 @@ public sealed class RunCommand : NodeActivity, IPreviewed
         var line = scope.Context.Get(Command)!.Trim().ReplaceLineEndings("; ");
         var title = string.Concat(line.EnumerateRunes().Take(LongestTitle));
         var rest = title == line ? "" : "…";
-        return new(ChangeKind.Api, $"Running `{title}{rest}` on '{name}'");
+        return Change.Of(Verbs.Run, Subjects.Command, title + rest, name);
     }
 }

@@ -81,7 +81,7 @@ public sealed class RunJob : ClusterActivity, IPreviewed
     }
 
     private static Change ChangeOf(JobCheckSpec spec) =>
-        new(ChangeKind.Api, $"Running a Job with {spec.Image} in namespace '{spec.Namespace}'");
+        Change.Of(Verbs.Run, Subjects.Job, spec.Image, detail: spec.Namespace);
 
     private async Task<Progress> WatchAsync(ClusterScope scope, StepJob job, string subject)
     {

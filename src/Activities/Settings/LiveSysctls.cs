@@ -30,7 +30,8 @@ internal static class LiveSysctls
         var isUnitChanging = changes.Units.Any(unit => unit.Name == SettingsFiles.Unit);
         foreach (var (key, value, actual) in drift.Where(one => !isUnitChanging || !own.ContainsKey(one.Key)))
         {
-            var change = new Change(ChangeKind.File, $"{node.Name}: sysctl {key} from {actual} to {value}");
+            var change =
+                Change.Of(Verbs.Write, Subjects.Sysctl, key, node.Name, cause: actual, detail: value);
             await scope.ChangeAsync([change], async () =>
             {
                 await SetAsync(scope, node, key, value);

@@ -96,7 +96,7 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
     }
 
     public static Change Restoration(string node, string sysctl) =>
-        new(ChangeKind.File, $"{node}: sysctl {sysctl} restored");
+        Change.Of(Verbs.Restore, Subjects.Sysctl, sysctl, node);
 
     /// <summary>A sysctl has no earlier value if its module or interface came later.</summary>
     private static async Task RestoreAsync(ClusterScope scope, INode node, string name, string? value, NodeSettings staying)

@@ -11,6 +11,9 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
     private const string Manager = "masterplan-undelete";
     private const int MostNamed = 5;
 
+    /// <summary>One statement records a batch, and databases limit the number of its values.</summary>
+    private const int BatchSize = 500;
+
     private readonly ConcurrentQueue<(SavedObject Object, MasterplanException Fault)> _refused = new();
     private readonly ConcurrentQueue<string> _warnings = new();
 
@@ -21,7 +24,9 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
         foreach (var rank in missing.GroupBy(one => one.Rank).OrderBy(rank => rank.Key))
         {
             var ready = rank.Where(one => !MayReplaceRefusedData(one)).ToList();
-            await scope.ChangeAsync(ready.ConvertAll(Creation), () => Parallel.ForEachAsync(ready, options, TryCreateAsync));
+            foreach (var batch in ready.Chunk(BatchSize))
+                await scope.ChangeAsync(
+                    [.. batch.Select(Creation)], () => Parallel.ForEachAsync(batch, options, TryCreateAsync));
         }
 
         foreach (var warning in _warnings)
@@ -47,14 +52,15 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
         };
         var patch = new JsonObject { ["spec"] = new JsonObject { ["claimRef"] = holder } };
         return scope.ChangeAsync(
-            [new(ChangeKind.Api, $"Reserving volume '{fate.Volume}' for {fate.Claim}")],
+            [Change.Of(Verbs.Reserve, Subjects.Volume, fate.Volume!, cause: $"{fate.Claim}")],
             () => api.PatchAsync($"/api/v1/{SavedObject.Volumes}/{fate.Volume}", patch, scope.CancellationToken));
     }
 
     /// <summary>The run's changes name the objects that it has created, also in earlier attempts.</summary>
     public async Task ReturnOwnersAsync(SavedObjects saved)
     {
-        var changes = await scope.Service<ChangeLog>().ListAsync(scope.Run, scope.CancellationToken);
+        var changes = await scope.Service<ChangeLog>().ReadAsync(scope.Run, scope.CancellationToken);
+        var made = changes.Select(change => change.Data).ToHashSet();
         var objects = new ClusterObjects(scope, api);
         foreach (var owned in saved.Objects.Where(one => one.Owners.Any() && IsCreated(one)))
         {
@@ -75,7 +81,7 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
                 await api.TryPatchAsAsync(Manager, owned.Path, patch, scope.CancellationToken);
         }
 
-        bool IsCreated(SavedObject one) => changes.Any(change => change.EndsWith(Creation(one).What, StringComparison.Ordinal));
+        bool IsCreated(SavedObject one) => made.Contains(Creation(one).Data);
     }
 
     /// <summary>Returns a warning if the result differs from the backup.</summary>
@@ -120,5 +126,6 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
     private bool MayReplaceRefusedData(SavedObject saved) => _refused.Any(refused =>
         saved.Creates(refused.Object) || (saved.Resource.IsCustom && refused.Object.Resource.Name is SavedObject.Claims or "secrets"));
 
-    private static Change Creation(SavedObject saved) => new(ChangeKind.Api, $"Creating {saved}");
+    private static Change Creation(SavedObject saved) =>
+        Change.Of(Verbs.Create, saved.Resource.Kind, saved.Resource.IdOf(saved.Content));
 }

@@ -200,7 +200,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
 
         var restart = new NodeCommand("systemctl", "restart", NodeUnits.Kubelet) { Limit = NodeLimits.Restart };
         await scope.ChangeAsync(
-            [new(ChangeKind.Restart, $"{node.Name}: {NodeUnits.Kubelet}")],
+            [Change.Of(Verbs.Restart, Subjects.Unit, NodeUnits.Kubelet, node.Name)],
             () => node.MustRunAsync(restart, scope.CancellationToken));
         await scope.RememberAsync(node.Name, row => row.Version = version.ToString());
     }

@@ -48,7 +48,7 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
                 return;
         }
 
-        var download = new Change(ChangeKind.File, $"{node.Name}: {artifact.Path}");
+        var download = Change.Of(Verbs.Write, Subjects.File, artifact.Path, node.Name);
         await scope.ChangeAsync([download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
     }
 
@@ -60,7 +60,7 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
 
         var installed = $"{NodePaths.Binaries}/kubelet";
         await scope.ChangeAsync(
-            [new(ChangeKind.File, $"{node.Name}: {installed}")],
+            [Change.Of(Verbs.Write, Subjects.File, installed, node.Name)],
             () => node.MustRunAsync(scope.CancellationToken, "mv", "-T", prepared.Path, installed));
     }
 

@@ -44,7 +44,7 @@ internal static class AddOnInstaller
             var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
             if (live is not null && !IsOurs(live) && scope.Preview is { Stored: { } stored } preview && !addOn.IsWanted(stored))
                 preview.Losses.Enqueue($"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
-            await scope.ChangeAsync([new(ChangeKind.Api, $"Applying {path}") { Fields = fields }],
+            await scope.ChangeAsync([Change.Of(Verbs.Apply, Subjects.ApiPath, path) with { Fields = fields }],
                 () => api.ApplyAsync(path, expected, scope.CancellationToken));
             hasNewKinds |= isKind;
         }
@@ -66,7 +66,9 @@ internal static class AddOnInstaller
         foreach (var path in paths.AsEnumerable().Reverse())
         {
             if (await api.GetAsync(path, scope.CancellationToken) is { } live && IsOurs(live) && !await HoldsOthersAsync(scope, api, live))
-                await scope.ChangeAsync([new(ChangeKind.Api, $"Deleting {path}")], () => api.DeleteAsync(path, scope.CancellationToken),
+                await scope.ChangeAsync(
+                    [Change.Of(Verbs.Delete, Subjects.ApiPath, path)],
+                    () => api.DeleteAsync(path, scope.CancellationToken),
                     isMade => isMade);
         }
 

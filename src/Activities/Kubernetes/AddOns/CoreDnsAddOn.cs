@@ -30,7 +30,7 @@ internal sealed record CoreDnsAddOn() : AddOn(AddOnManifests.CoreDns, "CoreDNS")
 
         var patch = new JsonObject { ["spec"] = new JsonObject { ["replicas"] = wanted.DeepClone() } };
         await scope.ChangeAsync(
-            [new(ChangeKind.Api, $"Scaling CoreDNS to {wanted} replicas")],
+            [Change.Of(Verbs.Scale, Subjects.AddOn, "CoreDNS", detail: $"{wanted}")],
             () => api.PatchAsync(path, patch, scope.CancellationToken));
         return true;
     }

@@ -28,7 +28,7 @@ public sealed class EnforceWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
         {
             var away = await AwayAsync(scope, api, configuration);
             if (configuration.Relaxed.Except(away).ToList() is { Count: > 0 } back)
-                await configuration.RelaxOnlyAsync(scope, api, away, $"failurePolicy Fail for {string.Join(", ", back)}");
+                await configuration.RelaxOnlyAsync(scope, api, away, Verbs.Enforce, string.Join(", ", back));
             open.AddRange(away.Select(name => $"'{name}' of {configuration.Plural}/{configuration.Name}"));
         }
 

@@ -41,7 +41,8 @@ public sealed class RelaxWebhooks : ClusterActivity, IUnplanned, IOnlyChanges
             if (blocking.Count == 0)
                 continue;
             var names = string.Join(", ", blocking);
-            await configuration.RelaxOnlyAsync(scope, api, [.. configuration.Relaxed.Union(blocking)], $"failurePolicy Ignore for {names}");
+            await configuration.RelaxOnlyAsync(
+                scope, api, [.. configuration.Relaxed.Union(blocking)], Verbs.Relax, names);
             scope.Context.AddExecutionLogEntry("Warning", $"These webhooks of '{configuration.Name}' could block the restore: {names}. "
                 + "They fail open until their backend is ready.");
         }

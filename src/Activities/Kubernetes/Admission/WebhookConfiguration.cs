@@ -34,7 +34,8 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
     public static bool FailsClosed(JsonObject webhook) => (string?)webhook["failurePolicy"] != "Ignore";
 
     /// <summary>These webhooks fail open afterwards. Others that were relaxed fail closed again.</summary>
-    public Task RelaxOnlyAsync(ClusterScope scope, KubernetesApi api, IReadOnlyList<string> names, string change)
+    public Task RelaxOnlyAsync(
+        ClusterScope scope, KubernetesApi api, IReadOnlyList<string> names, string verb, string changed)
     {
         var webhooks = Webhooks.Select(webhook => webhook.DeepClone().AsObject()).ToList();
         foreach (var webhook in webhooks)
@@ -55,7 +56,7 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
             },
             ["webhooks"] = new JsonArray([.. webhooks]),
         };
-        return scope.ChangeAsync([new(ChangeKind.Api, $"{Plural}/{Name}: {change}")],
+        return scope.ChangeAsync([Change.Of(verb, Subjects.Webhooks, $"{Plural}/{Name}", detail: changed)],
             () => api.PatchAsync($"{Group}/{Plural}/{Name}", patch, scope.CancellationToken));
     }
 }

@@ -35,7 +35,8 @@ internal sealed class KeyRotationOperation : Operation
     {
         const string Path = ControlPlaneFiles.Encryption;
         var keys = ControlPlaneFiles.KeysIn(await master.ReadAsync(Path, offset: 0, length: 64 * 1024, token));
-        var writes = await scope.Get<ChangeLog>().CountAsync(scope.Run, $"{master.Name}: {Path}", token);
+        var writes = await scope.Get<ChangeLog>().TimesAsync(
+            scope.Run, Change.Of(Verbs.Write, Subjects.File, Path, master.Name), token);
         return keys.Count == 1 && writes > 0 ? null : $"master '{master.Name}' still has an old encryption key";
     }
 }

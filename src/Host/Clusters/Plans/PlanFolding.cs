@@ -61,8 +61,8 @@ internal static partial class PlanFolding
     /// <summary>A cordon that the same run removes again needs one line.</summary>
     private static List<PlanRow> WithOneCordon(List<PlanRow> rows)
     {
-        var cordon = rows.Find(row => row.Verb == PlanRow.Cordon);
-        var uncordon = rows.Find(row => row.Verb == PlanRow.Uncordon);
+        var cordon = rows.Find(row => row.Verb == Verbs.Cordon);
+        var uncordon = rows.Find(row => row.Verb == Verbs.Uncordon);
         if (cordon is null || uncordon is null)
             return rows;
 
@@ -73,17 +73,21 @@ internal static partial class PlanFolding
     private static IEnumerable<PlanRow> Fold(IEnumerable<PlanRow> rows) =>
         rows.GroupBy(row => row switch
         {
-            { Action: PlannedStep.Change, What: ['/', ..] } => "files",
-            { Action: PlannedStep.Restart } when char.IsLower(row.What[0]) => "restarts",
-            { Action: PlanRow.Evict } => "evictions",
+            { Action: PlannedStep.Change, Change.Kind: Subjects.File } => "files",
+            { Action: PlannedStep.Restart, Change.Kind: { } kind }
+                when Subjects.ChangeKindOf(kind) == ChangeKind.Restart => "restarts",
+            { Action: Verbs.Evict } => "evictions",
             _ => row.Line,
         }).SelectMany(IEnumerable<PlanRow> (alike) => alike.Key switch
         {
             "files" when alike.Count() > MostFiles => [alike.First() with { What = $"{alike.Count()} files" }],
-            "restarts" => [alike.First() with { What = string.Join(", ", alike.Select(row => row.What.Replace("static pod ", ""))) }],
+            "restarts" => [alike.First() with { What = string.Join(", ", alike.Select(Restarted)) }],
             "evictions" => [alike.First() with { What = "its pods" }],
             _ => alike,
         });
+
+    private static string Restarted(PlanRow row) =>
+        row.Change is { Kind: Subjects.StaticPod } pod ? pod.Name : row.What;
 
     private static string Names(IReadOnlyList<string> names) => names.Count <= MostNames + 1
         ? string.Join(", ", names)

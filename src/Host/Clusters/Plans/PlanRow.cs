@@ -6,60 +6,49 @@ namespace Masterplan.Host.Clusters.Plans;
 /// <summary>One line of a plan. The subject is a node, the cluster, or a kind of resource.</summary>
 internal sealed partial record PlanRow(string Action, string Subject, string What)
 {
-    public const string Cordon = "cordon";
-    public const string Evict = "evict";
-    public const string Uncordon = "uncordon";
-
-    /// <summary>A change is recorded as "Labelling node …". Its verb says more than its action does.</summary>
-    private static readonly Dictionary<string, string> Verbs = new(StringComparer.Ordinal)
-    {
-        ["Adding"] = "add",
-        ["Attaching"] = "attach",
-        ["Cordoning"] = Cordon,
-        ["Creating"] = PlannedStep.Create,
-        ["Deleting"] = PlannedStep.Delete,
-        ["Detaching"] = "detach",
-        ["Evicting"] = Evict,
-        ["Installing"] = "install",
-        ["Labelling"] = "label",
-        ["Removing"] = "remove",
-        ["Restarting"] = PlannedStep.Restart,
-        ["Scaling"] = "scale",
-        ["Uncordoning"] = Uncordon,
-    };
-
     public string Verb { get; init; } = Action;
+
+    /// <summary>Null for a row that sums up several changes.</summary>
+    public ChangeData? Change { get; init; }
 
     public string Line => $"{Verb,-8} {What}";
 
     public static PlanRow Of(PlannedStep step, string subject)
     {
-        var row = new PlanRow(step.Action, subject, Describe(step));
-        if (step.Action == PlannedStep.Revert || row.What.Split(' ', 2) is not [var first, var rest])
-            return row;
-        if (!Verbs.TryGetValue(first, out var verb))
-            return row;
+        var change = step.Data;
+        var (verb, what) = Describe(step, change);
+        if (step.Fields.Count > 0)
+            what += $" ({string.Join(", ", step.Fields)})";
 
         // The JSON calls an eviction a deletion, but a person would fear for data.
-        return new(verb == Evict ? Evict : step.Action, subject, rest) { Verb = verb };
+        var action = change.Verb == Verbs.Evict ? Verbs.Evict : step.Action;
+        return new(action, subject, what) { Verb = verb, Change = change };
     }
 
-    private static string Describe(PlannedStep step)
+    private static (string Verb, string What) Describe(PlannedStep step, ChangeData change) => change switch
     {
-        var what = step.What;
-        if (what.StartsWith($"{step.Node}: ", StringComparison.Ordinal))
-            what = what[(step.Node!.Length + 2)..];
-        if (step is { Action: PlannedStep.Delete, Kind: "file" })
-            what = what.Replace(" removed", "", StringComparison.Ordinal);
+        _ when step is { Kind: not "api", Node: null } => (step.Action, step.What),
+        { Kind: Subjects.File } => (step.Action, change.Name),
+        _ when step.Kind != "api" => (step.Action, ChangeText.OnNode(change)),
+        { Kind: Subjects.ApiPath, Verb: Verbs.Apply or Verbs.Delete } when ObjectPath().IsMatch(
+            change.Name) =>
+            (step.Action, ObjectPath().Replace(change.Name, "${kind} ${space}${name}")),
+        _ when step.Action != PlannedStep.Revert && OwnVerb(change.Verb) is { } verb =>
+            (verb, ChangeText.Phrase(change)),
+        _ => (step.Action, step.What),
+    };
 
-        what = ObjectPath().Replace(what, "${kind} ${space}${name}");
-        if (step.Fields.Count == 0)
-            return what;
+    /// <summary>These verbs say more than the action does.</summary>
+    private static string? OwnVerb(string verb) => verb switch
+    {
+        Verbs.Scale or Verbs.ScaleUp or Verbs.ScaleBack => Verbs.Scale,
+        Verbs.Add or Verbs.Attach or Verbs.Cordon or Verbs.Create or Verbs.Delete or Verbs.Detach => verb,
+        Verbs.Evict or Verbs.Install or Verbs.Label or Verbs.Remove or Verbs.Restart or Verbs.Uncordon =>
+            verb,
+        _ => null,
+    };
 
-        var fields = string.Join(", ", step.Fields);
-        return $"{what} ({fields})";
-    }
-
-    [GeneratedRegex(@"\A(Applying|Deleting) /apis?/(?:[^/]+/)?v[^/]+/(?:namespaces/(?<space>[^/]+/))?(?<kind>[^/]+)/(?<name>[^/]+)\z")]
+    [GeneratedRegex(
+        @"\A/apis?/(?:[^/]+/)?v[^/]+/(?:namespaces/(?<space>[^/]+/))?(?<kind>[^/]+)/(?<name>[^/]+)\z")]
     private static partial Regex ObjectPath();
 }

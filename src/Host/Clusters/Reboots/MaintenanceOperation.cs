@@ -97,7 +97,7 @@ internal sealed class MaintenanceOperation : Operation
             return null;
 
         // A further update may arrive while the run reboots other nodes.
-        var reboots = await scope.Get<ChangeLog>().CountAsync(scope.Run, RebootNode.Reboot(node.Name).What, token);
+        var reboots = await scope.Get<ChangeLog>().TimesAsync(scope.Run, RebootNode.Reboot(node.Name), token);
         return reboots > 0 ? null : $"node '{node.Name}' still waits for its reboot";
     }
 }

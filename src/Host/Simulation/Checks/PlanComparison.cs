@@ -1,36 +1,32 @@
-using System.Text.RegularExpressions;
-
 namespace Masterplan.Host.Simulation.Checks;
 
 /// <summary>docs/reference/plan.md lists the changes that no plan can know.</summary>
-internal static partial class PlanComparison
+internal static class PlanComparison
 {
-    /// <summary>The recorded changes are written as kind and text.</summary>
-    public static IEnumerable<string> Differences(RunPreview plan, IReadOnlyList<string> recorded)
+    public static IEnumerable<string> Differences(RunPreview plan, IReadOnlyList<Change> recorded)
     {
-        var planned = plan.Steps.Select(step => $"{step.Kind}: {step.What}").ToList();
-        var unplanned = recorded.Except(planned).Where(change => IsKnownBefore(plan, change));
-        var undone = planned.Except(recorded).Where(step => IsKnownBefore(plan, step));
-        return unplanned.Select(change => $"its plan lacks this change: {change}")
-            .Concat(undone.Select(step => $"it has not made this planned change: {step}"));
+        var planned = plan.Steps.Select(step => (Line: $"{step.Kind}: {step.What}", step.Data)).ToList();
+        var made =
+            recorded.Select(one => (Line: $"{ChangeLog.Word(one.Kind)}: {one.What}", one.Data)).ToList();
+        return Missing(made, planned).Select(change => $"its plan lacks this change: {change}")
+            .Concat(Missing(planned, made).Select(step => $"it has not made this planned change: {step}"));
+
+        IEnumerable<string> Missing(
+            List<(string Line, ChangeData Data)> all, List<(string Line, ChangeData)> found) =>
+            all.Where(one => IsKnownBefore(plan, one.Data))
+                .Select(one => one.Line)
+                .Except(found.Select(one => one.Line));
     }
 
-    private static bool IsKnownBefore(RunPreview plan, string change) => plan.Workflow switch
+    private static bool IsKnownBefore(RunPreview plan, ChangeData change) => plan.Workflow switch
     {
-        _ when DependsOnTheMoment().IsMatch(change) => false,
+        _ when change.DependsOnTheMoment => false,
         // The run finds the objects of the backup.
-        WorkflowIds.Restore or WorkflowIds.Recovery => !OfObject().IsMatch(change),
+        WorkflowIds.Restore or WorkflowIds.Recovery => IsOfMachine(change),
         WorkflowIds.Teardown => true,
-        // The volumes of a drained node may or may not have left it in time.
-        _ => !OfVolumes().IsMatch(change),
+        _ => !change.FreesVolumes,
     };
 
-    [GeneratedRegex(@"\Aapi: (Stopping instance|Detaching volume) ")]
-    private static partial Regex OfVolumes();
-
-    [GeneratedRegex(@"\Aapi: (Evicting|Scaling|Tainting|Untainting|Compacting|Defragmenting|Letting|infra-etcd: reboot lock) ")]
-    private static partial Regex DependsOnTheMoment();
-
-    [GeneratedRegex(@"\Aapi: (?!(Creating|Deleting) instance )")]
-    private static partial Regex OfObject();
+    private static bool IsOfMachine(ChangeData change) => Subjects.ChangeKindOf(change.Kind) != ChangeKind.Api
+        || change is { Verb: Verbs.Create or Verbs.Delete, Kind: Subjects.Instance };
 }

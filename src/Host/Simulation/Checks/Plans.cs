@@ -36,7 +36,7 @@ internal sealed class Plans
 
         foreach (var (typed, plan, _) in _ended)
         {
-            var recorded = await _scene.Host.Services.GetRequiredService<ChangeLog>().ListAsync(typed.Run!);
+            var recorded = await _scene.Host.Services.GetRequiredService<ChangeLog>().ReadAsync(typed.Run!);
             if (PlanComparison.Differences(plan, recorded).FirstOrDefault() is { } difference)
                 _scene.Break(Promise.Plan, $"{typed} has succeeded, but {difference}");
         }

@@ -1,0 +1,1 @@
+ALTER TABLE "Changes" ADD COLUMN "Data" TEXT NULL;
