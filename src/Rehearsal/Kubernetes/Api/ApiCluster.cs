@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Nodes;
 using Masterplan.Rehearsal.Nodes.Pods;
@@ -34,6 +35,9 @@ public sealed class ApiCluster
     public Leaders Leaders { get; }
 
     public ConcurrentDictionary<string, KubeletSession> Kubelets { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>As the API server that started last has it.</summary>
+    internal PodSecuritySpec PodSecurity { get; set; } = PodAdmission.SettingsOf(null);
 
     /// <summary>False for the copy of a drill.</summary>
     internal bool HasControllers { get; init; } = true;

@@ -16,6 +16,14 @@ public static partial class Checks
                     + "'.', and must start and end with an alphanumeric character");
     }
 
+    internal static void Creation(ApiCluster cluster, ResourceType type, JsonObject value)
+    {
+        if (type.GroupResource == "pods")
+            PodAdmission.Check(cluster, value);
+        if (type.GroupResource == "services")
+            NodePorts.Check(cluster, value);
+    }
+
     public static void Change(ApiCluster cluster, ResourceType type, JsonObject before, JsonObject after)
     {
         if (type.Plural == "nodes" && before.Text("spec", "providerID") is { Length: > 0 } id && after.Text("spec", "providerID") != id)
@@ -23,6 +31,8 @@ public static partial class Checks
                 "Forbidden: node updates may not change providerID except from \"\" to valid");
         if (type.Plural == "persistentvolumeclaims")
             ClaimSize(cluster, type, before, after);
+        if (type.GroupResource == "services" && !JsonNode.DeepEquals(before["spec"], after["spec"]))
+            NodePorts.Check(cluster, after);
     }
 
     private static void ClaimSize(ApiCluster cluster, ResourceType type, JsonObject before, JsonObject after)
@@ -79,7 +89,15 @@ public static partial class Checks
             throw ApiException.Invalid(type.Kind, value.Name(), $"{path}.containers", "Required value");
         foreach (var container in spec.Items("containers").Where(c => c.Text("image") is not { Length: > 0 }))
             throw ApiException.Invalid(type.Kind, value.Name(), $"{path}.containers[{container.Text("name")}].image", "Required value");
+
+        var amounts = spec.Items("containers")
+            .SelectMany(one => one.Map("resources", "requests").Concat(one.Map("resources", "limits")));
+        if (amounts.Any(amount => amount.Value.Length > 0 && !Quantity().IsMatch(amount.Value)))
+            throw ApiException.BadRequest($"quantities must match the regular expression '{Quantity()}'");
     }
+
+    [GeneratedRegex(@"^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$")]
+    private static partial Regex Quantity();
 
     [GeneratedRegex(@"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\z")]
     private static partial Regex Subdomain();

@@ -109,7 +109,7 @@ public static class Defaults
             port["protocol"] ??= "TCP";
             port["targetPort"] ??= port["port"]?.DeepClone();
             if (spec.Text("type") is "NodePort" or "LoadBalancer")
-                port["nodePort"] ??= FreeNodePort(cluster);
+                port["nodePort"] ??= NodePorts.Free(cluster, value);
         }
 
         value["status"] ??= Json.Of(("loadBalancer", new JsonObject()));
@@ -120,12 +120,6 @@ public static class Defaults
         var range = cluster.Leaders.ServiceRange.Split('/')[0].Split('.');
         var used = cluster.Objects.List("services").Select(s => s.Text("spec", "clusterIP")).ToHashSet();
         return Enumerable.Range(20, 60000).Select(n => $"{range[0]}.{range[1]}.{n / 250}.{(n % 250) + 1}").First(a => !used.Contains(a));
-    }
-
-    private static int FreeNodePort(ApiCluster cluster)
-    {
-        var used = cluster.Objects.List("services").SelectMany(s => s.Items("spec", "ports")).Select(p => p.Number("nodePort")).ToHashSet();
-        return Enumerable.Range(30200, 2000).First(p => !used.Contains(p));
     }
 
     private static void Definition(ApiCluster cluster, JsonObject value)

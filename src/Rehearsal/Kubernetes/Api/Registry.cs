@@ -53,6 +53,7 @@ public sealed class Registry(ApiCluster cluster)
             value.Remove("status");
         Defaults.Apply(cluster, type, value);
         Checks.Content(type, value);
+        Checks.Creation(cluster, type, value);
         Ownership.Note(type, null, value, options, cluster.World.Now);
         if (type.Plural == "ingresses")
             GiveDefaultClass(value);

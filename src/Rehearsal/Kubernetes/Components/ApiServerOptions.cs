@@ -47,6 +47,8 @@ public sealed class ApiServerOptions
             files.Need(_flags[name]!);
         Authorities = AggregatedTrust.Flags.Where(flag => _flags[flag] is not null)
             .ToDictionary(flag => flag, flag => files.NeedText(_flags[flag]!));
+        if (_flags["admission-control-config-file"] is { } admission)
+            Admission = Yaml.Parse(files.NeedText(admission));
         CheckEncryption(files);
         CheckAdmissionPlugins();
         var keys = _flags.All("service-account-key-file")
@@ -64,6 +66,8 @@ public sealed class ApiServerOptions
     }
 
     internal IReadOnlyDictionary<string, string> Authorities { get; }
+
+    internal JsonNode? Admission { get; }
 
     public int Port { get; }
 

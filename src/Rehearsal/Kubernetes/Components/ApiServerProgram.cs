@@ -10,6 +10,7 @@ public static class ApiServerProgram
         await context.Impose(LatencySteps.ApiServerStart, 8, stop);
         var etcd = await FindEtcd(context, options, stop);
         var cluster = ApiCluster.Of(context.World, etcd.Cluster!);
+        cluster.PodSecurity = PodAdmission.SettingsOf(options.Admission);
         Bootstrap.Ensure(cluster, options.ServiceRange);
         AggregatedTrust.Publish(cluster.Objects, options.Authorities);
         var server = new ApiServer(cluster, context.Machine.Name, context.Version, options.Certificate, options.Authenticator,

@@ -53,7 +53,7 @@ public sealed class ReplicaControllers(ApiCluster cluster)
             Scale(current, wanted);
 
         var ready = current.Number("status", "readyReplicas") ?? 0;
-        var left = Math.Max(0, wanted - ready);
+        var left = Math.Max(0, wanted - ready - Yielding(deployment, current, wanted));
         foreach (var old in sets.Where(s => s.Name() != name))
         {
             var keeps = Math.Min(left, old.Number("spec", "replicas") ?? 0);
@@ -72,6 +72,20 @@ public sealed class ReplicaControllers(ApiCluster cluster)
             ("availableReplicas", allReady),
             ("unavailableReplicas", Math.Max(0, wanted - allReady))), ("Available", allReady >= wanted, "MinimumReplicasAvailable"),
             ("Progressing", true, "NewReplicaSetAvailable"));
+    }
+
+    /// <summary>So many old pods make room for new ones that fit on no node.</summary>
+    private long Yielding(JsonObject deployment, JsonObject current, long wanted)
+    {
+        var conditions = Owned("pods", current).SelectMany(pod => pod.Items("status", "conditions"));
+        if (!conditions.Any(condition => condition.Text("reason") == "Unschedulable"))
+            return 0;
+        if (deployment.Text("spec", "strategy", "type") == "Recreate")
+            return wanted;
+
+        var most = deployment.Text("spec", "strategy", "rollingUpdate", "maxUnavailable") ?? "25%";
+        var number = int.TryParse(most.TrimEnd('%'), out var parsed) ? parsed : 0;
+        return most.EndsWith('%') ? wanted * number / 100 : number;
     }
 
     private JsonObject CreateReplicaSet(JsonObject deployment, string name, string hash, long replicas)
@@ -189,7 +203,7 @@ public sealed class ReplicaControllers(ApiCluster cluster)
         metadata["ownerReferences"] = new JsonArray(Owner(owner));
         var spec = template.Make("spec").Clone();
         adjust(spec);
-        cluster.Objects.Create("pods", owner.Namespace(), Json.Of(("metadata", metadata), ("spec", spec)));
+        PodAdmission.TryCreate(cluster, owner, Json.Of(("metadata", metadata), ("spec", spec)));
     }
 
     private void Scale(JsonObject set, long to) =>

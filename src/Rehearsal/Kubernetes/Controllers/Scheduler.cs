@@ -9,15 +9,20 @@ public sealed class Scheduler(ApiCluster cluster)
             Place(pod);
     }
 
-    public static bool Fits(JsonNode? spec, JsonObject node)
+    public static bool Fits(JsonNode? spec, JsonObject node) => Tolerates(spec, node) && Selects(spec, node);
+
+    internal static bool Tolerates(JsonNode? spec, JsonObject node)
     {
         var tolerations = spec.Items("tolerations").ToList();
         if (node.Flag("spec", "unschedulable")
             && !tolerations.Exists(t => Tolerates(t, "node.kubernetes.io/unschedulable", "NoSchedule", null)))
             return false;
-        if (node.Items("spec", "taints").Where(t => t.Text("effect") is "NoSchedule" or "NoExecute")
-            .Any(t => !tolerations.Exists(o => Tolerates(o, t.Text("key"), t.Text("effect"), t.Text("value")))))
-            return false;
+        return node.Items("spec", "taints").Where(t => t.Text("effect") is "NoSchedule" or "NoExecute")
+            .All(t => tolerations.Exists(o => Tolerates(o, t.Text("key"), t.Text("effect"), t.Text("value"))));
+    }
+
+    internal static bool Selects(JsonNode? spec, JsonObject node)
+    {
         if (spec.Map("nodeSelector").Any(s => node.Text("metadata", "labels", s.Key) != s.Value))
             return false;
         var terms = spec.Items("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms").ToList();
@@ -51,14 +56,14 @@ public sealed class Scheduler(ApiCluster cluster)
     {
         var pods = cluster.Objects.List("pods").ToLookup(p => p.NodeName());
         var owner = pod.Owners().FirstOrDefault().Text("uid");
-        var ports = HostPorts(pod);
+        var neighbours = new Neighbours(cluster, pod);
         var isUnbound = HasUnboundClaim(pod);
         var chosen = cluster.Objects.List("nodes").Where(n => !isUnbound && Fits(pod["spec"], n))
-            .Where(n => ports.Count == 0 || pods[n.Name()].All(p => !HostPorts(p).Overlaps(ports)))
             .OrderBy(n => Aversion(pod, n))
             .ThenByDescending(n => Preference(pod, n))
             .ThenBy(n => pods[n.Name()].Count(p => owner is not null && p.Owners().FirstOrDefault().Text("uid") == owner))
-            .ThenBy(n => pods[n.Name()].Count()).FirstOrDefault();
+            .ThenBy(n => pods[n.Name()].Count())
+            .FirstOrDefault(n => neighbours.Allow(n) && HasLocalVolumes(pod, n));
         cluster.Objects.Change("pods", pod, value =>
         {
             if (chosen is not null)
@@ -80,6 +85,10 @@ public sealed class Scheduler(ApiCluster cluster)
     private bool HasUnboundClaim(JsonObject pod) => VolumeDriver.Claims(pod)
         .Any(claim => cluster.Objects.Find("persistentvolumeclaims", pod.Namespace(), claim).Text("status", "phase") != "Bound");
 
-    private static HashSet<long> HostPorts(JsonObject pod) =>
-        [.. pod.Items("spec", "containers").SelectMany(c => c.Items("ports")).Select(p => p.Number("hostPort") ?? 0).Where(p => p > 0)];
+    private bool HasLocalVolumes(JsonObject pod, JsonObject node) => VolumeDriver.Claims(pod)
+        .Select(claim => cluster.Objects.Find("persistentvolumeclaims", pod.Namespace(), claim))
+        .Select(claim => cluster.Objects.Find("persistentvolumes", "", claim.Text("spec", "volumeName") ?? ""))
+        .Where(volume => volume.At("spec", "local") is not null)
+        .Select(volume => volume.Items("spec", "nodeAffinity", "required", "nodeSelectorTerms"))
+        .All(terms => terms.Any(term => Matches(term, node)));
 }

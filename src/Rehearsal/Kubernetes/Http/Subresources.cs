@@ -88,6 +88,8 @@ public static class Evictions
         // Evicting an unready pod costs no healthy one (unhealthyPodEvictionPolicy: IfHealthyBudget, the default).
         if (!Budgets.IsReady(pod) && count.Desired > 0 && count.Current >= count.Desired)
             return;
+        if (!Budgets.IsReady(pod) && budget.Text("spec", "unhealthyPodEvictionPolicy") == "AlwaysAllow")
+            return;
         var held = !dryRun && cluster.World.Faults.IsOn(FaultNames.PdbBlocks) && cluster.Leaders.BlocksEvictions(budget);
         if (count.Allowed > 0 && !held)
             return;

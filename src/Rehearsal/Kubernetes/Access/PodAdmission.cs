@@ -1,0 +1,56 @@
+using Masterplan.Activities.Kubernetes.Admission;
+using Masterplan.Activities.Specs;
+using Masterplan.Rehearsal.Kubernetes.Components;
+
+namespace Masterplan.Rehearsal.Kubernetes.Access;
+
+/// <summary>The admission plugins ServiceAccount and PodSecurity.</summary>
+internal static class PodAdmission
+{
+    /// <summary>Reads an AdmissionConfiguration. Without one, only the labels of namespaces apply.</summary>
+    public static PodSecuritySpec SettingsOf(JsonNode? file)
+    {
+        var plugin = file.Items("plugins").FirstOrDefault(one => one.Text("name") == "PodSecurity");
+        return new()
+        {
+            Level = plugin.Text("configuration", "defaults", "enforce") ?? "privileged",
+            ExemptNamespaces = [.. plugin.Texts("configuration", "exemptions", "namespaces")],
+        };
+    }
+
+    public static void Check(ApiCluster cluster, JsonObject pod)
+    {
+        var scope = pod.Namespace();
+        var account = pod.Text("spec", "serviceAccountName") ?? "";
+        var space = cluster.Objects.Find("namespaces", "", scope);
+        var refusal = PodStandards.Refusal(cluster.PodSecurity, scope, space, pod["spec"]);
+        if (account is not ("" or "default") && cluster.Objects.Find("serviceaccounts", scope, account) is null)
+            refusal = $"error looking up service account {scope}/{account}: not found";
+
+        var name = pod.Text("metadata", "generateName") ?? pod.Name();
+        if (refusal is not null)
+            throw new ApiException(403, "Forbidden", $"pods \"{name}\" is forbidden: {refusal}");
+    }
+
+    /// <summary>A controller reports a refused pod in an event. Returns null then.</summary>
+    public static JsonObject? TryCreate(ApiCluster cluster, JsonObject owner, JsonObject pod)
+    {
+        try
+        {
+            return cluster.Objects.Create("pods", owner.Namespace(), pod);
+        }
+        catch (ApiException refusal) when (refusal.Code == 403)
+        {
+            if (!cluster.Objects.Find("namespaces", "", owner.Namespace()).IsEnding())
+                Bootstrap.Ensure(cluster, "events", owner.Namespace(), EventOf(owner, refusal));
+            return null;
+        }
+    }
+
+    private static JsonObject EventOf(JsonObject owner, ApiException refusal) => Json.Of(
+        ("metadata", Json.Of(("name", $"{owner.Uid()}.{owner.Number("metadata", "generation")}"))),
+        ("involvedObject", Json.Of(("kind", owner.Text("kind")), ("name", owner.Name()), ("uid", owner.Uid()))),
+        ("type", "Warning"),
+        ("reason", "FailedCreate"),
+        ("message", $"Error creating: {refusal.Message}"));
+}
