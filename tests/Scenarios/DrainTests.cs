@@ -223,6 +223,7 @@ public sealed class DrainTests
     private static async Task<Stage> StartWithoutRoomAsync(int minutes)
     {
         var stage = await StartAsync(workers: 2, $"extraReplicaMinutes: {minutes}");
+        await stage.AllowHostAccessAsync();
         await ApplyAsync(stage, Deployment("other", container: HostPort, pod: "nodeSelector: { kubernetes.io/hostname: demo-worker-1 }"));
         await ApplyAsync(stage, Deployment("web", container: HostPort));
         return stage;

@@ -175,6 +175,7 @@ public sealed class SuccessorTests
             .Replace("Deployment", "StatefulSet");
         await using var stage = new Stage();
         await stage.BootstrapAsync();
+        await stage.AllowHostAccessAsync();
         var own = $"manifests: [{Manifest("db", "wait: false,", Volume, set)}, {Manifest("files", "", files)}]";
         await ApplyAsync(stage, own);
         var larger = stage.Write($"masters: {{count: 1}}\nworkers: {{count: 1, diskGib: 99}}\n{own}");

@@ -168,7 +168,12 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             inventory.Stale = [.. earlier.Where(key => !owners.Wants(key))];
             inventory.Objects = wanted;
             await inventory.SaveAsync(scope, api);
-            if (!inventory.IsReady && entry.Wait && scope.Preview is null && scope.Plan.Workers.Count > 0)
+            var waits = entry.Wait && scope.Plan.Workers.Count > 0;
+            if (!inventory.IsReady && scope.Preview is not null)
+            {
+                await _objects.Checks.CheckPodsAsync(wanted, inventory.Title, waits);
+            }
+            else if (!inventory.IsReady && waits)
             {
                 scope.Context.SetProperty(AwaitedProperty, inventory.Path);
                 await Rollouts.WaitAsync(scope, _objects, wanted);

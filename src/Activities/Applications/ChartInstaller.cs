@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Nodes.Artifacts;
 
 namespace Masterplan.Activities.Applications;
@@ -58,6 +59,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
                 continue;
 
             doomed.Add(key);
+            FutureCluster.Of(scope)?.NoteDeleted(found.Key.Id());
             await DependentData.PreviewAsync(scope, objects.Api, found);
             if (key is { Group: "", Kind: "Secret" })
                 scope.Preview?.Losses.Enqueue($"{key} of {inventory.Title} is deleted.");
@@ -76,7 +78,9 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
     {
         if (chart.Adopt)
             scope.Warn($"Chart '{chart.Name}' has adopt: true, so it takes over existing objects with the names of its own.");
-        objects.MayGetKinds = true;
+        FutureCluster.Of(scope)!.NoteUnknown(chart.Namespace);
+        scope.Preview!.Effects.Enqueue(
+            $"Helm renders {inventory.Title} only in the run, so its objects and pods are not checked.");
         if (inventory.DeletesData && history.Count > 0 && inventory.Objects.Where(key => key.HoldsData()).ToList() is [_, ..] data)
         {
             var titles = string.Join(", ", data.Select(key => $"{key.Kind} {key.Name}"));
@@ -177,7 +181,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
             if (await objects.FindAsync(item, inventory.Namespace) is { } found)
                 await objects.ApplyAsync(desired, found, Manager, inventory.Title, isChanged: false);
             else
-                await objects.ApplyUnservedAsync(item, inventory.Title);
+                await objects.ApplyUnservedAsync(item, inventory.Namespace, inventory.Title);
         }
     }
 }

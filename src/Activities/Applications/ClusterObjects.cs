@@ -23,8 +23,11 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
 
     public KubernetesApi Api => api;
 
-    /// <summary>For a preview: a run would have installed something by now that can bring new kinds.</summary>
-    public bool MayGetKinds { get; set; } = api == EmptyApiServer.Api;
+    /// <summary>Only for a preview.</summary>
+    public ObjectChecks Checks => field ??= new(scope, this);
+
+    /// <summary>Removes secrets from the findings of a preview.</summary>
+    public Func<string, string> Hide { get; init; } = text => new OwnSecrets(scope).Hide(text);
 
     /// <summary>Null if the cluster does not serve the kind.</summary>
     public Task<FoundObject?> FindAsync(JsonObject item, string space) => FindAsync(ObjectKey.Of(item, space), $"{item["apiVersion"]}");
@@ -44,15 +47,15 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
     }
 
     /// <summary>A run waits for the kind, because a controller may still create its CRD. A preview lists the change.</summary>
-    public Task ApplyUnservedAsync(JsonObject item, string owner)
+    public async Task ApplyUnservedAsync(JsonObject item, string space, string owner)
     {
         var unserved = $"The cluster does not serve the kind {item["kind"]} in {item["apiVersion"]}. Check its spelling. "
             + "If another manifest or chart brings its CRD, name that in 'after'";
         if (scope.Preview is null)
             throw new NotYetException(unserved);
-        if (!MayGetKinds)
-            scope.Warn($"The run would wait at {owner}. {unserved}.");
-        return scope.ChangeAsync(
+
+        await Checks.CheckUnservedAsync(item, space, owner, unserved);
+        await scope.ChangeAsync(
             [ObjectKey.Of(item, "").ChangeBy(Verbs.Apply, owner)], () => Task.CompletedTask);
     }
 
@@ -62,6 +65,7 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
         var desired = Normalized(item, found.Key);
         KeptReplicas.Carry(desired, found, manager);
         List<string>? fields = null;
+        var result = desired;
         if (found.Live is { } live)
         {
             if (live["metadata"]!["deletionTimestamp"] is not null && scope.Preview is null)
@@ -69,20 +73,20 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
             if (!isChanged && ObjectDrift.IsAsDesired(desired, live))
                 return;
             // Only the server knows its defaults, and that 0.5 and 500m are the same.
-            var result = await TryUpdateAsync(desired, found, manager);
+            result = await TryUpdateAsync(desired, found, manager);
             fields = [.. Differences(Comparable(result), Comparable(live), "")];
             if (fields.Count == 0)
                 return;
         }
 
+        if (scope.Preview is not null)
+            await Checks.CheckAsync(result, found, owner);
+
         var verb = isChanged && fields is not null ? Verbs.Update : Verbs.Apply;
         await scope.ChangeAsync([ObjectKey.Of(item, "").ChangeBy(verb, owner) with { Fields = fields }],
             () => api.ApplyAsAsync(manager, found.Path, desired, isDryRun: false, scope.CancellationToken));
         if (found.Key.IsDefinition())
-        {
             _discovered.Clear();
-            MayGetKinds = true;
-        }
     }
 
     /// <summary>Helm may have installed CRDs.</summary>

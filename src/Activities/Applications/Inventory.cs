@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Applications;
 
@@ -125,6 +126,8 @@ internal sealed record ObjectKey(string Group, string Kind, string Namespace, st
 
     public Change ChangeBy(string verb, string? cause = null) =>
         Change.Of(verb, Kind, Namespace.Length > 0 ? $"{Namespace}/{Name}" : Name, cause: cause);
+
+    public WorkloadId Id() => new(Kind, Namespace, Name);
 
     public bool IsDefinition() => (Group, Kind) is ("apiextensions.k8s.io", "CustomResourceDefinition");
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Applications;
 
@@ -18,12 +19,12 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
         if (isChanged)
             await inventory.BeginAsync(scope, objects.Api, ordered.Select(item => ObjectKey.Of(item, entry.Namespace)));
         if (!ordered.Exists(item => ObjectKey.Of(item, "") == ObjectKey.OfNamespace(entry.Namespace)))
-            await CreateNamespaceAsync(entry.Namespace);
+            await CreateNamespaceAsync(entry);
         foreach (var item in ordered)
         {
             keys.Add(ObjectKey.Of(item, entry.Namespace));
             if (await objects.FindAsync(item, entry.Namespace) is not { } found)
-                await objects.ApplyUnservedAsync(item, inventory.Title);
+                await objects.ApplyUnservedAsync(item, entry.Namespace, inventory.Title);
             else if (found.Live is null ? isChanged || !found.Key.IsJob() : !inventory.IsOnce)
                 await ApplyAsync(item, found, isChanged);
         }
@@ -49,12 +50,28 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
         return scope.Preview?.Changes.Contains(deletion) == true;
     }
 
-    private async Task CreateNamespaceAsync(string name)
+    /// <summary>An earlier entry may have brought the namespace, with its labels.</summary>
+    private void NoteNamespace(ApplicationSpec entry, JsonObject space)
     {
+        var (future, moment) = (FutureCluster.Of(scope)!, FutureCluster.Now(scope));
+        if (moment.Find(FutureCluster.IdOf(space)) is not null)
+            return;
+
+        future.NoteApplied(space);
+        if (entry.After.Count > 0 && !moment.Unknown.IsEmpty)
+            future.NoteUnknown(entry.Namespace);
+    }
+
+    private async Task CreateNamespaceAsync(ApplicationSpec entry)
+    {
+        var name = entry.Namespace;
         var path = $"/api/v1/namespaces/{name}";
         if (name is "default" or "kube-system" || await objects.Api.GetAsync(path, scope.CancellationToken) is not null)
             return;
         var space = new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Namespace", ["metadata"] = new JsonObject { ["name"] = name } };
+        if (scope.Preview is not null)
+            NoteNamespace(entry, space);
+
         await scope.ChangeAsync([ObjectKey.OfNamespace(name).ChangeBy(Verbs.Create)],
             () => objects.Api.ApplyAsAsync(Manager, path, space, isDryRun: false, scope.CancellationToken));
     }

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes.Drain;
+
 namespace Masterplan.Activities.Applications;
 
 /// <summary>Deletes the objects of an inventory that left the spec, unless another entry has them now.</summary>
@@ -61,6 +63,7 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
     {
         var contents = found.Key.IsDefinition() ? ", with every object of its kind"
             : found.Key.HoldsData() ? ", with all that it holds" : "";
+        FutureCluster.Of(scope)?.NoteDeleted(found.Key.Id());
         await DependentData.PreviewAsync(scope, objects.Api, found);
         var losses = found.Key.HoldsData() ? scope.Preview?.DurableLosses : scope.Preview?.Losses;
         losses?.Enqueue($"{found.Key} of {inventory.Title} is deleted{contents}.");

@@ -30,13 +30,29 @@ internal static class Rollouts
         return rolls && (updated < wanted || Count(status?["replicas"]) > updated) ? "still has pods of its earlier version" : null;
     }
 
-    /// <summary>A pod that Pod Security refuses does not exist, so only its Deployment has the reason.</summary>
+    /// <summary>A pod that Pod Security refuses does not exist, so only a condition or an event has the reason.</summary>
     private static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject live)
     {
         var conditions = live["status"]?["conditions"] as JsonArray ?? [];
         if (conditions.FirstOrDefault(condition => $"{condition?["type"]}" == "ReplicaFailure") is { } failure)
             return $" ({failure["message"]})";
-        return live["spec"]!["selector"]?["matchLabels"] is JsonObject ? await WaitForAddOns.WhyAsync(scope, api, live) : "";
+
+        var hasLabels = live["spec"]!["selector"]?["matchLabels"] is JsonObject;
+        if (hasLabels && await WaitForAddOns.WhyAsync(scope, api, live) is { Length: > 0 } why)
+            return why;
+
+        var path = $"/api/v1/namespaces/{live.String("metadata.namespace")}/events?fieldSelector=reason%3DFailedCreate";
+        var events = await api.ItemsAsync(path, scope.CancellationToken);
+        var refusal = events.LastOrDefault(one => WorkloadOf(one) == live.String("metadata.name"));
+        return refusal is null ? "" : $" ({refusal["message"]})";
+    }
+
+    /// <summary>The name of a ReplicaSet is that of its Deployment and a hash.</summary>
+    private static string WorkloadOf(JsonObject happened)
+    {
+        var name = happened.String("involvedObject.name");
+        var isReplicaSet = happened.String("involvedObject.kind") == "ReplicaSet";
+        return isReplicaSet ? string.Join('-', name.Split('-').SkipLast(1)) : name;
     }
 
     private static long Count(JsonNode? node) => long.TryParse(node?.ToString(), CultureInfo.InvariantCulture, out var count) ? count : 0;

@@ -38,10 +38,21 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        var bucket = scope.Plan.Spec.Backup.Bucket;
-        if (string.IsNullOrEmpty(bucket) || !scope.Preview!.Effects.Contains(BackupEtcd.Effect))
+        if (BucketAddress.Of(scope.Plan.Spec, scope.Service<IClouds>().IsRehearsal) is not { } address)
             return Task.CompletedTask;
 
-        return scope.DescribeAsync($"The backup is copied to bucket '{bucket}'.");
+        try
+        {
+            using var bucket = new Bucket(address, scope.Context.GetService<BucketKey>());
+        }
+        catch (BucketException closed)
+        {
+            scope.Obstruct(closed.Message);
+        }
+
+        if (!scope.Preview!.Effects.Contains(BackupEtcd.Effect))
+            return Task.CompletedTask;
+
+        return scope.DescribeAsync($"The backup is copied to bucket '{scope.Plan.Spec.Backup.Bucket}'.");
     }
 }

@@ -12,5 +12,9 @@ public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        FutureCluster.NoteCordon(scope, NodeOf(scope), isSet: true);
+        return AttemptAsync(scope);
+    }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using k8s.Models;
+using Masterplan.Activities.Kubernetes.AddOns;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
@@ -19,6 +20,12 @@ public sealed record WorkloadForecast(string Kind, string Namespace, string Name
     /// <summary>Masterplan itself refuses the eviction, so a dry run of it shows nothing.</summary>
     internal bool IsLastBackend { get; init; }
 
+    /// <summary>It blocks, and waiting does not help.</summary>
+    internal bool StopsRun { get; init; }
+
+    /// <summary>What does not return after the run.</summary>
+    internal string? Loss { get; init; }
+
     [JsonIgnore]
     internal WorkloadId Id => new(Kind, Namespace, Name);
 
@@ -32,8 +39,7 @@ public sealed record WorkloadForecast(string Kind, string Namespace, string Name
 }
 
 /// <summary>Decides for the forecast and for the drain itself. So many of the drained nodes are cordoned at once.</summary>
-internal sealed class DrainForecast(
-    ClusterPlan plan, IReadOnlyList<V1Node> nodes, IReadOnlyCollection<string> drained, int atOnce = 1)
+internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string> drained, int atOnce = 1)
 {
     public const string OptOut = "masterplan/extra-replica";
 
@@ -45,44 +51,37 @@ internal sealed class DrainForecast(
     private static readonly string[] GitOps =
         ["argocd-controller", "argocd-application-controller", "kustomize-controller"];
 
-    public static DrainForecast WithSpares(
-        ClusterPlan plan,
-        IReadOnlyList<V1Node> nodes,
-        IReadOnlyCollection<string> drained,
-        IEnumerable<PlannedNode> spares,
+    /// <summary>The worst comes first. A pod without a controller is a loss, and listed here only if it blocks.</summary>
+    public static IReadOnlyList<WorkloadForecast> Of(
+        PresentCluster present,
+        IReadOnlyList<Workload> workloads,
+        IReadOnlyList<PlannedDrain> drains,
+        ClusterMoment end,
         int atOnce)
     {
-        var spareNodes = spares.Select(spare => NodeFit.OfSpare(spare, nodes));
-        return new(plan, [.. nodes, .. spareNodes], drained, atOnce);
+        var fates = new DrainReplay(present, workloads, atOnce).Play(drains, end);
+        var drained = drains.Select(drain => drain.Node).OfType<string>().ToHashSet();
+        var rules = new DrainForecast(drains[0].Moment.Plan, drained, atOnce);
+        return
+        [
+            .. workloads
+                .Where(workload => fates.ContainsKey(workload.Id))
+                .Select(workload => rules.Of(workload, fates[workload.Id]))
+                .Where(one => one.Kind != WorkloadId.Pod || one.Outcome == WorkloadForecast.Blocks || one.Loss is not null)
+                .OrderBy(forecast => forecast.Outcome, StringComparer.Ordinal)
+                .ThenBy(forecast => $"{forecast.Namespace}/{forecast.Name}", StringComparer.Ordinal),
+        ];
     }
 
-    /// <summary>The worst comes first. A pod without a controller is a loss, and listed here only if it blocks.</summary>
-    public IReadOnlyList<WorkloadForecast> Of(IEnumerable<Workload> workloads) =>
-    [
-        .. workloads
-            .Where(workload => workload.Pods.Any(IsDrained))
-            .Select(Of)
-            .Where(forecast => forecast.Kind != WorkloadId.Pod || forecast.Outcome == WorkloadForecast.Blocks)
-            .OrderBy(forecast => forecast.Outcome, StringComparer.Ordinal)
-            .ThenBy(forecast => $"{forecast.Namespace}/{forecast.Name}", StringComparer.Ordinal),
-    ];
-
-    public WorkloadForecast Of(Workload workload)
+    /// <summary>Each node is drained in its turn, and returns.</summary>
+    public static IReadOnlyList<WorkloadForecast> OfUpgrade(
+        ClusterPlan plan, PresentCluster present, IReadOnlyList<Workload> workloads, IReadOnlyList<PlannedNode> spares)
     {
-        if (workload.Budgets.Count > 1)
-        {
-            var names = string.Join(" and ", workload.Budgets.Select(budget => $"'{budget.Name}'"));
-            return Blocks(workload, $"Kubernetes evicts no pod that has several budgets, here {names}");
-        }
-
-        return workload.Budget switch
-        {
-            { LacksPods: true } budget =>
-                Blocks(workload, $"its budget '{budget.Name}' allows no eviction until more pods are ready"),
-            { DemandsAll: true } budget => OfBlocked(workload, budget),
-            { } budget when budget.KeepsOneOf(workload.Replicas) => OfBudgeted(workload, budget),
-            _ => OfUnprotected(workload),
-        };
+        var during = new ClusterMoment(plan) { New = spares };
+        var leaving = during with { Cordons = spares.ToDictionary(spare => spare.Name, _ => true) };
+        var drains = plan.AllNodes.Select(node => new PlannedDrain(node.Name, during))
+            .Concat(spares.Select(spare => new PlannedDrain(spare.Name, leaving)));
+        return Of(present, workloads, [.. drains], new(plan), plan.Spec.Maintenance.MaxUnavailable);
     }
 
     /// <summary>Why a workload never gets an extra replica. Null if it may.</summary>
@@ -104,40 +103,84 @@ internal sealed class DrainForecast(
         return AutoscalerExemption(workload) ?? OptOutOf(workload);
     }
 
-    /// <summary>Whether one more pod could start outside the node of each drained pod.</summary>
-    public bool HasRoom(Workload workload)
+    private WorkloadForecast Of(Workload workload, Fate fate)
     {
-        var taken = new List<string>();
-        if (NodeFit.NeedsOwnNode(workload.Pods[0]))
-            taken.AddRange(workload.Pods.Select(pod => pod.Spec.NodeName));
+        var forecast = DuringDrains(workload, fate);
+        if (LossOf(workload, fate) is not { } loss)
+            return forecast;
+        if (forecast.Outcome != WorkloadForecast.Blocks)
+            forecast = forecast with { Outcome = WorkloadForecast.Interrupted, Reason = $"it {loss}", MayHaveGap = false };
 
-        var isPinned = workload.Deployment?["spec"]?["template"]?["spec"]?["nodeName"] is not null;
-        return !isPinned && workload.Pods.Where(IsDrained).All(pod => HasPlace(pod, taken));
+        return forecast with { Loss = $"{workload.Id} {loss}." };
     }
 
-    private WorkloadForecast OfBlocked(Workload workload, Budget budget)
+    private static string? LossOf(Workload workload, Fate fate)
+    {
+        var mayFail = workload is { Id.Kind: "Job", Budget: not { DemandsAll: true } };
+        if (mayFail && JobFailure.CauseOf(workload.Controller, fate.Evictions) is { } cause)
+            return $"fails for good unless it finishes first, because {cause}";
+        if (workload.Id.Kind == WorkloadId.Pod && fate.IsEvictedByTaint)
+            return "is deleted by a new NoExecute taint, and nothing starts it again";
+        if (fate.Stranded is not [var first, ..])
+            return null;
+
+        var why = PodFilter.Describe(first.Misfit);
+        if (fate.Running == 0)
+            return $"has no running pod after the run, because {why}";
+
+        // The replicas of an add-on follow the number of workers.
+        if (AddOnInstaller.IsOurs(workload.Controller))
+            return null;
+
+        return $"lacks {fate.Stranded.Count} of its pods after the run, because {why}";
+    }
+
+    private WorkloadForecast DuringDrains(Workload workload, Fate fate)
+    {
+        if (fate.IsEvictedByTaint)
+            return Interrupted(workload, "a new NoExecute taint evicts all its pods at once");
+        if (!fate.IsDrained)
+            return Moves(workload, "it has a replica on a node without the new NoExecute taint");
+        if (workload.Budgets.Count > 1)
+        {
+            var names = string.Join(" and ", workload.Budgets.Select(budget => $"'{budget.Name}'"));
+            var reason = $"Kubernetes evicts no pod that has several budgets, here {names}";
+            return Blocks(workload, reason) with { StopsRun = fate.LosesReadyPod };
+        }
+
+        return workload.Budget switch
+        {
+            null => OfUnprotected(workload, fate),
+            var budget when !fate.LosesReadyPod && workload.Pods.Where(IsDrained).All(budget.Releases) =>
+                OfUnprotected(workload, fate),
+            { DemandsAll: true, LacksPods: false } budget when fate.LacksRoom || fate.Stuck is null =>
+                OfBlocked(workload, budget, fate),
+            var budget when fate.Stuck is { } why =>
+                Blocks(workload, $"its budget '{budget.Name}' waits for a missing pod, but {why}"),
+            { LacksPods: true } budget => Forecast(
+                workload,
+                WorkloadForecast.Blocks,
+                $"its budget '{budget.Name}' allows no eviction until more pods are ready"),
+            var budget when budget.KeepsOneOf(workload.Replicas) =>
+                Moves(workload, $"its budget '{budget.Name}' keeps a replica ready"),
+            _ => OfUnprotected(workload, fate),
+        };
+    }
+
+    private WorkloadForecast OfBlocked(Workload workload, Budget budget, Fate fate)
     {
         var demand = $"its budget '{budget.Name}' allows no eviction";
+        if (workload.Id.Kind == "Job")
+            return Forecast(workload, WorkloadForecast.Blocks, $"{demand} until it has finished");
         if (!budget.AllowsWithOneMore)
             return Blocks(workload, $"{demand}, also with one more replica");
-        if (Obstacle(workload) is { } obstacle)
+        if (Obstacle(workload, fate) is { } obstacle)
             return Blocks(workload, $"{demand}, and {obstacle}");
 
         return WithExtraReplica(workload);
     }
 
-    private WorkloadForecast OfBudgeted(Workload workload, Budget budget)
-    {
-        if (workload.Pods.Where(IsDrained).All(FitsElsewhere))
-            return Moves(workload, $"its budget '{budget.Name}' keeps a replica ready");
-
-        return Blocks(workload, $"its budget '{budget.Name}' keeps a replica, and no other node can take its pods");
-    }
-
-    private bool FitsElsewhere(V1Pod pod) =>
-        nodes.Any(node => node.Name() != pod.Spec.NodeName && NodeFit.Takes(node, pod));
-
-    private WorkloadForecast OfUnprotected(Workload workload)
+    private WorkloadForecast OfUnprotected(Workload workload, Fate fate)
     {
         if (workload.Id.Kind == "Job")
             return Interrupted(workload, "its evicted pods start again from the beginning");
@@ -145,11 +188,12 @@ internal sealed class DrainForecast(
         var ready = workload.Pods.Where(Workload.IsReady).ToList();
         if (ready.Count == 0)
             return Interrupted(workload, "none of its pods is ready now");
-        if (!ready.TrueForAll(IsDrained))
+        if (!ready.TrueForAll(IsDrained) && !fate.IsAlone)
             return Moves(workload, "it has a replica on a node that is not drained");
 
         var hosts = ready.DistinctBy(pod => pod.Spec.NodeName).Count();
-        if (hosts > atOnce)
+        var obstacle = Obstacle(workload, fate);
+        if (hosts > atOnce && (obstacle is null || !fate.IsAlone))
         {
             var reason = $"its replicas run on {hosts} nodes";
             if (Exemption(workload) is null)
@@ -158,22 +202,22 @@ internal sealed class DrainForecast(
             return Moves(workload, $"{reason}, and no budget makes the next drain wait for a starting replica") with { MayHaveGap = true };
         }
 
-        if (Obstacle(workload) is not { } obstacle)
+        if (obstacle is null)
             return WithExtraReplica(workload);
 
-        if (workload.Webhook is { } webhook && (ready.Count == 1 || !HasRoom(workload)))
+        if (workload.Webhook is { } webhook && (ready.Count == 1 || fate.LacksRoom))
             return Blocks(workload, $"{obstacle}, and {WebhookBackend.Reason(webhook)}") with { IsLastBackend = true };
 
-        var exposure = ready.Count == 1 ? "it has one replica" : "all its replicas are drained together";
+        var exposure = ready.Count == 1 ? "it has one replica" : "all its running replicas are drained together";
         return Interrupted(workload, $"{exposure}, and {obstacle}");
     }
 
-    private string? Obstacle(Workload workload)
+    private string? Obstacle(Workload workload, Fate fate)
     {
         if (Exemption(workload) is { } exemption)
             return exemption;
 
-        return HasRoom(workload) ? null : "no other node can take its pod";
+        return fate.LacksRoom ? "no other node can take its pod" : null;
     }
 
     private static string? AutoscalerExemption(Workload workload) => workload.Autoscalers switch
@@ -202,17 +246,6 @@ internal sealed class DrainForecast(
         return null;
     }
 
-    private bool HasPlace(V1Pod pod, List<string> taken)
-    {
-        var others = nodes
-            .Where(node => node.Name() != pod.Spec.NodeName && !taken.Contains(node.Name()))
-            .Where(node => NodeFit.Takes(node, pod))
-            .Select(node => node.Name())
-            .ToList();
-
-        return others.Count >= atOnce || others.Exists(name => !drained.Contains(name));
-    }
-
     private bool IsDrained(V1Pod pod) => pod.Spec?.NodeName is { } node && drained.Contains(node);
 
     private static WorkloadForecast WithExtraReplica(Workload workload)
@@ -232,7 +265,7 @@ internal sealed class DrainForecast(
         Forecast(workload, WorkloadForecast.Interrupted, reason);
 
     private static WorkloadForecast Blocks(Workload workload, string reason) =>
-        Forecast(workload, WorkloadForecast.Blocks, reason);
+        Forecast(workload, WorkloadForecast.Blocks, reason) with { StopsRun = true };
 
     private static WorkloadForecast Forecast(Workload workload, string outcome, string reason) =>
         new(workload.Id.Kind, workload.Id.Namespace, workload.Id.Name, outcome, reason);

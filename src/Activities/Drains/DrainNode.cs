@@ -39,6 +39,7 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
     {
         var name = NodeOf(scope);
         await DrainPreview.Of(scope).AddAsync(scope, name);
+        FutureCluster.NoteCordon(scope, name, isSet: true);
         if (!scope.Context.Get(ForGood) || await scope.FindApiServerAsync() is not { } api)
             return;
 

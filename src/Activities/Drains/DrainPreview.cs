@@ -8,11 +8,10 @@ internal sealed class DrainPreview
     private readonly Lock _lock = new();
     private readonly Dictionary<string, IReadOnlyList<V1Pod>> _leaving = new(StringComparer.Ordinal);
     private readonly HashSet<string> _cordoned = new(StringComparer.Ordinal);
+    private readonly List<PlannedDrain> _drains = [];
+    private bool _mayAllFail = true;
     private ClusterScope? _first;
     private Task<IReadOnlyDictionary<string, string>>? _cutOff;
-
-    /// <summary>The spare workers that take pods meanwhile.</summary>
-    public IReadOnlyList<PlannedNode> Spares { get; set; } = [];
 
     /// <summary>How many nodes are away together.</summary>
     public int AtOnce { get; set; } = 1;
@@ -40,8 +39,32 @@ internal sealed class DrainPreview
         lock (_lock)
         {
             _first ??= scope;
+            _mayAllFail &= scope.MayFail();
+            _drains.Add(new(name, FutureCluster.Now(scope)));
             if (node is not null)
                 _leaving[name] = DrainPlan.Leaving(pods);
+        }
+    }
+
+    /// <summary>Nodes get the labels and taints of the plan. A new NoExecute taint evicts pods without a drain.</summary>
+    public void AddMarks(ClusterScope scope, IReadOnlyDictionary<string, V1Node> present)
+    {
+        FutureCluster.Of(scope)!.Labelled = scope.Plan;
+        var added =
+            from planned in scope.Plan.AllNodes
+            where present.ContainsKey(planned.Name)
+            from taint in planned.Pool.Taints.Select(NodeTaint.Parse)
+            where taint?.Effect == "NoExecute"
+            let known = present[planned.Name].Spec?.Taints ?? []
+            where !known.Any(one => new NodeTaint(one.Key, one.Value ?? "", one.Effect) == taint)
+            select taint;
+        if (!added.Any())
+            return;
+
+        lock (_lock)
+        {
+            _first ??= scope;
+            _drains.Add(new(null, FutureCluster.Now(scope)));
         }
     }
 
@@ -49,7 +72,10 @@ internal sealed class DrainPreview
     public void Forget()
     {
         lock (_lock)
+        {
             _leaving.Clear();
+            _drains.Clear();
+        }
     }
 
     public bool Drains(string node)
@@ -64,38 +90,32 @@ internal sealed class DrainPreview
             return _cordoned.Contains(node);
     }
 
-    /// <summary>Also lists the extra replicas, and warns of pods that may not leave.</summary>
+    /// <summary>Also lists the extra replicas, the pods that do not return, and those that stop the run.</summary>
     public async Task<IReadOnlyList<WorkloadForecast>> ForecastAsync()
     {
-        if (_first is not { } scope || _leaving.Count == 0 || await scope.FindApiServerAsync() is not { } api)
+        if (_first is not { } scope || _drains.Count == 0 || await scope.FindApiServerAsync() is not { } api)
             return [];
 
-        var token = scope.CancellationToken;
-        var nodes = await api.NodesAsync(token);
-        var cutOff = await _cutOff!;
-        foreach (var node in nodes.Where(node => cutOff.ContainsKey(node.Name())))
-            (node.Spec ??= new()).Unschedulable = true;
+        var present = await FutureCluster.PresentAsync(scope, api);
+        var cutOff = _cutOff is null ? [] : (await _cutOff).Keys;
+        foreach (var (drain, worker) in _drains.SelectMany(_ => cutOff, (drain, worker) => (drain, worker)))
+            drain.Moment.Cordons[worker] = true;
 
-        var forecast = DrainForecast.WithSpares(scope.Plan, nodes, _leaving.Keys, Spares, AtOnce);
-        var workloads = forecast.Of(await Workload.ReadAllAsync(api, token));
-        foreach (var obstacle in WebhookBackend.Obstacles(workloads))
-            scope.Warn(obstacle);
-
+        var found = await Workload.ReadAllAsync(api, present, _drains[^1].Moment, scope.CancellationToken);
+        var workloads = DrainForecast.Of(present, found, _drains, FutureCluster.Now(scope), AtOnce);
         var raised = workloads.Where(workload => workload.ExtraReplica).Select(workload => workload.Id).ToList();
         foreach (var workload in raised)
             await scope.ListAsync(ExtraReplicas.Adding(workload), ExtraReplicas.Removing(workload));
 
-        foreach (var (node, pods) in _leaving)
-        {
-            foreach (var pod in pods.Where(pod => !raised.Contains(WorkloadId.Of(pod))))
-            {
-                if (await RefusalAsync(api, pod, token) is { } refusal)
-                    scope.Warn($"The drain of '{node}' waits while pod '{pod.Name()}' may not leave: {refusal}");
-            }
-        }
+        var leaving = _leaving.Values.SelectMany(pods => pods).ToLookup(WorkloadId.Of);
+        foreach (var workload in workloads)
+            await ReportAsync(scope, api, workload, leaving[workload.Id]);
 
         return workloads;
     }
+
+    public static string Staying(V1Pod pod, string refusal) =>
+        $"Pod '{pod.Namespace()}/{pod.Name()}' may not leave '{pod.Spec.NodeName}': {refusal}";
 
     /// <summary>The eviction of a pod with two budgets fails instead of being refused.</summary>
     public static async Task<string?> RefusalAsync(KubernetesApi api, V1Pod pod, CancellationToken cancellationToken)
@@ -108,6 +128,28 @@ internal sealed class DrainPreview
         {
             return exception.Message;
         }
+    }
+
+    private async Task ReportAsync(
+        ClusterScope scope, KubernetesApi api, WorkloadForecast workload, IEnumerable<V1Pod> pods)
+    {
+        var (preview, moment) = (scope.Preview!, _drains[^1].Moment);
+        var mayChange = moment.Unknown.Contains(workload.Namespace);
+        if (workload.Loss is { } loss)
+            preview.Losses.Enqueue(mayChange ? $"{loss} A changed chart may prevent that." : loss);
+
+        var findings = WebhookBackend.Obstacles([workload]).ToList();
+        foreach (var pod in workload.ExtraReplica || moment.Changes(Budget.Kind) ? [] : pods)
+        {
+            if (await RefusalAsync(api, pod, scope.CancellationToken) is { } refusal)
+                findings.Add(Staying(pod, refusal));
+        }
+
+        if (workload.StopsRun && findings.Count == 0)
+            findings.Add($"{workload}");
+
+        var stops = workload.StopsRun && !mayChange && !_mayAllFail;
+        findings.ForEach((stops ? preview.Obstacles : preview.Warnings).Enqueue);
     }
 
     private async Task AvoidCutOffAsync(ClusterScope scope, string drained)

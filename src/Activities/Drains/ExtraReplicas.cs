@@ -107,7 +107,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
 
     private async Task<string?> HoldAsync(Workload workload, ExtraReplica? extra)
     {
-        var rules = new DrainForecast(scope.Plan, _nodes, [_name]);
+        var rules = new DrainForecast(scope.Plan, [_name]);
         var isOwn = extra?.Node == _name;
         if (rules.Exemption(workload) is not null || workload.Budgets.Count > 1)
         {
@@ -117,7 +117,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         }
 
         if (extra is null)
-            return await BeginAsync(workload, rules);
+            return await BeginAsync(workload);
         if (isOwn && !await KeepRaisedAsync(extra))
             return Awaited(workload);
         if (workload.Budget?.AllowsNow == false || !await IsServedElsewhereAsync(workload))
@@ -129,17 +129,18 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         return null;
     }
 
-    private async Task<string?> BeginAsync(Workload workload, DrainForecast rules)
+    private async Task<string?> BeginAsync(Workload workload)
     {
+        var hasRoom = NodeFit.HasRoom(workload, _nodes, _name);
         if (workload.Budget is { DemandsAll: true } blocking)
         {
-            var canHelp = blocking.AllowsWithOneMore && rules.HasRoom(workload);
+            var canHelp = blocking.AllowsWithOneMore && hasRoom;
             return canHelp ? await AddAsync(workload) : null;
         }
 
         if (workload.Budget?.KeepsOneOf(workload.Replicas) == true || await IsServedElsewhereAsync(workload))
             return null;
-        if (!rules.HasRoom(workload) && !Elsewhere(workload).Any(pod => pod.Spec.NodeName is not null))
+        if (!hasRoom && !Elsewhere(workload).Any(pod => pod.Spec.NodeName is not null))
             return null;
 
         // A replica that an earlier drain has evicted may still be starting.

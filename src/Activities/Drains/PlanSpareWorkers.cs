@@ -32,8 +32,6 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
 
         if (scope.Preview is null)
             Record(scope, spares.Workers);
-        else
-            DrainPreview.Of(scope).Spares = spares.Workers;
 
         scope.Context.Set(Spares, spares.Workers.Select(spare => spare.Name).ToList());
         scope.Context.Set(Pending, pending);

@@ -40,6 +40,7 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var name = NodeOf(scope);
+        FutureCluster.NoteCordon(scope, name, isSet: false);
         var api = await scope.AnyApiServerAsync();
         var node = await api.NodeAsync(name, scope.CancellationToken);
         if (DrainPreview.Of(scope).HasCordoned(name) || node?.GetAnnotation(Cordon.Annotation) is not null)

@@ -5,7 +5,12 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 /// <summary>The pods of one controller that a drain would evict, on all nodes, with the objects that decide how they move.</summary>
 internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
 {
-    public JsonObject? Deployment { get; init; }
+    /// <summary>Its Deployment, StatefulSet or Job.</summary>
+    public JsonObject? Controller { get; init; }
+
+    public JsonObject? Deployment => Id.Kind == WorkloadId.Deployment ? Controller : null;
+
+    public string? PinnedTo => Controller.Strings("spec.template.spec.nodeName").FirstOrDefault();
 
     public IReadOnlyList<Budget> Budgets { get; init; } = [];
 
@@ -17,23 +22,49 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
     /// <summary>A webhook that only these pods serve, and that their successors need.</summary>
     public string? Webhook { get; init; }
 
-    public int Replicas => (int?)Deployment?["spec"]?["replicas"] ?? Pods.Count;
+    public int Replicas => Deployment.Integer("spec.replicas") ?? Pods.Count;
 
     public Budget? Budget => Budgets is [var only] ? only : null;
 
-    public static async Task<IReadOnlyList<Workload>> ReadAllAsync(KubernetesApi api, CancellationToken cancellationToken)
+    /// <summary>The workloads of all namespaces, with their objects as they are at this moment of a run.</summary>
+    public static async Task<IReadOnlyList<Workload>> ReadAllAsync(
+        KubernetesApi api, PresentCluster present, ClusterMoment moment, CancellationToken cancellationToken)
     {
-        var workloads = await ReadAsync(api, null, cancellationToken);
+        var workloads = await ReadAsync(api, "", DrainPlan.Leaving(present.Pods), moment, cancellationToken);
         var backends = await WebhookBackend.ReadAsync(api, cancellationToken);
-        return [.. workloads.Select(one => one with { Webhook = backends.Find(backend => backend.IsOnly(one.Id))?.Webhook })];
+        var others = new Dictionary<WorkloadId, JsonObject>();
+        foreach (var (kind, path) in new[] { ("Job", "batch/v1/jobs"), ("StatefulSet", "apps/v1/statefulsets") })
+        {
+            foreach (var item in await api.ItemsAsync($"/apis/{path}", cancellationToken))
+                others[new(kind, NamespaceOf(item), NameOf(item))] = item;
+        }
+
+        return
+        [
+            .. workloads.Select(one => one with
+            {
+                Controller = one.Controller ?? others.GetValueOrDefault(one.Id),
+                Webhook = backends.Find(backend => backend.IsOnly(one.Id))?.Webhook,
+            }),
+        ];
     }
 
-    /// <summary>Reads one namespace, or all. It leaves out webhooks.</summary>
+    /// <summary>Reads only what an extra replica depends on.</summary>
     public static async Task<IReadOnlyList<Workload>> ReadAsync(
-        KubernetesApi api, string? space, CancellationToken cancellationToken)
+        KubernetesApi api, string space, CancellationToken cancellationToken)
     {
-        var within = space is null ? "" : $"/namespaces/{space}";
+        var within = $"/namespaces/{space}";
         var pods = DrainPlan.Leaving(await api.PodsAtAsync($"/api/v1{within}/pods", cancellationToken));
+        return await ReadAsync(api, within, pods, null, cancellationToken);
+    }
+
+    private static async Task<IReadOnlyList<Workload>> ReadAsync(
+        KubernetesApi api,
+        string within,
+        IReadOnlyList<V1Pod> pods,
+        ClusterMoment? moment,
+        CancellationToken cancellationToken)
+    {
         if (pods.Count == 0)
             return [];
 
@@ -42,7 +73,9 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
             api.ItemsAsync($"/apis/policy/v1{within}/poddisruptionbudgets", cancellationToken),
             api.ItemsAsync($"/apis/autoscaling/v2{within}/horizontalpodautoscalers", cancellationToken),
             api.ItemsAsync($"/api/v1{within}/persistentvolumeclaims", cancellationToken));
-        return Of(pods, lists[0], lists[1], lists[2], lists[3]);
+        var deployments = moment?.Over(WorkloadId.Deployment, lists[0]) ?? lists[0];
+        var budgets = moment?.Over(Budget.Kind, lists[1]) ?? lists[1];
+        return Of(pods, deployments, budgets, lists[2], lists[3]);
     }
 
     public static IReadOnlyList<Workload> Of(
@@ -62,7 +95,7 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
         [
             .. owned.Select(group => new Workload(group.Key, [.. group])
             {
-                Deployment = deploymentsById[group.Key].FirstOrDefault(),
+                Controller = deploymentsById[group.Key].FirstOrDefault(),
                 Budgets = [.. budgetsByNamespace[group.Key.Namespace].Where(budget => group.Any(budget.Selects))],
                 Autoscalers = [.. autoscalersByTarget[group.Key]],
                 ExclusiveClaim = group
@@ -117,12 +150,16 @@ internal sealed record WorkloadId(string Kind, string Namespace, string Name)
         return new(controller.Kind, pod.Namespace(), controller.Name);
     }
 
+    public bool HasRollout() => Kind is Deployment or "StatefulSet" or "DaemonSet";
+
     public override string ToString() => $"{Kind} '{Namespace}/{Name}'";
 }
 
 /// <summary>A PodDisruptionBudget, with the arithmetic of Kubernetes' disruption controller.</summary>
 internal sealed class Budget(JsonObject budget)
 {
+    public const string Kind = "PodDisruptionBudget";
+
     public string Name => Workload.NameOf(budget);
 
     public bool AllowsNow => Status("disruptionsAllowed") > 0;
@@ -134,10 +171,19 @@ internal sealed class Budget(JsonObject budget)
 
     public bool AllowsWithOneMore => Desired(Expected + 1) <= Expected;
 
+    /// <summary>How many pods may be away. Null for a budget that has no status yet.</summary>
+    public int? Slack => Expected > 0 ? Expected - Desired(Expected) : null;
+
     private int Expected => Status("expectedPods");
 
     /// <summary>Whether one of so many replicas stays. The budget may cover other workloads too.</summary>
     public bool KeepsOneOf(int replicas) => Expected > 0 && Expected - Desired(Expected) < replicas;
+
+    /// <summary>Whether it lets this pod go, which is not ready.</summary>
+    public bool Releases(V1Pod pod) =>
+        pod.Status?.Phase == "Pending"
+        || budget.String("spec.unhealthyPodEvictionPolicy") == "AlwaysAllow"
+        || Status("currentHealthy") >= Math.Max(1, Desired(Expected));
 
     public bool Selects(V1Pod pod)
     {
@@ -165,7 +211,7 @@ internal sealed class Budget(JsonObject budget)
         return Share(budget["spec"]?["minAvailable"], expected);
     }
 
-    private int Status(string field) => (int?)budget["status"]?[field] ?? 0;
+    private int Status(string field) => budget.Integer($"status.{field}") ?? 0;
 
     private static int Share(JsonNode? amount, int total)
     {

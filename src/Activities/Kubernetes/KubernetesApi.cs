@@ -245,7 +245,7 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
             : throw new KubernetesException($"{what} at {Server} failed with status {(int)response.StatusCode}: {Message(text)}",
                 Steps.Transience.IsTransient(response.StatusCode))
             {
-                IsInvalidObject = response.StatusCode == HttpStatusCode.UnprocessableEntity,
+                Answer = (response.StatusCode, Message(text)),
             };
     }
 
@@ -275,5 +275,8 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 public sealed class KubernetesException(string message, bool isTransient, Exception? inner = null)
     : MasterplanException(message, isTransient, inner, exitCode: 7)
 {
-    internal bool IsInvalidObject { get; init; }
+    /// <summary>The API server's own refusal.</summary>
+    internal (HttpStatusCode Status, string Text)? Answer { get; init; }
+
+    internal bool IsInvalidObject => Answer?.Status == HttpStatusCode.UnprocessableEntity;
 }

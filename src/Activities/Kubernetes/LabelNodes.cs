@@ -1,4 +1,5 @@
 using k8s.Models;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Kubernetes;
 
@@ -20,6 +21,7 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
     {
         var api = await scope.AnyApiServerAsync();
         var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
+        DrainPreview.Of(scope).AddMarks(scope, nodes);
         await InstanceLinks.PreviewAsync(scope, api, nodes);
         var planned = scope.Plan.AllNodes.Select(node => node.Name).Union(scope.Preview!.AllNodes.Where(scope.IsAssumed));
         foreach (var name in planned.Where(name => !nodes.ContainsKey(name)).ToList())

@@ -1,10 +1,11 @@
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Waits until every Deployment of the add-ons has its replicas available.",
     DisplayName = "Wait for add-ons")]
-public sealed class WaitForAddOns : ClusterActivity, IUnplanned
+public sealed class WaitForAddOns : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -30,6 +31,23 @@ public sealed class WaitForAddOns : ClusterActivity, IUnplanned
             scope.Warn($"The spec asks for the add-on '{name}', but this workflow did not install it. "
                 + "Take the shipped version of the workflow, or switch the add-on off.");
         return Progress.Done;
+    }
+
+    /// <summary>Checks the Deployments that the run adds. For a new cluster, the spec's rules do that.</summary>
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        if (scope.Plan.Workers.Count == 0 || scope.Preview!.Stored is null)
+            return;
+
+        var applied = FutureCluster.Now(scope).Objects
+            .Where(change => change is { Id.Kind: WorkloadId.Deployment, IsOfAddOn: true })
+            .Select(change => change.Content!);
+        foreach (var deployment in applied)
+        {
+            var api = await scope.AnyApiServerAsync();
+            if (await api.GetAsync(ObjectPath.Of(deployment), scope.CancellationToken) is null)
+                (await new PodCheck(scope, api, deployment, live: null).FindAsync())?.Report(scope);
+        }
     }
 
     private static async Task<List<string>> StartingAsync(ClusterScope scope, KubernetesApi api, IReadOnlyList<JsonObject> objects)

@@ -39,7 +39,7 @@ internal sealed class PreviewResult(Preview preview)
             Workloads = workloads,
             Unreached = [.. unreached.Order(StringComparer.Ordinal)],
             Obstacles = [.. preview.Obstacles.Distinct()],
-            Warnings = [.. preview.Warnings.Distinct()],
+            Warnings = [.. preview.Warnings.Except(preview.Obstacles)],
             Effects = [.. preview.Effects.Distinct()],
             NotPreviewed = [.. preview.NotPreviewed.Distinct()],
         };

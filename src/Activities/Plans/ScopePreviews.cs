@@ -14,6 +14,13 @@ internal static class ScopePreviews
         return Task.CompletedTask;
     }
 
+    /// <summary>The step would wait for this until its deadline.</summary>
+    public static void Obstruct(this ClusterScope scope, string obstacle) =>
+        (scope.MayFail() ? scope.Preview!.Warnings : scope.Preview!.Obstacles).Enqueue(obstacle);
+
+    public static bool MayFail(this ClusterScope scope) =>
+        scope.Context.Get(((DurableActivity)scope.Context.Activity).MayFail);
+
     /// <summary>
     /// Previews a step that waits for the cluster.
     /// Any change may be the one that ends the wait, so only a run without earlier changes is known to stop.
@@ -21,8 +28,7 @@ internal static class ScopePreviews
     public static async Task GateAsync(this ClusterScope scope, Func<ClusterScope, Task<Progress>> attempt)
     {
         var preview = scope.Preview!;
-        var mayFail = scope.Context.Get(((DurableActivity)scope.Context.Activity).MayFail);
-        if (mayFail || !preview.Changes.IsEmpty || !preview.Unreached.IsEmpty || !preview.Obstacles.IsEmpty)
+        if (scope.MayFail() || !preview.Changes.IsEmpty || !preview.Unreached.IsEmpty || !preview.Obstacles.IsEmpty)
             return;
 
         await scope.TryAsync(attempt);

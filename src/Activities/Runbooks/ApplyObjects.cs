@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Runbooks;
     DisplayName = "Apply objects")]
 public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges
 {
-    private const string Owner = "the workflow";
+    internal const string Owner = "the workflow";
 
     [Required]
     [Input(DisplayName = "Manifest", Order = -9, UIHint = InputUIHints.MultiLine,
@@ -23,7 +23,7 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges
         var values = new StepValues(scope.Context, scope.Cluster);
         var space = values.GetName(Namespace, "Namespace") is { Length: > 0 } named ? named : "default";
         var items = Read(scope.Context, values);
-        var objects = new ClusterObjects(scope, await scope.AnyApiServerAsync());
+        var objects = new ClusterObjects(scope, await scope.AnyApiServerAsync()) { Hide = values.Hide };
         try
         {
             foreach (var item in ClusterObjects.InOrder(items))
@@ -31,8 +31,12 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges
                 if (await objects.FindAsync(item, space) is { } found)
                     await objects.ApplyAsync(item, found, ManagerOf(scope.Context), Owner, isChanged: true);
                 else
-                    await objects.ApplyUnservedAsync(item, Owner);
+                    await objects.ApplyUnservedAsync(item, space, Owner);
             }
+
+            var keys = items.Select(item => ObjectKey.Of(item, space));
+            if (scope.Preview is not null)
+                await objects.Checks.CheckPodsAsync(keys, Owner, awaitsRollouts: false);
         }
         catch (MasterplanException refusal) when (refusal is KubernetesException or ApplicationFailedException)
         {

@@ -2,6 +2,7 @@ using k8s.Models;
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Runbooks;
 
@@ -44,11 +45,24 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        var found = await FindAsync(scope, await scope.AnyApiServerAsync());
+        var api = await scope.AnyApiServerAsync();
+        var found = await FindAsync(scope, api);
+        foreach (var key in found.Select(one => one.Key))
+        {
+            FutureCluster.Of(scope)!.NoteDeleted(key.Id());
+            if (IsPod(key) && await DrainPreview.RefusalAsync(api, PodOf(key), scope.CancellationToken) is { } why)
+                new Hindrance($"{key} may not leave: {why}", scope.Preview!.Changes.IsEmpty).Report(scope);
+        }
+
         await scope.ListAsync(found.ConvertAll(ChangeOf));
         foreach (var one in found.Where(one => one.Key.HoldsData()))
             scope.Preview!.DurableLosses.Enqueue($"{one.Key} is deleted with its data.");
     }
+
+    private static bool IsPod(ObjectKey key) => key is { Group: "", Kind: "Pod" };
+
+    private static V1Pod PodOf(ObjectKey key) =>
+        new() { Metadata = new() { Name = key.Name, NamespaceProperty = key.Namespace } };
 
     private static string UidOf(FoundObject found) => $"{found.Live!["metadata"]!["uid"]}";
 
@@ -58,14 +72,13 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
     private static async Task<string?> DeleteAsync(KubernetesApi api, FoundObject found, CancellationToken token)
     {
         var key = found.Key;
-        if (key is not { Group: "", Kind: "Pod" })
+        if (!IsPod(key))
         {
             await api.DeleteAsync($"{found.Path}?propagationPolicy=Background", token);
             return null;
         }
 
-        var pod = new V1Pod { Metadata = new() { Name = key.Name, NamespaceProperty = key.Namespace } };
-        var refusal = await api.EvictAsync(pod, dryRun: false, token);
+        var refusal = await api.EvictAsync(PodOf(key), dryRun: false, token);
         return refusal is null ? null : $"{key} may not leave: {refusal}";
     }
 

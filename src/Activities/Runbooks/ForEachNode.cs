@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Runbooks;
 
@@ -56,6 +57,9 @@ public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
             Drains = scope.Context.Get(Drain),
             KeepsLock = holding?.Owner == scope.Run,
         };
+        if (scope.Preview is not null && loop.Drains)
+            DrainPreview.Of(scope).AtOnce = loop.Batches.Max(batch => batch.Length);
+
         loop.Store(scope.Context);
         scope.Context.SetProperty(Turn.ClusterKey, scope.Cluster);
         return Progress.Done;

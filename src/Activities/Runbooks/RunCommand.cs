@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes.Drain;
+
 namespace Masterplan.Activities.Runbooks;
 
 [Activity("Masterplan", "Actions",
@@ -78,6 +80,7 @@ public sealed class RunCommand : NodeActivity, IPreviewed
         scope.Context.Set(ExitCode, 0);
         scope.Context.Set(Output, "");
         scope.Warn(ProgramResult.Assumption);
+        FutureCluster.Of(scope)!.NoteUnknown();
         return scope.ListAsync(ChangeOf(scope, NodeOf(scope)));
     }
 

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Runbooks;
 
@@ -72,12 +73,25 @@ public sealed class RunJob : ClusterActivity, IPreviewed
         return Progress.NotYet($"{subject} is running");
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         scope.Context.Set(ExitCode, 0);
         scope.Context.Set(Output, "");
         scope.Warn(ProgramResult.Assumption);
-        return scope.ListAsync(ChangeOf(Read(scope).Spec));
+        var spec = Read(scope).Spec;
+        await scope.ListAsync(ChangeOf(spec));
+
+        var job = JobChecks.Manifest(spec, "masterplan-step", []);
+        var objects = new Applications.ClusterObjects(scope, await scope.AnyApiServerAsync());
+        if (await objects.FindAsync(job, spec.Namespace) is { } found)
+        {
+            await objects.Checks.CheckAsync(job, found, ApplyObjects.Owner);
+            await objects.Checks.CheckPodsAsync(found.Key, ApplyObjects.Owner, isAwaited: true);
+        }
+
+        // With an API token, it may change any object.
+        if (spec.ServiceAccount.Length > 0)
+            FutureCluster.Of(scope)!.NoteUnknown();
     }
 
     private static Change ChangeOf(JobCheckSpec spec) =>

@@ -1,12 +1,13 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Waits until Kubernetes objects exist, and all of them meet a condition.",
     DisplayName = "Wait for condition")]
-public sealed class WaitForCondition : ObjectSelection, IUnplanned
+public sealed class WaitForCondition : ObjectSelection, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Condition", Order = -4,
@@ -31,6 +32,30 @@ public sealed class WaitForCondition : ObjectSelection, IUnplanned
         }
 
         return Progress.Done;
+    }
+
+    /// <summary>Knows only the wait for a named workload that an earlier step applies.</summary>
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var applied = FutureCluster.Now(scope).Objects.FindAll(one => PodCheck.TemplateOf(one.Content) is not null);
+        if (applied.Count == 0)
+            return;
+
+        var values = new StepValues(scope.Context, scope.Cluster);
+        var condition = values.GetName(Condition, "Condition").ToLowerInvariant();
+        var space = values.GetName(Namespace, "Namespace") is { Length: > 0 } named ? named : "default";
+        var name = values.GetName(ObjectName, "Object name");
+        var awaited = applied.FindLast(one => (one.Id.Namespace, one.Id.Name) == (space, name));
+        if (awaited is null || condition is not ("rollout" or "complete"))
+            return;
+
+        var api = await scope.AnyApiServerAsync();
+        var kind = await ObjectKind.FindAsync(api, values.GetName(Kind, "Kind"), scope.CancellationToken);
+        if (kind.Kind != awaited.Id.Kind)
+            return;
+
+        var objects = new ClusterObjects(scope, api) { Hide = values.Hide };
+        await objects.Checks.CheckPodsAsync(ObjectKey.Of(awaited.Content!, space), ApplyObjects.Owner, isAwaited: true);
     }
 
     /// <summary>Null if the object meets the condition. It quotes no field, which could be a secret.</summary>

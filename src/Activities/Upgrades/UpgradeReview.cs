@@ -211,14 +211,13 @@ public sealed class UpgradeReview(
         if (spares.Shortage is { } shortage)
             report.Warnings.Add(shortage);
 
-        var workloads = await Workload.ReadAllAsync(api, cancellationToken);
+        var present = await PresentCluster.ReadAsync(api, cancellationToken);
+        var workloads = await Workload.ReadAllAsync(api, present, new(plan), cancellationToken);
         if (workloads.Count == 0)
             return [];
 
-        var nodes = await api.NodesAsync(cancellationToken);
-        var atOnce = plan.Spec.Maintenance.MaxUnavailable;
-        var forecast = DrainForecast.WithSpares(plan, nodes, drained, spares.Workers, atOnce);
-        report.Workloads.AddRange(forecast.Of(workloads));
+        report.Workloads.AddRange(DrainForecast.OfUpgrade(plan, present, workloads, spares.Workers));
+        report.Losses.AddRange(report.Workloads.Select(workload => workload.Loss).OfType<string>());
         report.Obstacles.AddRange(WebhookBackend.Obstacles(report.Workloads));
 
         var raised = RaisedIn(report);
@@ -233,16 +232,23 @@ public sealed class UpgradeReview(
         ClusterPlan plan, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
     {
         var raised = RaisedIn(report);
+        var unnamed = report.Workloads.FindAll(workload => workload is { StopsRun: true, IsLastBackend: false });
         foreach (var node in plan.AllNodes)
         {
             var pods = await api.PodsOnAsync(node.Name, cancellationToken);
             report.Losses.AddRange(DrainPlan.Losses(pods));
             foreach (var pod in DrainPlan.Leaving(pods).Where(pod => !raised.Contains(WorkloadId.Of(pod))))
             {
-                if (await DrainPreview.RefusalAsync(api, pod, cancellationToken) is { } why)
-                    report.Obstacles.Add($"Pod '{pod.Namespace()}/{pod.Name()}' may not leave '{node.Name}': {why}");
+                if (await DrainPreview.RefusalAsync(api, pod, cancellationToken) is not { } why)
+                    continue;
+
+                report.Obstacles.Add(DrainPreview.Staying(pod, why));
+                unnamed.RemoveAll(workload => workload.Id == WorkloadId.Of(pod));
             }
         }
+
+        // These block only after earlier evictions. A forecast alone holds back no run.
+        report.Warnings.AddRange(unnamed.Select(workload => $"{workload}"));
     }
 
     private Task<INode> OpenAsync(

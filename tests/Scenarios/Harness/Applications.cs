@@ -14,6 +14,10 @@ internal static class Applications
     public static string Chart(string fields, params string[] objects) =>
         $"{{name: web, {fields} repository: 'https://charts.example.org', version: 1.0.0, values: {{extraObjects: [{string.Join(", ", objects)}]}}}}";
 
+    /// <summary>Pods in the namespace default may then use host ports and folders.</summary>
+    public static async Task AllowHostAccessAsync(this Stage stage) =>
+        (await stage.KubectlAsync("label", "namespace", "default", "pod-security.kubernetes.io/enforce=privileged")).ShouldSucceed();
+
     public static async Task SetAsync(Stage stage, string value) =>
         (await stage.PipeAsync($"{value}\n", "secrets", "set", "demo", "password")).ShouldSucceed();
 

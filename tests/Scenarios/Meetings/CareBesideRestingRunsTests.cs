@@ -78,6 +78,7 @@ public sealed class CareBesideRestingRunsTests
         const string Port = "ports: [{ containerPort: 8080, hostPort: 8080 }]";
         await using var stage = new Stage();
         (await stage.ApplyAsync(3, "maintenance: { extraReplicaMinutes: 45 }")).ShouldSucceed();
+        await stage.AllowHostAccessAsync();
         await stage.DeployAsync("other", 1, "nodeSelector: { kubernetes.io/hostname: demo-worker-2 }", Port);
         await stage.DeployAsync("web", 2, container: Port, budget: "minAvailable: 2");
         (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();

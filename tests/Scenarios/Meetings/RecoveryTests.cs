@@ -222,6 +222,7 @@ public sealed class RecoveryTests
         const string Port = "ports: [{ containerPort: 8080, hostPort: 8080 }]";
         await using var stage = new Stage();
         await stage.BootstrapAsync(workers: 3);
+        await stage.AllowHostAccessAsync();
         await stage.DeployAsync("other", 1, "nodeSelector: { kubernetes.io/hostname: demo-worker-2 }", Port);
         await stage.DeployAsync("web", 2, container: Port, budget: "minAvailable: 2");
         (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes.Drain;
+
 namespace Masterplan.Activities.Kubernetes.AddOns;
 
 /// <summary>Applies the objects of a wanted add-on, and deletes those of an add-on that is switched off.</summary>
@@ -47,6 +49,7 @@ internal static class AddOnInstaller
             await scope.ChangeAsync([Change.Of(Verbs.Apply, Subjects.ApiPath, path) with { Fields = fields }],
                 () => api.ApplyAsync(path, expected, scope.CancellationToken));
             hasNewKinds |= isKind;
+            FutureCluster.Of(scope)?.NoteApplied(expected, isOfAddOn: true);
         }
 
         return progress;
@@ -63,6 +66,9 @@ internal static class AddOnInstaller
         await addOn.GuardRemovalAsync(scope, api);
         if (await addOn.PrepareAsync(scope, api, kind: null) is { } waiting)
             return Progress.NotYet(waiting);
+        foreach (var item in addOn.Render(scope.Plan).Where(item => item.String("kind") != "Namespace"))
+            FutureCluster.Of(scope)?.NoteDeleted(FutureCluster.IdOf(item));
+
         foreach (var path in paths.AsEnumerable().Reverse())
         {
             if (await api.GetAsync(path, scope.CancellationToken) is { } live && IsOurs(live) && !await HoldsOthersAsync(scope, api, live))

@@ -42,7 +42,7 @@ internal sealed class Terminal(Scene scene)
     }
 
     /// <summary>Null beside another run, a failure or a starting node, which would change the cluster after the plan.</summary>
-    private async Task<RunPreview?> DryRunAsync(IReadOnlyList<string> arguments)
+    public async Task<RunPreview?> DryRunAsync(IReadOnlyList<string> arguments)
     {
         var isCalm = scene.Runs.Active.Count == 0
             && scene.Injuries is { Open.Count: 0, HasFresh: false }

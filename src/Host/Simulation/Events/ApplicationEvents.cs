@@ -30,6 +30,17 @@ internal static class ApplicationEvents
               {"apiVersion":"v1","kind":"Secret","metadata":{"name":"login"},"stringData":{"word":"sesame"}}
         """;
 
+    private const string RefusedPod = """
+        apiVersion: v1
+        kind: Namespace
+        metadata: {name: draft, labels: {pod-security.kubernetes.io/enforce: baseline}}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: agent}
+        spec: {hostPID: true, containers: [{name: app, image: example.org/agent}]}
+        """;
+
     public static IReadOnlyList<EventKind> All { get; } =
     [
         Kind("chart-moves", 40, MoveChartAsync),
@@ -90,6 +101,7 @@ internal static class ApplicationEvents
             {{rest}}
             """;
 
+        await CheckDraftAsync(scene);
         var typed = await ApplyAsync(scene, new ManifestSpec { Name = Successors.Scaled, Content = content });
         return $"A person gives a manifest's Deployment {text}, and runs {typed}.";
     }
@@ -129,9 +141,10 @@ internal static class ApplicationEvents
     {
         if (scene.Plan.Workers is not [_, _, .., var worker])
             return null;
-        if (scene.Tenants.AddLocalVolume(worker.Name))
-            return $"A team creates a volume on the disk of '{worker.Name}'.";
+        if (scene.Tenants.AddLocalVolume(worker.Name) && scene.Tenants.DeployOn(worker.Name))
+            return $"A team runs a pod with a volume on the disk of '{worker.Name}'.";
 
+        await CheckStrandingAsync(scene, worker.Name);
         var hasVolume = scene.Workloads.Find("persistentvolumes", worker.Name) is not null;
         var typed = await scene.Terminal.TypeAsync($"worker-remove {scene.Name} --node {worker.Name}");
         var isNamed = typed.Plan?.Losses is [var first, ..] && first.StartsWith("PersistentVolume", StringComparison.Ordinal);
@@ -139,5 +152,28 @@ internal static class ApplicationEvents
             scene.Break(Promise.Data, $"The plan does not begin with the volume on the disk of '{worker.Name}'.");
 
         return $"A person runs {typed}.";
+    }
+
+    /// <summary>The team reads the plan, and deletes the Deployment that needs the node.</summary>
+    private static async Task CheckStrandingAsync(Scene scene, string node)
+    {
+        if (scene.Workloads.Find("deployments", node).Number("status", "readyReplicas") == 1)
+        {
+            var plan = await scene.Terminal.DryRunAsync(["worker-remove", scene.Name, "--node", node]);
+            if (plan is { Unreached: [] } && plan.Workloads.All(one => one.Name != node || one.Outcome == "moves"))
+                scene.Break(Promise.Plan, $"The plan does not warn of the pod that only '{node}' can run.");
+        }
+
+        scene.Workloads.Delete("deployments", node);
+    }
+
+    /// <summary>The first draft of a manifest has a pod that its namespace refuses.</summary>
+    private static async Task CheckDraftAsync(Scene scene)
+    {
+        var draft = new ManifestSpec { Name = "draft", Namespace = "draft", Content = RefusedPod };
+        var spec = scene.Plan.Spec with { Manifests = [.. scene.Plan.Spec.Manifests, draft] };
+        var file = scene.Terminal.Write(spec, "draft.yaml");
+        if (await scene.Terminal.DryRunAsync(["bootstrap", scene.Name, "--spec", file]) is { Unreached: [], NotPreviewed: [] })
+            scene.Break(Promise.Plan, "A dry run passes a pod that Pod Security refuses.");
     }
 }

@@ -11,6 +11,7 @@ namespace Masterplan.Activities.Tests.Kubernetes.Drain;
 public sealed class DrainForecastTests
 {
     private const string Extra = "moves without a gap: an extra replica starts first.";
+    private const string Privileged = "kubernetes: {podSecurity: {level: privileged}}";
     private const string Single = "is interrupted: it has one replica, and ";
 
     [Theory]
@@ -63,8 +64,28 @@ public sealed class DrainForecastTests
 
     [Fact]
     public void Replicas_that_need_a_node_each_have_no_room_for_one_more() =>
-        Forecast(hosts: "1 2", budget: "minAvailable: 2", pod: "{containers: [{name: web, ports: [{containerPort: 80, hostPort: 80}]}]}")
+        Forecast(Privileged, hosts: "1 2", budget: "minAvailable: 2", pod: "{containers: [{name: web, ports: [{containerPort: 80, hostPort: 80}]}]}")
             .ShouldBe("blocks the drain: its budget 'web' allows no eviction, and no other node can take its pod.");
+
+    [Theory]
+    [InlineData("1 2", "", "{}", "is interrupted: all its running replicas are drained together")]
+    [InlineData("1 2", "", "{containers: [{resources: {limits: {cpu: 600m}}}]}", "moves, perhaps with a gap")]
+    [InlineData("1 1", "maxUnavailable: 1", "{nodeSelector: {kubernetes.io/hostname: demo-worker-1}}", "blocks the drain")]
+    [InlineData("1 1 2 2", "maxUnavailable: 1", "{containers: [{resources: {requests: {cpu: 500m}}}]}", "blocks the drain")]
+    [InlineData("1 1 2", "maxUnavailable: 1", "{containers: [{resources: {requests: {cpu: 300m}}}]}", "moves without a gap")]
+    [InlineData("1 1 2 2", "maxUnavailable: 1", "{topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: {}}]}", "blocks the drain")]
+    [InlineData("1", "", "{hostPID: true}", "is interrupted: it has no running pod after the run, because Pod Security")]
+    public void Each_drain_finds_the_pods_where_the_earlier_ones_left_them(string hosts, string budget, string pod, string expected) =>
+        Forecast(owner: "StatefulSet", hosts: hosts, budget: budget, pod: pod).ShouldStartWith(expected);
+
+    [Theory]
+    [InlineData("spec: {backoffLimit: 1}", false)]
+    [InlineData("spec: {backoffLimit: 1}, status: {failed: 1}", true)]
+    [InlineData("spec: {backoffLimitPerIndex: 0}", true)]
+    [InlineData("spec: {podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In, values: [42]}}]}}", false)]
+    [InlineData("spec: {podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: NotIn, values: [42]}}]}}", true)]
+    public void A_job_fails_at_an_eviction_by_its_own_rules(string job, bool fails) =>
+        (JobFailure.CauseOf(Parse($"{{{job}}}"), evictions: 1) is not null).ShouldBe(fails);
 
     [Theory]
     [InlineData(9, "", "demo-worker-spare1 demo-gpu-spare1 demo-worker-spare2")]
@@ -92,14 +113,16 @@ public sealed class DrainForecastTests
         var status = $"{{expectedPods: {pods.Count}, currentHealthy: {pods.Count}}}";
         JsonObject[] budgets = budget.Length == 0 ? [] : [Parse($"{{metadata: {{name: web, namespace: shop}}, spec: {{{budget}, selector: {{}}}}, status: {status}}}")];
         var workloads = Workload.Of(pods, [described], budgets, [], [Claim("disk", "ReadWriteOnce"), Claim("share", "ReadWriteMany")]);
-        var forecast = DrainForecast.WithSpares(plan, [.. names.Select(Node)], names, SparePlan.Of(plan, names, [], 9).Workers, plan.Spec.Maintenance.MaxUnavailable);
-        return forecast.Of(workloads).ShouldHaveSingleItem().ToString().Split("'shop/web' ")[1];
+        var spares = SparePlan.Of(plan, names, [], 9).Workers;
+        var forecast = DrainForecast.OfUpgrade(plan, new([.. names.Select(Node)], pods), workloads, spares);
+        return forecast.ShouldHaveSingleItem().ToString().Split("'shop/web' ")[1];
     }
 
     private static V1Node Node(string name)
     {
         var node = FakeKubernetes.NewNode(name);
         node.Metadata.Labels = new Dictionary<string, string> { ["kubernetes.io/hostname"] = name };
+        node.Status.Allocatable = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("1") };
         return node;
     }
 
