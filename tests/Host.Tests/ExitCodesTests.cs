@@ -27,7 +27,8 @@ public sealed class ExitCodesTests
         (11, new IOException("disk full")),
         (11, new UnauthorizedAccessException()),
         (11, new Microsoft.Data.Sqlite.SqliteException("full", 13)),
-        (2, new ArgumentException("x")),
+        (1, new ArgumentException("x")),
+        (1, new ArgumentNullException()),
         (130, new OperationCanceledException()),
         (1, new InvalidOperationException()),
     ];

@@ -41,6 +41,17 @@ public sealed class IncidentRemedyTests
     }
 
     [Theory]
+    [InlineData("not-launched", "In other words.", "cancel")]
+    [InlineData("other", "A log says: its instance was not launched.", "retry")]
+    public void The_stored_cause_chooses_the_remedy_and_not_the_message(
+        string cause, string message, string verb)
+    {
+        var incident = new Incident("", "", "", "", "", "", "", "", message, "NodeException", null, default);
+
+        IncidentRemedy.Closing(incident with { Cause = cause }).ShouldEndWith($"runs {verb}");
+    }
+
+    [Theory]
     [Trait("Length", "long")]
     [InlineData("demo-worker-1", "/opt/bin/kubelet", "Last errors of kubelet.service on 'demo-worker-1'")]
     [InlineData("demo-master-1", "/var/lib/etcd/member/snap/db", "Last errors of kubernetes-etcd on 'demo-master-1'")]

@@ -50,7 +50,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
         var left = approval.ExpiresAt - context.GetRequiredService<TimeProvider>().GetUtcNow();
         // People are no faster in a rehearsal.
         var pause = Tempo.Of(context).ToCloud(TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, Pause.Ticks)));
-        return Progress.NotYet($"{approval.Subject}: {Advice(approval)}", pause);
+        return Progress.UntilCommand($"{approval.Subject}: {Advice(approval)}", pause);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)

@@ -27,7 +27,7 @@ public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
         var hasAllMasters = chosen[NodeRole.Master].Count() == scope.Plan.Masters.Count;
         if (!hasAllMasters && !chosen.Contains(NodeRole.Worker))
         {
-            return Progress.NotYet(
+            return Progress.UntilCommand(
                 $"No node can be renewed now. `masterplan status {scope.Cluster}` shows its nodes and runs");
         }
 

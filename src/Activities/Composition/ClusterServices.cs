@@ -116,6 +116,15 @@ internal sealed class Clouds(CloudEndpoint endpoint, Func<DelegatingHandler>? gu
             Zone = zone, ApiKey = endpoint.ApiKey, ApiSecret = endpoint.ApiSecret, Endpoint = address, Speed = endpoint.Speed,
             Observer = Observer,
         };
+        try
+        {
+            options.Validate();
+        }
+        catch (ArgumentException invalid)
+        {
+            throw new ConfigurationException("The cloud's settings", "", invalid.Message);
+        }
+
         var connection = Surroundings.Current.Transport(ExoscaleApi.Connection(options));
         if (guard?.Invoke() is { } first)
             (first.InnerHandler, connection) = (connection, first);

@@ -3,8 +3,6 @@ namespace Masterplan.Activities.Nodes;
 public static class ClusterScopeExtensions
 {
     /// <summary>Part of the message for a node of the spec that has no machine. No retry helps then.</summary>
-    internal const string NotLaunched = "its instance was not launched";
-
     internal static async Task<NodeConfiguration> ConfigurationAsync(
         this ClusterScope scope, string name, KubernetesVersion? version = null, NodeSettings? settings = null)
     {
@@ -62,8 +60,13 @@ public static class ClusterScopeExtensions
     public static async Task<LedgerEntry> InstanceAsync(this ClusterScope scope, string node) =>
         await scope.FindInstanceAsync(node) is { SshAddress: not null } entry
             ? entry
-            : throw new NodeException($"Node '{node}' has no address yet: "
-                + $"{NotLaunched}. Run `masterplan bootstrap {scope.Cluster}` to launch it.", isTransient: true);
+            : throw new NodeException(
+                $"Node '{node}' has no address yet: its instance was not launched. "
+                + $"Run `masterplan bootstrap {scope.Cluster}` to launch it.",
+                isTransient: true)
+            {
+                Cause = Causes.NotLaunched,
+            };
 
     /// <summary>For a node that the same workflow launched: without an address, the launch was skipped.</summary>
     public static async Task<LedgerEntry> LaunchedAsync(this ClusterScope scope, string node) =>

@@ -16,7 +16,7 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode
             return Progress.Done;
 
         await ReleaseUnclaimedAsync(scope, holders);
-        return Progress.NotYet(await RefusalAsync(scope, holders));
+        return Progress.UntilCommand(await RefusalAsync(scope, holders));
     }
 
     /// <summary>Null if the machine holds the lock now; otherwise its holders.</summary>

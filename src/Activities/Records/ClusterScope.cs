@@ -189,6 +189,8 @@ public abstract class NamedClusterActivity : DurableActivity
         return Turn.ClusterOf(context) ?? input ?? "";
     }
 
+    private protected override string? SubjectOf(ActivityExecutionContext context) => ClusterOf(context);
+
     /// <summary>Throws if the cluster is unknown. From now on, the run is listed under it.</summary>
     private protected async Task<ClusterScope> EnterAsync(
         ActivityExecutionContext context, CancellationToken cancellationToken)
@@ -248,6 +250,8 @@ public abstract class NodeActivity : ClusterActivity
 
     internal override bool HasDefault(ActivityExecutionContext context, string input) =>
         input == nameof(Node) && TypedNode(context).Length > 0;
+
+    private protected override string? SubjectOf(ActivityExecutionContext context) => TypedNode(context);
 
     internal string TypedNode(ActivityExecutionContext context)
     {

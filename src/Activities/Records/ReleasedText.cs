@@ -68,6 +68,25 @@ internal static partial class ReleasedText
         return Quoted().Matches(change.Name).Select(match => match.Groups[1].Value);
     }
 
+    /// <summary>For an incident that was stored without its cause.</summary>
+    public static string ReadCause(string message) => message switch
+    {
+        _ when Causes.QuotesFullEtcd(message) => Causes.EtcdFull,
+        _ when message.Contains("its instance was not launched", StringComparison.Ordinal) =>
+            Causes.NotLaunched,
+        _ => Causes.Other,
+    };
+
+    /// <summary>For the audit entry of a start. A part that it lacks is empty.</summary>
+    public static (string Reason, string Changes) ReadStart(string who, string what, string? detail)
+    {
+        if (who.StartsWith("cluster-autoscaler ", StringComparison.Ordinal))
+            return (what, "");
+
+        var parts = Start().Match(detail ?? "").Groups;
+        return (parts["reason"].Value, parts["changes"].Value);
+    }
+
     private static ChangeData OnNode(ChangeKind kind, string? node, string text) =>
         (kind, text.Split(' ')) switch
     {
@@ -98,6 +117,11 @@ internal static partial class ReleasedText
     };
 
     private static string Bare(string quoted) => quoted.Trim('\'');
+
+    [GeneratedRegex(
+        @"\AStart '[^']*'( version \d+)?( with (?<changes>.*?))?(; Reason: (?<reason>.*))?\z",
+        RegexOptions.Singleline)]
+    private static partial Regex Start();
 
     [GeneratedRegex("'([^']+)'")]
     private static partial Regex Quoted();

@@ -1,14 +1,25 @@
 namespace Masterplan.Activities.Specs;
 
+/// <summary>A field that differs between two specs. A value is null if that spec lacks the field.</summary>
+internal sealed record FieldChange(string Path, string? From, string? To)
+{
+    public override string ToString() => $"{Path}: {From ?? "(none)"} -> {To ?? "(none)"}";
+}
+
 public static class SpecChanges
 {
     /// <summary>The Kubernetes version is left out, because only an upgrade changes it.</summary>
-    public static IReadOnlyList<string> Between(ClusterSpec current, ClusterSpec desired)
+    public static IReadOnlyList<string> Between(ClusterSpec current, ClusterSpec desired) =>
+        [.. Fields(current, desired).Select(change => $"{change}")];
+
+    internal static IReadOnlyList<FieldChange> Fields(ClusterSpec current, ClusterSpec desired)
     {
         var (before, after) = (Members(current, "").ToDictionary(), Members(desired, "").ToDictionary());
         return [.. after.Keys.Union(before.Keys)
             .Where(path => path != "kubernetes.version" && before.GetValueOrDefault(path) != after.GetValueOrDefault(path))
-            .Select(path => $"{path}: {before.GetValueOrDefault(path, "(none)")} -> {after.GetValueOrDefault(path, "(none)")}")];
+            .Select(
+                path =>
+                    new FieldChange(path, before.GetValueOrDefault(path), after.GetValueOrDefault(path)))];
     }
 
     /// <summary>What a higher settingsVersion brings, one sentence each.</summary>

@@ -69,7 +69,23 @@ public abstract partial class DurableActivity : Activity
     /// <summary>Only an Elsa server needs it.</summary>
     static partial void KeepInputs(ActivityExecutionContext context);
 
+    /// <summary>The node or cluster on which the step works, for its incident.</summary>
+    private protected virtual string? SubjectOf(ActivityExecutionContext context) => null;
+
     private async ValueTask ContinueAsync(ActivityExecutionContext context)
+    {
+        try
+        {
+            await AdvanceAsync(context);
+        }
+        catch (Exception fault) when (fault is MasterplanException or ExoscaleException)
+        {
+            Causes.Attach(fault, SubjectOf(context));
+            throw;
+        }
+    }
+
+    private async ValueTask AdvanceAsync(ActivityExecutionContext context)
     {
         KeepInputs(context);
         if (EmptyInputs.FaultOf(context) is { } empty)
@@ -139,6 +155,9 @@ public abstract partial class DurableActivity : Activity
         state = await DiagnoseAsync(context, state, isExpired);
         if (isExpired)
             return await ExpireAsync(context, state.Shown, deadline, failure, context.CancellationToken);
+        context.JournalData.Remove(Progress.NeedsCommandKey);
+        if (progress is { NeedsCommand: true })
+            context.JournalData[Progress.NeedsCommandKey] = true;
         Journal(context, state, delay, failure is not null);
         Retries.Add(1, new KeyValuePair<string, object?>("step", context.Activity.Type),
             new KeyValuePair<string, object?>("reason", failure is null ? "waiting" : "failed"));
@@ -230,12 +249,20 @@ public static class RetryDelay
 // The delay is in the cloud's time. Null uses the activity's own retry settings.
 public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay = null)
 {
+    internal const string NeedsCommandKey = "NeedsCommand";
+
     public static Progress Done { get; } = new(IsDone: true);
 
     /// <summary>Done, because there was nothing to do.</summary>
     public static Progress Skipped { get; } = new(IsDone: true) { IsSkipped = true };
 
     internal bool IsSkipped { get; private init; }
+
+    /// <summary>The wait may end only when somebody runs the command that it names.</summary>
+    internal bool NeedsCommand { get; init; }
+
+    internal static Progress UntilCommand(string waiting, TimeSpan? delay = null) =>
+        NotYet(waiting, delay) with { NeedsCommand = true };
 
     public static Progress NotYet(string waiting, TimeSpan? delay = null) => new(IsDone: false, waiting, delay);
 }

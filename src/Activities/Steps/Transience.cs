@@ -43,6 +43,9 @@ public abstract class MasterplanException(string message, bool isTransient, Exce
     public bool IsTransient { get; } = isTransient;
 
     public virtual int ExitCode => exitCode;
+
+    /// <summary>One of <see cref="Causes"/>, if the thrower knows it.</summary>
+    internal string? Cause { get; init; }
 }
 
 /// <summary>Lists every fault at once. Nothing has been changed.</summary>

@@ -44,7 +44,9 @@ public sealed class EndSoak : ClusterActivity, IUnplanned
     private static async Task<Progress?> ObstacleAsync(ClusterScope scope, Request request)
     {
         if (!scope.Service<IClusterRuns>().IsAttended(scope.Run))
-            return Progress.NotYet("The soak is over. `masterplan serve` completes the upgrade, and so does the command that started it");
+            return Progress.UntilCommand(
+                "The soak is over. "
+                + "`masterplan serve` completes the upgrade, and so does the command that started it");
         return await scope.AskAsync(request) switch
         {
             { IsYes: true } => null,

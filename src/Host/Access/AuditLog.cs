@@ -13,9 +13,13 @@ internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISh
     public Task<long> BeginAsync(AuditEntry entry) => AddAsync(entry with { Outcome = "no outcome was recorded" });
 
     /// <summary>For runs that no request to the API starts. Returns the run.</summary>
-    public async Task<string> AroundStartAsync(string who, string what, string cluster, Func<Task<string>> start)
+    public async Task<string> AroundStartAsync(
+        string who, string what, string cluster, Func<Task<string>> start, string? reason = null)
     {
-        var entry = new AuditEntry { At = Now, Who = who, What = what, Cluster = cluster, Outcome = "failed" };
+        var entry = new AuditEntry
+        {
+            At = Now, Who = who, What = what, Reason = reason, Cluster = cluster, Outcome = "failed",
+        };
         var intent = await BeginAsync(entry);
         try
         {
@@ -100,6 +104,12 @@ internal sealed record AuditEntry
 
     /// <summary>The change in words, with the names, versions and values that <c>what</c> lacks.</summary>
     public string? Detail { get; init; }
+
+    /// <summary>Why a run was started, if its starter has said so.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>What a start has asked to change.</summary>
+    public IReadOnlyList<string>? Changes { get; init; }
 
     public string? Cluster { get; init; }
 

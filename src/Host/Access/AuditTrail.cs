@@ -9,13 +9,21 @@ internal static class AuditTrail
     private static readonly string[] Changing = [nameof(AccessRole.Operator), nameof(AccessRole.Admin)];
 
     /// <summary>The details of the request that is being recorded.</summary>
-    private static readonly AsyncLocal<ConcurrentQueue<string>?> Details = new();
+    private static readonly AsyncLocal<Notes?> Current = new();
 
     public static void UseAudit(this IApplicationBuilder app) =>
         app.Use((context, next) => IsRecorded(context) ? RecordAsync(context, next) : next(context));
 
     /// <summary>Adds words about a change to the entry of the current request. Outside of a recorded request, it does nothing.</summary>
-    public static void Describe(string detail) => Details.Value?.Enqueue(detail);
+    public static void Describe(string detail) => Current.Value?.Details.Enqueue(detail);
+
+    public static void NoteChanges(IReadOnlyList<string> changes) => Current.Value?.Changes = changes;
+
+    public static void NoteReason(string reason)
+    {
+        Current.Value?.Reason = reason;
+        Describe($"Reason: {reason}");
+    }
 
     public static void Concerns(this HttpContext context, string? cluster, string? run = null) =>
         context.Items[typeof(Subject)] = new Subject(cluster, run);
@@ -37,7 +45,7 @@ internal static class AuditTrail
         var isRepeat = context.GetEndpoint()!.Metadata.GetMetadata<IAuditRepeats>() is { } repeats && await repeats.IsRepeatAsync(context);
         long? intent = isRepeat ? null : await log.BeginAsync(entry);
         var status = StatusCodes.Status500InternalServerError;
-        Details.Value = [];
+        Current.Value = new();
         try
         {
             await next(context);
@@ -81,9 +89,13 @@ internal static class AuditTrail
     private static AuditEntry WithOutcome(AuditEntry entry, HttpContext context, int status)
     {
         var subject = context.Items[typeof(Subject)] as Subject;
+        var notes = Current.Value!;
         return entry with
         {
-            Detail = Details.Value is { IsEmpty: false } details ? string.Join("; ", details) : NamedInRoute(context, subject),
+            Detail = notes.Details.IsEmpty ? NamedInRoute(
+                context, subject) : string.Join("; ", notes.Details),
+            Reason = notes.Reason,
+            Changes = notes.Changes,
             Cluster = subject?.Cluster,
             Run = subject?.Run,
             Outcome = status < 400 ? "done" : status < 500 ? $"refused ({status})" : $"failed ({status})",
@@ -100,6 +112,15 @@ internal static class AuditTrail
     }
 
     private sealed record Subject(string? Cluster, string? Run);
+
+    private sealed class Notes
+    {
+        public ConcurrentQueue<string> Details { get; } = [];
+
+        public string? Reason { get; set; }
+
+        public IReadOnlyList<string>? Changes { get; set; }
+    }
 }
 
 /// <summary>Metadata of an endpoint whose requests often repeat the last recorded one. A repeat is recorded only if it fails.</summary>

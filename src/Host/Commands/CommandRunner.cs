@@ -73,9 +73,13 @@ internal static class CommandRunner
 
         var message = code == ExitCodes.Unexpected && Environment.GetEnvironmentVariable("MASTERPLAN_DEBUG") is { Length: > 0 }
             ? exception.ToString() : exception.Message;
+
+        // A bug may interrupt a command whose run has begun.
+        int? changes = code == ExitCodes.Unexpected ? null : 0;
         if (json)
             Console.WriteLine(JsonSerializer.Serialize(
-                new { run = (string?)null, status = "failed", error = message, exitCode = code, changes = 0 }, JsonSerializerOptions.Web));
+                new { run = (string?)null, status = "failed", error = message, exitCode = code, changes },
+                JsonSerializerOptions.Web));
         Console.Error.WriteLine($"masterplan: {message}");
         return code;
     }

@@ -61,8 +61,7 @@ internal sealed class PlainView(StepTracker steps) : ProgressView
             foreach (var step in steps.Active.Where(step => step is { Status: "waiting", IsError: false }))
             {
                 var (message, at) = _reported.GetValueOrDefault(step, ("", step.StartedAt));
-                // A wait that names a command ends only when somebody runs it.
-                if (step.Message == message || (steps.Now - at < LongWait && !step.Message.Contains('`', StringComparison.Ordinal)))
+                if (step.Message == message || (steps.Now - at < LongWait && !step.NeedsCommand))
                     continue;
                 _reported[step] = (step.Message, steps.Now);
                 lines.Add(Line(step));

@@ -68,6 +68,7 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
         {
             incident.Id, step = incident.DisplayName, incident.Message, remedy = IncidentRemedy.Of(incident, summary.Cluster),
             remedies = IncidentRemedy.DataOf(incident, summary.Cluster, summary.Run),
+            incident.ActivityType, incident.Subject, cause = IncidentRemedy.CauseOf(incident),
         }),
         warnings = summary.Warnings,
         report = summary.Report,

@@ -1,8 +1,6 @@
-using System.Text.RegularExpressions;
-
 namespace Masterplan.Host.Commands;
 
-internal static partial class RunDetailText
+internal static class RunDetailText
 {
     private const string Indent = "            ";
 
@@ -34,13 +32,13 @@ internal static partial class RunDetailText
     }
 
     /// <summary>Of attempts in a row that failed for the same reason, only the first is kept, and the others are counted.</summary>
-    public static IEnumerable<string> Condense(IReadOnlyList<string> attempts)
+    public static IEnumerable<string> Condense(IReadOnlyList<(string Line, string Reason)> attempts)
     {
         for (var first = 0; first < attempts.Count;)
         {
-            var reason = Numbering().Replace(attempts[first], "");
-            var same = attempts.Skip(first + 1).TakeWhile(attempt => Numbering().Replace(attempt, "") == reason).Count();
-            yield return attempts[first];
+            var (line, reason) = attempts[first];
+            var same = attempts.Skip(first + 1).TakeWhile(attempt => attempt.Reason == reason).Count();
+            yield return line;
             if (same > 0)
                 yield return $"The same happened {Plural.Of(same, "more time")}.";
             first += same + 1;
@@ -65,11 +63,13 @@ internal static partial class RunDetailText
 
         // An open incident has its cause at the end.
         var cause = open.Find(incident => incident.ActivityInstanceId == step.Execution)?.Message ?? "";
-        var others = step.Attempts.Where(attempt => !cause.Contains(Numbering().Replace(attempt, ""), StringComparison.Ordinal));
-        foreach (var attempt in Condense([.. others.Select(text => Numbering().IsMatch(text) ? text : $"Waited: {text}")]))
+        var others = step.Attempts
+            .Zip(step.AttemptErrors ?? step.Attempts, Describe)
+            .Where(attempt => !cause.Contains(attempt.Reason, StringComparison.Ordinal));
+        foreach (var attempt in Condense([.. others]))
             Console.WriteLine(Indent + attempt);
     }
 
-    [GeneratedRegex(@"\AAttempt \d+: | Next attempt in [\d.]+ \w+\.\z")]
-    private static partial Regex Numbering();
+    private static (string Line, string Reason) Describe(string attempt, string? error) =>
+        error is null ? ($"Waited: {attempt}", attempt) : (attempt, error);
 }

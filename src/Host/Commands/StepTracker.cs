@@ -94,6 +94,7 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
             default:
                 step.Status = "waiting";
                 step.IsError = Read(happened, "Error") is { Length: > 0 };
+                step.NeedsCommand = Read(happened, Progress.NeedsCommandKey) is not null;
                 step.Message = Read(happened, "Error") ?? Read(happened, "Waiting") ?? step.Message;
                 break;
         }
@@ -119,6 +120,8 @@ internal sealed class StepState
     public string Message { get; set; } = "";
 
     public bool IsError { get; set; }
+
+    public bool NeedsCommand { get; set; }
 
     public bool IsSkipped { get; set; }
 

@@ -62,6 +62,7 @@ internal static class WebRoutes
             });
         }
 
+        app.UseMiddleware<InternalErrors>();
         app.UseDatabaseOutage(app.Services.GetRequiredService<IStoreStatus>());
         app.UseContentTypeCause();
         app.UseRouting();

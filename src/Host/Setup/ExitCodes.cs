@@ -26,8 +26,8 @@ internal static class ExitCodes
         StoreException => Store,
         RunNotFoundException => UnknownRun,
         AlreadyRunningException => RunUnderWay,
-        DefinitionException or DefinitionNotFoundException or DefinitionInUseException or RunStateException
-            or ArgumentException => BadInput,
+        DefinitionException or DefinitionNotFoundException or DefinitionInUseException
+            or RunStateException => BadInput,
         IOException or UnauthorizedAccessException or Microsoft.Data.Sqlite.SqliteException
             or Microsoft.EntityFrameworkCore.DbUpdateException or Npgsql.NpgsqlException => Store,
         OperationCanceledException => Interrupted,

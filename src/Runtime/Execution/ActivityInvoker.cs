@@ -172,7 +172,11 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     private Incident IncidentOf(ActivityExecutionContext context, Exception error) => new(
         IdentityGenerator.GenerateId(), workflow.Id, workflow.Instance.RootInstanceId, context.Id, context.Activity.Id, context.NodeId,
         context.Activity.Type, context.DisplayName, error.Message, error.GetType().FullName ?? error.GetType().Name, error.ToString(),
-        workflow.Now);
+        workflow.Now)
+    {
+        Cause = error.Data[nameof(Incident.Cause)] as string,
+        Subject = error.Data[nameof(Incident.Subject)] as string,
+    };
 
     /// <summary>Subscribers see a start at once, unless earlier events still wait for the checkpoint.</summary>
     private void LogStart(ActivityExecutionContext context)

@@ -86,5 +86,6 @@ internal static class CheckpointStatements
     private static SqlStatement Incident(Incident incident) => new(
         Sql.InsertIncident,
         incident.Id, incident.InstanceId, incident.RootInstanceId, incident.ActivityInstanceId, incident.ActivityId, incident.NodeId,
-        incident.ActivityType, incident.DisplayName, incident.Message, incident.ExceptionType, incident.StackTrace, incident.Timestamp);
+        incident.ActivityType, incident.DisplayName, incident.Message, incident.ExceptionType,
+        incident.StackTrace, incident.Timestamp, incident.Cause, incident.Subject);
 }

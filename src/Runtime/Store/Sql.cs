@@ -61,8 +61,8 @@ internal static class Sql
 
     public const string InsertIncident = """
         INSERT INTO Incidents (Id, InstanceId, RootInstanceId, ActivityInstanceId, ActivityId, NodeId, ActivityType, DisplayName, Message,
-        ExceptionType, StackTrace, Timestamp)
-        VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9, @p10, @p11)
+        ExceptionType, StackTrace, Timestamp, Cause, Subject)
+        VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9, @p10, @p11, @p12, @p13)
         """;
 
     public const string ResolveIncidents = "UPDATE Incidents SET ResolvedAt=@p1, Resolution=@p2 WHERE ActivityInstanceId=@p0 AND "

@@ -24,6 +24,40 @@ public sealed class ChangeLogTests
     }
 
     [Fact]
+    public async Task A_change_is_recognized_after_its_wording_has_changed()
+    {
+        await using var host = await TestHost.StartAsync();
+        var changes = host.Services.GetRequiredService<ChangeLog>();
+        var cordon = Change.Of(Verbs.Cordon, Subjects.Node, "n");
+
+        await MakeAsync(changes, [cordon with { What = "Closing n" }, First]);
+
+        (await changes.TimesAsync("run", cordon, Token)).ShouldBe(1);
+        cordon.Data.ToJson().ShouldBe("""{"verb":"cordon","kind":"node","name":"n","node":"n"}""");
+    }
+
+    [Theory]
+    [InlineData("file", "n: /var/lib/etcd", Verbs.Write, Subjects.File, "/var/lib/etcd", "n")]
+    [InlineData("restart", "n: kubelet.service", Verbs.Restart, Subjects.Unit, "kubelet.service", "n")]
+    [InlineData("restart", "n: reboot", Verbs.Reboot, Subjects.Machine, "n", "n")]
+    [InlineData("api", "Cordoning node 'n'", Verbs.Cordon, Subjects.Node, "n", "n")]
+    [InlineData("api", "Creating instance 'n'", Verbs.Create, Subjects.Instance, "n", "n")]
+    [InlineData("api", "Creating ConfigMap a/b", Verbs.Create, "ConfigMap", "a/b", null)]
+    [InlineData("api", "Reserving the elastic IP", Verbs.Reserve, Subjects.ElasticIp, "api", null)]
+    public async Task The_row_of_a_release_means_the_same_change(
+        string kind, string what, string verb, string subject, string name, string? node)
+    {
+        const string Insert = "INSERT INTO Changes (Run, Cluster, At, IsMade, Kind, What) "
+            + "VALUES ('run', '', 0, TRUE, {0}, {1})";
+        await using var host = await TestHost.StartAsync();
+        var changes = host.Services.GetRequiredService<ChangeLog>();
+        await changes.Writer.ExecuteAsync(Insert, [kind, what], Token);
+
+        (await changes.TimesAsync("run", Change.Of(verb, subject, name, node), Token)).ShouldBe(1);
+        (await changes.TimesAsync("run", Change.Of(verb, subject, "other", node), Token)).ShouldBe(0);
+    }
+
+    [Fact]
     public async Task A_change_is_told_before_it_is_made()
     {
         await using var host = await TestHost.StartAsync();

@@ -91,6 +91,19 @@ public sealed class DurableActivityTests
     }
 
     [Fact]
+    public async Task An_incident_stores_the_cause_of_the_last_error()
+    {
+        await using var host = await TestHost.StartAsync();
+        host.Script.Acts = [Fail("etcdserver: mvcc: database space exceeded")];
+        var run = await host.RunAsync("Test.Probe", ("firstDelay", "00:00:30"), ("deadline", "00:00:10"));
+        await host.EndAsync(run);
+
+        var incidents = await host.Instances.IncidentsAsync(run, cancellationToken: Token);
+
+        incidents.ShouldHaveSingleItem().Cause.ShouldBe(Causes.EtcdFull);
+    }
+
+    [Fact]
     public async Task A_fault_that_is_not_transient_is_an_incident_at_once()
     {
         await using var host = await TestHost.StartAsync();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
@@ -91,6 +92,20 @@ public sealed class RunEndpointsTests : IAsyncLifetime
         foreach (var run in runs)
             await Runtime.WaitAsync(run, Token);
         (await Task.WhenAll(runs.Select(async run => (await SendAsync(HttpMethod.Get, $"/api/runs/{run}")).Body!["incidents"]!.AsArray().Count))).ShouldBe([2, 2, 1]);
+    }
+
+    [Fact]
+    public async Task An_internal_error_has_the_exit_code_of_a_bug_and_keeps_its_message_in_the_log()
+    {
+        await server.DisposeAsync();
+        server = await TestServer.StartWithCloudAsync(replace: services =>
+            services.AddSingleton<RunSteering>(_ => throw new ArgumentException("sesame")));
+
+        var answer = await SendAsync(HttpMethod.Post, "/api/runs/any/retry");
+
+        answer.Status.ShouldBe(HttpStatusCode.InternalServerError);
+        $"{answer.Body?["exitCode"]}".ShouldBe("1");
+        $"{answer.Body}".ShouldNotContain("sesame");
     }
 
     [Fact]

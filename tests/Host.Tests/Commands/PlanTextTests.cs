@@ -1,18 +1,24 @@
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Plans;
 
 namespace Masterplan.Host.Tests.Commands;
 
 public sealed class PlanTextTests
 {
+    private static readonly FieldChange[] Fields =
+    [
+        new("workerPools[web].taints", null, "[]"),
+        new("workerPools[web].count", null, "2"),
+        new("workerPools[web].publicAddress", null, "false"),
+        new("workerPools[db].labels[empty]", null, "\"\""),
+    ];
+
     private static readonly RunPreview Plan = new("demo")
     {
         Losses = ["Pod 'a' is lost.", "Pod 'b' is lost."],
-        Changes =
-        [
-            "workerPools[web].taints: (none) -> []", "workerPools[web].count: (none) -> 2", "workerPools[web].publicAddress: (none) -> false",
-            "workerPools[db].labels[empty]: (none) -> \"\"",
-        ],
+        Changes = [.. Fields.Select(change => $"{change}")],
+        ChangedFields = Fields,
         Steps = [.. Enumerable.Range(1, 12).SelectMany(number => StepsOf($"w-{number}")), new("w-12", "revert", "file", "w-12: /etc/hosts")],
     };
 

@@ -112,9 +112,20 @@ public sealed class StepTrackerTests
     }
 
     [Fact]
+    public void A_wait_for_a_command_is_shown_at_once()
+    {
+        var view = new PlainView(new StepTracker(_ => "demo", "run", new FakeTimeProvider(Start)));
+        var data = new Dictionary<string, object?> { ["Waiting"] = "approve", ["NeedsCommand"] = true };
+
+        view.Take(Event("Waiting") with { Data = data });
+
+        view.LongWaits().ShouldHaveSingleItem();
+    }
+
+    [Fact]
     public void Attempts_that_fail_alike_are_counted() =>
-        RunDetailText.Condense(["Attempt 1: full. Next attempt in 1 s.", "Attempt 2: full. Next attempt in 1.5 s.", "Attempt 3: away. Next attempt in 2 min."])
-            .ShouldBe(["Attempt 1: full. Next attempt in 1 s.", "The same happened 1 more time.", "Attempt 3: away. Next attempt in 2 min."]);
+        RunDetailText.Condense([("1: full", "full"), ("2: full", "full"), ("3: away", "away")])
+            .ShouldBe(["1: full", "The same happened 1 more time.", "3: away"]);
 
     private StepState? Take(string name, double at = 0, Dictionary<string, object?>? data = null) =>
         tracker.Take(Event(name) with { Timestamp = Start.AddSeconds(at), Data = data });

@@ -13,7 +13,8 @@ public sealed class EnforceWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
         var open = await EnforceAsync(scope);
         if (open.Count == 0 || !scope.Context.Get(Wait))
             return Progress.Done;
-        return Progress.NotYet($"These webhooks have no ready backend, and still fail open: {string.Join(", ", open)}. "
+        return Progress.UntilCommand(
+            $"These webhooks have no ready backend, and still fail open: {string.Join(", ", open)}. "
             + $"Once it is ready, `masterplan bootstrap {scope.Cluster}` lets them fail closed again");
     }
 

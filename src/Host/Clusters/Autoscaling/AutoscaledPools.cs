@@ -109,7 +109,9 @@ internal sealed class AutoscaledPools(
             return;
         await runs.CheckAsync(definitionId, input, isAdmin: false, cancellationToken);
         var start = new StartRequest(definitionId) { Input = input.Values };
-        await audit.AroundStartAsync($"cluster-autoscaler of {cluster}", what, cluster, () => runs.StartAsync(start, cancellationToken));
+        await audit.AroundStartAsync(
+            $"cluster-autoscaler of {cluster}", what, cluster,
+            () => runs.StartAsync(start, cancellationToken), reason: what);
     }
 }
 

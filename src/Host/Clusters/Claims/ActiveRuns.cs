@@ -173,9 +173,15 @@ internal sealed class ActiveRuns(
         if (published is null)
             return true;
 
-        var json = published.Document.ToJsonString();
-        return !json.Contains($"Masterplan.{nameof(ChooseNodesToRenew)}", StringComparison.Ordinal);
+        return !HasStep(published.Document["root"], $"Masterplan.{nameof(ChooseNodesToRenew)}");
     }
+
+    private static bool HasStep(JsonNode? node, string type) => node switch
+    {
+        JsonObject step => $"{step["type"]}" == type || step.Any(member => HasStep(member.Value, type)),
+        JsonArray steps => steps.Any(step => HasStep(step, type)),
+        _ => false,
+    };
 
     private async Task<ClusterPlan?> FindPlanAsync(string cluster, CancellationToken cancellationToken)
     {

@@ -167,6 +167,7 @@ internal sealed class ClusterRuns(
             text += $" version {one.Version}";
 
         var changes = await operation.ChangesAsync(scope);
+        AuditTrail.NoteChanges(changes);
         if (changes.Count > 0)
             text += " with " + string.Join(", ", changes);
 

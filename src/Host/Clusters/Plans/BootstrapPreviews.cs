@@ -50,6 +50,7 @@ internal sealed class BootstrapPreviews(
             CostPerMonth = ClusterCost.PerMonth(plan),
             NewerDefaults = after.NewerDefaults(),
             Changes = changes,
+            ChangedFields = current is null ? [] : SpecChanges.Fields(current, plan.Spec),
             Obstacles = await previews.ConflictsAsync(Bootstrap, new(services, input, cancellationToken)),
             Warnings =
             [

@@ -10,9 +10,11 @@ internal static partial class PlanFolding
     private const int MostFiles = 2;
 
     /// <summary>The fields of a pool or chart that comes or goes share one line, without the empty ones.</summary>
-    public static IEnumerable<string> Changes(IEnumerable<string> changes)
+    public static IEnumerable<string> Changes(RunPreview preview)
     {
-        foreach (var item in changes.GroupBy(HeadingOf))
+        var data = preview.ChangedFields.ToLookup(change => $"{change}");
+        var items = preview.Changes.GroupBy(line => data[line].Select(HeadingOf).FirstOrDefault(line));
+        foreach (var item in items)
         {
             if (item.Count() == 1)
             {
@@ -20,7 +22,8 @@ internal static partial class PlanFolding
                 continue;
             }
 
-            var fields = string.Join(", ", item.Select(FieldOf).OfType<string>());
+            var fields =
+                string.Join(", ", item.SelectMany(line => data[line]).Select(FieldOf).OfType<string>());
             yield return $"{item.Key} ({fields})";
         }
     }
@@ -40,23 +43,22 @@ internal static partial class PlanFolding
         let first = alike.First()
         select new PlanSection($"{Names([.. alike.Select(node => node.Key)])}:", alike.Count() == 1 ? first.lines : first.general);
 
-    private static string HeadingOf(string change)
+    private static string HeadingOf(FieldChange change) =>
+        FieldOfItem().Match(change.Path).Groups["item"] switch
     {
-        var match = FieldOfItem().Match(change);
-        return match.Success ? $"{match.Groups["item"]}: {VerbOf(match)}" : change;
-    }
+        { Success: true } item when change.From is null => $"{item}: added",
+        { Success: true } item when change.To is null => $"{item}: removed",
+        _ => $"{change}",
+    };
 
     /// <summary>Null for an empty field, and for the name, which the heading has.</summary>
-    private static string? FieldOf(string change)
+    private static string? FieldOf(FieldChange change)
     {
-        var match = FieldOfItem().Match(change);
-        var field = match.Groups["field"].Value;
-        var value = match.Groups[VerbOf(match)].Value;
+        var field = FieldOfItem().Match(change.Path).Groups["field"].Value;
+        var value = change.To ?? change.From;
         var isEmpty = value is "[]" or "{}" or "\"\"" or "null";
         return isEmpty || field == "name" ? null : $"{field}: {value}";
     }
-
-    private static string VerbOf(Match change) => change.Groups["added"].Success ? "added" : "removed";
 
     /// <summary>A cordon that the same run removes again needs one line.</summary>
     private static List<PlanRow> WithOneCordon(List<PlanRow> rows)
@@ -93,6 +95,6 @@ internal static partial class PlanFolding
         ? string.Join(", ", names)
         : $"{string.Join(", ", names.Take(MostNames))} and {names.Count - MostNames} more";
 
-    [GeneratedRegex(@"\A(?<item>[\w.]+\[[^\]]+\])\.(?<field>[\w.]+): (?:\(none\) -> (?<added>.*)|(?<removed>.*) -> \(none\))\z")]
+    [GeneratedRegex(@"\A(?<item>[\w.]+\[[^\]]+\])\.(?<field>[\w.]+)\z")]
     private static partial Regex FieldOfItem();
 }

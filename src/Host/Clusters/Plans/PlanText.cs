@@ -27,7 +27,7 @@ internal static class PlanText
     private static IEnumerable<PlanSection> Sections(RunPreview preview, bool isVerbose)
     {
         var created = isVerbose ? preview.Create : PlanFolding.Resources(preview.Create);
-        var changes = isVerbose ? preview.Changes : PlanFolding.Changes(preview.Changes);
+        var changes = isVerbose ? preview.Changes : PlanFolding.Changes(preview);
         var run = preview is BootstrapPreview ? "bootstrap" : "run";
         PlanSection[] before =
         [

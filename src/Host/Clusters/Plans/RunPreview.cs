@@ -15,6 +15,9 @@ internal record RunPreview(string Cluster)
     /// <summary>The members that differ from the stored spec.</summary>
     public IReadOnlyList<string> Changes { get; init; } = [];
 
+    /// <summary>The same as data, without the version of Kubernetes.</summary>
+    public IReadOnlyList<FieldChange> ChangedFields { get; init; } = [];
+
     /// <summary>"rehearsal" or "exoscale".</summary>
     public string? Cloud { get; init; }
 

@@ -26,7 +26,8 @@ internal sealed class RunPreviews(
         var preview = await Preview.OfAsync(services, plan, operation.Footprint, cancellationToken);
         var result = new PreviewResult(preview) { KnownLosses = await operation.LostMachinesAsync(scope) };
         var found = await WalkAsync(operation.Id, scope, preview, result, mayLose: operation.Consent != Consent.None);
-        var ofSpec = preview.Stored is { } stored ? SpecChanges.Between(stored, preview.Plan.Spec) : [];
+        var fields = preview.Stored is { } stored ? SpecChanges.Fields(stored, preview.Plan.Spec) : [];
+        var ofSpec = fields.Select(change => $"{change}").ToList();
         var losses = await operation.LossesAsync(scope);
         var cancels = await active.CancelledByAsync(operation.Id, input.Cluster, cancellationToken);
 
@@ -35,6 +36,7 @@ internal sealed class RunPreviews(
             Workflow = operation.Id,
             Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
             Changes = await operation.VersionChangeAsync(scope) is { } version ? [version, .. ofSpec] : ofSpec,
+            ChangedFields = fields,
             Losses = losses,
             Warnings = [.. cancels.Except(losses)],
             Obstacles = await ConflictsAsync(operation, scope),

@@ -189,7 +189,9 @@ internal static class IncidentRemedy
         [nameof(NotifyWebhook)] = "Check that the webhook's address answers this host with a status of 200 to 299.",
     };
 
-    /// <summary>For the other waits, by the folder of their step.</summary>
+    /// <summary>
+    /// For the other waits, by the namespace of their step. That is public, so it never changes.
+    /// </summary>
     private static readonly Dictionary<string, Advice> OfFolders = new(StringComparer.Ordinal)
     {
         ["Applications"] = Applications,
@@ -252,18 +254,20 @@ internal static class IncidentRemedy
             .Select(remedy => remedy.With(Name, cluster is { Length: > 0 } ? cluster : Name).With(Run, run)),
     ];
 
-    /// <summary>A cause that the message proves needs no list of guesses.</summary>
+    public static string CauseOf(Incident incident) =>
+        incident.Cause ?? ReleasedText.ReadCause(incident.Message);
+
+    /// <summary>A known cause needs no list of guesses.</summary>
     private static Advice Find(Incident incident)
     {
         var advice = OfKind(incident);
-        var isFull = incident.Message.Contains(Activities.Kubernetes.KubernetesApi.NoSpace, StringComparison.Ordinal)
-            || Defragmentation.IsNoSpace(incident.Message);
+        var isFull = CauseOf(incident) == Causes.EtcdFull;
         return isFull ? new($"Return etcd's unused space with `masterplan compact {Name}`.", [.. advice.Ways.Union([Compact])]) : advice;
     }
 
     private static Advice OfKind(Incident incident)
     {
-        if (incident.Message.Contains(Activities.Nodes.ClusterScopeExtensions.NotLaunched, StringComparison.Ordinal))
+        if (CauseOf(incident) == Causes.NotLaunched)
             return MissingMachine;
 
         var fault = incident.ExceptionType.Split('.')[^1];

@@ -37,7 +37,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     {
         var nodes = tree.Instances.ToDictionary(instance => instance.Id, NodeOf, StringComparer.Ordinal);
         var attempts = tree.Journal.Where(entry => entry.EventName != Warning)
-            .ToLookup(entry => entry.ActivityInstanceId, entry => entry.Message ?? "", StringComparer.Ordinal);
+            .ToLookup(entry => entry.ActivityInstanceId, StringComparer.Ordinal);
         var due = tree.Due.Where(bookmark => bookmark.ActivityInstanceId is not null)
             .ToLookup(bookmark => bookmark.ActivityInstanceId!, bookmark => bookmark.DueAt, StringComparer.Ordinal);
         var line = RunLine.Of(tree.Instances[0], tree.Incidents.Count(incident => incident.ResolvedAt is null));
@@ -84,7 +84,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
         return text.Length == 0 ? null : text.Length > MostOutput ? $"{text[..MostOutput]}…" : text;
     }
 
-    private static RunStep Step(ActivityExecutionRecord execution, string node, IReadOnlyList<string> attempts, DateTimeOffset? next)
+    private static RunStep Step(
+        ActivityExecutionRecord execution, string node, IReadOnlyList<JournalEntry> attempts,
+        DateTimeOffset? next)
     {
         var journal = JournalOf(execution);
         var isUnderWay = execution.Status == ActivityStatus.Running;
@@ -95,7 +97,8 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             Status = execution.Status.ToString().ToLowerInvariant(),
             StartedAt = execution.StartedAt,
             CompletedAt = execution.CompletedAt,
-            Attempts = attempts,
+            Attempts = [.. attempts.Select(entry => entry.Message ?? "")],
+            AttemptErrors = [.. attempts.Select(FailureOf)],
             IsSkipped = journal?[DurableActivity.SkippedKey] is not null,
             Tries = journal?["Attempt"] is JsonValue tries && tries.GetValueKind() == JsonValueKind.Number ? tries.GetValue<int>() : 1,
             Error = execution.Status is ActivityStatus.Running or ActivityStatus.Faulted ? Text(journal, "Error") : null,
@@ -106,6 +109,10 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             Execution = execution.Id,
         };
     }
+
+    private static string? FailureOf(JournalEntry entry) => entry.EventName == AttemptFailed
+        ? Text(JsonNode.Parse(entry.Payload ?? "{}") as JsonObject, "Error") ?? entry.Message
+        : null;
 
     private static string? Text(JsonObject? journal, string member) => journal?[member]?.ToString() is { Length: > 0 } text ? text : null;
 }
@@ -142,6 +149,9 @@ internal sealed record RunStep
 
     /// <summary>Failed attempts and waits, in order.</summary>
     public required IReadOnlyList<string> Attempts { get; init; }
+
+    /// <summary>For each of the attempts: its error, or null if it is a wait.</summary>
+    public IReadOnlyList<string?>? AttemptErrors { get; init; }
 
     /// <summary>The number of attempts that have begun.</summary>
     public int Tries { get; init; }

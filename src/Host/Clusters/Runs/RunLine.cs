@@ -188,9 +188,16 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
             .Distinct(StringComparer.Ordinal);
     }
 
-    /// <summary>Without names, numbers and lines of logs, which differ from node to node.</summary>
-    private static (string, string) Cause(Incident incident) =>
-        (incident.ActivityType, Details().Replace(incident.Message.Split(ErrorLines.Heading)[0].TrimEnd('.', ' '), ""));
+    private static (string Step, string Cause) Cause(Incident incident)
+    {
+        var cause = IncidentRemedy.CauseOf(incident);
+        if (cause != Causes.Other)
+            return (incident.ActivityType, cause);
+
+        // Users' steps and other programs give only a message. Its names, numbers and logs differ by node.
+        var message = incident.Message.Split(ErrorLines.Heading)[0].TrimEnd('.', ' ');
+        return (incident.ActivityType, Details().Replace(message, ""));
+    }
 
     [GeneratedRegex("'[^']*'|[0-9]+")]
     private static partial Regex Details();

@@ -156,10 +156,15 @@ internal sealed record EtcdView(string Id, bool HasQuorum, string Summary, IRead
 /// <summary>The role is <c>master</c> or <c>worker</c>. The state is <c>Ready</c>, or the reason why not.</summary>
 internal sealed record ClusterNode(string Name, string Role, string? Address, string Kubernetes, string State)
 {
+    public const string Ready = "Ready";
+    public const string NotLaunched = "not launched";
+    public const string NotRegistered = "not registered";
+    public const string Unknown = "unknown";
+
     /// <summary>As the kubelet reports it, such as "Flatcar 4757.2.1". Empty if it is unknown.</summary>
     public string OperatingSystem { get; init; } = "";
 
-    public bool IsReady => State.StartsWith("Ready", StringComparison.Ordinal);
+    public bool IsReady { get; init; }
 }
 
 /// <summary><c>isThere</c> is true if the ledger contains the group.</summary>

@@ -210,10 +210,11 @@ internal sealed class ClusterStatusReader(
         if (snapshot.FindNode(node.Name) is not { } found)
             return new(node.Name, role, address, "", StateWithoutNode(address, snapshot));
 
-        var readiness = found.IsReady() ? "Ready" : found.WhyNotReady();
+        var readiness = found.IsReady() ? ClusterNode.Ready : found.WhyNotReady();
         var cordon = found.IsCordoned() ? ", cordoned" : "";
         return new(node.Name, role, address, found.KubeletVersion() ?? "", readiness + cordon)
         {
+            IsReady = found.IsReady(),
             OperatingSystem = NameAndVersion(found.Status?.NodeInfo?.OsImage ?? ""),
         };
     }
@@ -229,9 +230,9 @@ internal sealed class ClusterStatusReader(
     private static string StateWithoutNode(string? address, ClusterSnapshot snapshot)
     {
         if (address is null)
-            return "not launched";
+            return ClusterNode.NotLaunched;
 
-        return snapshot.ApiServer is null ? "unknown" : "not registered";
+        return snapshot.ApiServer is null ? ClusterNode.Unknown : ClusterNode.NotRegistered;
     }
 
     private static SecurityGroupView Describe(PlannedGroup group, IReadOnlyList<LedgerEntry> held)

@@ -40,9 +40,10 @@ internal static class HealthView
 
     public static Status Of(ClusterNode node, ClusterStatus cluster) => node.State switch
     {
-        "Ready" => Status.Good(node.State),
-        "not launched" => Status.Pending(node.State),
-        "unknown" or "not registered" => cluster.Run is null ? Status.Warn(node.State) : Status.Pending(node.State),
+        ClusterNode.Ready => Status.Good(node.State),
+        ClusterNode.NotLaunched => Status.Pending(node.State),
+        ClusterNode.Unknown or ClusterNode.NotRegistered =>
+            cluster.Run is null ? Status.Warn(node.State) : Status.Pending(node.State),
         _ => node.IsReady ? Status.Warn(node.State) : Status.Bad(node.State),
     };
 

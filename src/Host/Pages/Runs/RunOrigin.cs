@@ -1,9 +1,7 @@
-using System.Text.RegularExpressions;
-
 namespace Masterplan.Host.Pages.Runs;
 
 /// <summary>Who started a run, and why. Each is null if it is not known.</summary>
-internal sealed partial record RunOrigin(string? Who, string? Why)
+internal sealed record RunOrigin(string? Who, string? Why)
 {
     public const int LongestReason = 200;
 
@@ -11,20 +9,18 @@ internal sealed partial record RunOrigin(string? Who, string? Why)
     public static void Explain(string reason)
     {
         if (!string.IsNullOrWhiteSpace(reason))
-            AuditTrail.Describe($"Reason: {string.Concat(Printable.Line(reason.Trim()).EnumerateRunes().Take(LongestReason))}");
+            AuditTrail.NoteReason(
+                string.Concat(Printable.Line(reason.Trim()).EnumerateRunes().Take(LongestReason)));
     }
 
     /// <summary>The person's reason, then the change that was asked for.</summary>
     public static RunOrigin Of(AuditEntry start)
     {
-        if (start.Who.StartsWith("cluster-autoscaler ", StringComparison.Ordinal))
-            return new(start.Who, start.What);
-        var detail = Detail().Match(start.Detail ?? "").Groups;
-        string[] parts = [detail["reason"].Value, detail["change"].Value.Replace(" -> ", " → ", StringComparison.Ordinal)];
+        var (reason, changes) = start is { Reason: null, Changes: null }
+            ? ReleasedText.ReadStart(start.Who, start.What, start.Detail)
+            : (start.Reason ?? "", string.Join(", ", start.Changes ?? []));
+        string[] parts = [reason, changes.Replace(" -> ", " → ", StringComparison.Ordinal)];
         var why = string.Join(" · ", parts.Where(part => part.Length > 0));
         return new(start.Who, why.Length == 0 ? null : why);
     }
-
-    [GeneratedRegex(@"\AStart '[^']*'( version \d+)?( with (?<change>.*?))?(; Reason: (?<reason>.*))?\z", RegexOptions.Singleline)]
-    private static partial Regex Detail();
 }

@@ -14,9 +14,9 @@ internal sealed class Terminal(Scene scene)
 
     public async Task<TypedCommand> TypeAsync(IReadOnlyList<string> arguments, ClusterSpec? spec = null)
     {
-        var losses = await LossesAsync(arguments);
+        var backup = await NamedBackupAsync(arguments);
         var plan = await DryRunAsync(arguments);
-        var typed = await RunAsync(arguments) with { Losses = losses, Spec = spec, Plan = plan };
+        var typed = await RunAsync(arguments) with { NamedBackup = backup, Spec = spec, Plan = plan };
         if (typed.Run is not null || (typed.ExitCode == 0 && arguments[0] == "approvals"))
             Accepted?.Invoke(typed);
         return typed;
@@ -54,22 +54,25 @@ internal sealed class Terminal(Scene scene)
         return typed.ExitCode == 0 ? JsonSerializer.Deserialize<RunPreview>(typed.Output, JsonSerializerOptions.Web) : null;
     }
 
-    /// <summary>The question that a terminal would show before a restore or a recovery.</summary>
-    private async Task<IReadOnlyList<string>> LossesAsync(IReadOnlyList<string> arguments)
+    /// <summary>The time of the backup that the question before a restore or a recovery names.</summary>
+    private async Task<DateTimeOffset?> NamedBackupAsync(IReadOnlyList<string> arguments)
     {
         if (arguments[0] is not ("restore" or "recover"))
-            return [];
+            return null;
         var input = RunInput.Of(scene.Name);
         input.Values[RestoreOperation.Backup.Name] = EtcdBackups.Latest;
         try
         {
             var operation = Operation.All.First(one => one.Command == arguments[0]);
-            return await operation.LossesAsync(new(scene.Host.Services, input, CancellationToken.None));
+            var scope = new OperationScope(scene.Host.Services, input, CancellationToken.None);
+            var question = string.Join(' ', await operation.LossesAsync(scope));
+            var backups = await scope.Get<EtcdBackups>().ListAsync(scene.Name, CancellationToken.None);
+            return backups.FirstOrDefault(backup => question.Contains(backup.Id))?.TakenAt;
         }
         catch (Exception refusal) when (refusal is MasterplanException or ExoscaleException)
         {
             // The command is refused for the same reason.
-            return [];
+            return null;
         }
     }
 
@@ -125,8 +128,8 @@ internal sealed record TypedCommand(IReadOnlyList<string> Arguments, string Show
     /// <summary>Its dry run, if the cluster was calm.</summary>
     public RunPreview? Plan { get; init; }
 
-    /// <summary>What the person has accepted to lose.</summary>
-    public IReadOnlyList<string> Losses { get; init; } = [];
+    /// <summary>The person has accepted to lose what was written after this time.</summary>
+    public DateTimeOffset? NamedBackup { get; init; }
 
     /// <summary>The first sentence of the error.</summary>
     public string Refusal => Story.FirstSentence(Errors.Split("masterplan: ")[^1]);

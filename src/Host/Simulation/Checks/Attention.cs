@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
@@ -51,9 +53,12 @@ internal sealed class Attention(Scene scene)
         var recent = scene.Internet.Inbox.Where(notice => notice.At >= since && notice.Kind == "problem");
         return recent.Concat(scene.Internet.OpenProblems)
             .Where(notice => IsOfNodes(notice.Cause!))
-            .Any(notice => notice.Cause == $"repair/{scene.Name}/api"
-                || $"{notice.Subject} {notice.Message}".Contains(node, StringComparison.Ordinal));
+            .Any(notice => notice.Cause == $"repair/{scene.Name}/api" || Names(notice, node));
     }
+
+    /// <summary>The promise is that a person reads the node's name, in whatever sentence.</summary>
+    private static bool Names(NoticeLine notice, string node) =>
+        Regex.IsMatch($"{notice.Subject} {notice.Message}", $@"\b{node}\b");
 
     private bool IsOfNodes(string cause) =>
         cause.StartsWith("repair/", StringComparison.Ordinal)

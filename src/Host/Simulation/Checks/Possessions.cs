@@ -1,11 +1,10 @@
-using System.Text.RegularExpressions;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
 
 /// <summary>No acknowledged write or volume is lost, and nothing foreign is touched.</summary>
-internal sealed partial class Possessions
+internal sealed class Possessions
 {
     private readonly Scene _scene;
     private readonly Dictionary<Guid, string> _volumes = [];
@@ -51,10 +50,8 @@ internal sealed partial class Possessions
 
     private void Notice(TypedCommand typed)
     {
-        var named = BackupTime().Match(string.Join(' ', typed.Losses));
-        if (!named.Success)
+        if (typed.NamedBackup is not { } time)
             return;
-        var time = DateTimeOffset.ParseExact(named.Value, "yyyyMMdd-HHmmss", null, DateTimeStyles.AssumeUniversal);
         if (typed.Arguments[0] != "recover")
         {
             _restoredTo = time;
@@ -91,7 +88,4 @@ internal sealed partial class Possessions
                 $"The ConfigMap '{name}' is gone. The API server acknowledged it at {at:yyyy-MM-dd HH:mm:ss}.");
         }
     }
-
-    [GeneratedRegex(@"\d{8}-\d{6}")]
-    private static partial Regex BackupTime();
 }

@@ -20,4 +20,11 @@ public sealed record JournalEntry(string Id, string InstanceId, long Sequence, D
 /// </summary>
 public sealed record Incident(string Id, string InstanceId, string RootInstanceId, string ActivityInstanceId, string ActivityId,
     string NodeId, string ActivityType, string DisplayName, string Message, string ExceptionType, string? StackTrace,
-    DateTimeOffset Timestamp, DateTimeOffset? ResolvedAt = null, string? Resolution = null);
+    DateTimeOffset Timestamp, DateTimeOffset? ResolvedAt = null, string? Resolution = null)
+{
+    /// <summary>Why the step has failed, as a code. Null unless the exception's Data has this key.</summary>
+    public string? Cause { get; init; }
+
+    /// <summary>What the step has worked on. Null unless the exception's Data has this key.</summary>
+    public string? Subject { get; init; }
+}

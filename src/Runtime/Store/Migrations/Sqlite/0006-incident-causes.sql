@@ -1,0 +1,2 @@
+ALTER TABLE "Incidents" ADD COLUMN "Cause" TEXT NULL;
+ALTER TABLE "Incidents" ADD COLUMN "Subject" TEXT NULL;
