@@ -9,6 +9,7 @@ namespace Masterplan.Activities.Kubernetes.AddOns;
 internal static class IngressHandover
 {
     public const string StandbyLabel = "masterplan/standby";
+    public const string Ingresses = "/apis/networking.k8s.io/v1/ingresses";
 
     private const string NginxService = "/api/v1/namespaces/nginx-ingress/services/nginx-ingress";
     private const string NginxDeployment = "/apis/apps/v1/namespaces/nginx-ingress/deployments/nginx-ingress";
@@ -48,6 +49,8 @@ internal static class IngressHandover
 
     public static async Task<string?> BeforeTraefikAsync(ClusterScope scope, KubernetesApi api, string? kind)
     {
+        if (scope.Preview is not null && kind == "Service")
+            await IgnoredAnnotations.PreviewMoveAsync(scope, api);
         if (scope.Preview is not null)
             return null;
         if (kind == "Service" && await HasNginxThePortsAsync(scope, api))
@@ -79,20 +82,23 @@ internal static class IngressHandover
 
     private static async Task ListUnservedAsync(ClusterScope scope, KubernetesApi api, string leaving)
     {
-        var ingresses = await api.ItemsAsync("/apis/networking.k8s.io/v1/ingresses", scope.CancellationToken);
+        var ingresses = await api.ItemsAsync(Ingresses, scope.CancellationToken);
         var names = ingresses.Where(ingress => ClassOf(ingress) == leaving).Select(ingress => $"Ingress {NameOf(ingress)}").ToList();
         if (leaving == IngressRules.Traefik)
         {
             var routes = await api.ItemsAsync("/apis/gateway.networking.k8s.io/v1/httproutes", scope.CancellationToken);
             names.AddRange(routes.Select(route => $"HTTPRoute {NameOf(route)}"));
+            await IgnoredAnnotations.PreviewMoveAsync(scope, api);
         }
 
         foreach (var name in names)
             scope.Preview!.Losses.Enqueue($"{name} belongs to {leaving}, which gets no more requests from outside.");
     }
 
-    private static string? ClassOf(JsonObject ingress) =>
-        (string?)(ingress["spec"]?["ingressClassName"] ?? ingress["metadata"]!["annotations"]?["kubernetes.io/ingress.class"]);
+    public static string? ClassOf(JsonObject ingress) =>
+        (ingress["spec"] as JsonObject)?["ingressClassName"]?.ToString()
+        ?? (ingress["metadata"]!["annotations"] as JsonObject)?["kubernetes.io/ingress.class"]?.ToString();
 
-    private static string NameOf(JsonObject item) => $"'{item["metadata"]!["namespace"]}/{item["metadata"]!["name"]}'";
+    public static string NameOf(JsonObject item) =>
+        $"'{item["metadata"]!["namespace"]}/{item["metadata"]!["name"]}'";
 }

@@ -58,6 +58,30 @@ public sealed class IngressTests
     }
 
     [Fact]
+    public async Task A_password_that_traefik_would_ignore_is_a_loss_that_needs_consent()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        var ingress = stage.Write("""
+            apiVersion: networking.k8s.io/v1
+            kind: Ingress
+            metadata:
+              name: admin
+              annotations: {nginx.org/basic-auth-secret: sesame, nginx.org/proxy-read-timeout: 5m, team: a}
+            spec: {ingressClassName: traefik, rules: [{host: admin}]}
+            """);
+        await stage.KubectlSucceedsAsync($"apply -f {ingress}");
+        var move = Bootstrap(stage, "ingress: traefik");
+
+        var plan = await stage.SucceedAsync($"{move} --dry-run");
+
+        plan.Summary["losses"].ShouldMatch("default/admin.*nginx.org/basic-auth-secret");
+        plan.Summary["warnings"].ShouldContain("nginx.org/proxy-read-timeout");
+        plan.Output.ShouldNotContain("sesame");
+        (await stage.RefuseAsync(move.Replace("bootstrap", "apply"))).ShouldContain("basic-auth-secret");
+    }
+
+    [Fact]
     public async Task Contradicting_fields_are_refused_together()
     {
         await using var stage = new Stage();

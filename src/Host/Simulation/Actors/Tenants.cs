@@ -7,6 +7,7 @@ internal sealed class Tenants(Scene scene)
 {
     public const string Release = "tenant-wiki";
     public const string Gate = "gate";
+    public const string Password = "nginx.org/basic-auth-secret";
 
     private const string Space = Workloads.Space;
 
@@ -24,6 +25,15 @@ internal sealed class Tenants(Scene scene)
               labels: {owner: helm, name: {{Release}}, version: '1', status: deployed}
             """;
         objects.Create("secrets", Space, Yaml.Parse(record)!.AsObject());
+    });
+
+    public bool ProtectSite() => scene.Workloads.Try(objects =>
+    {
+        var site = $$"""
+            metadata: {name: wiki, annotations: { {{Password}}: readers} }
+            spec: {rules: [{host: wiki.example.org}]}
+            """;
+        objects.Create("ingresses", Space, Yaml.Parse(site)!.AsObject());
     });
 
     /// <summary>Its strategy rules out an extra replica.</summary>

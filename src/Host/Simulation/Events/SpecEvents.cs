@@ -1,3 +1,4 @@
+using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 
 namespace Masterplan.Host.Simulation.Events;
@@ -40,7 +41,13 @@ internal static class SpecEvents
         }
 
         var addOns = spec.AddOns with { Ingress = IngressRules.Traefik, StandbyIngress = IngressRules.None, IngressElasticIp = true };
+        var isProtected = spec.AddOns.Ingress != IngressRules.Traefik && scene.Tenants.ProtectSite();
         var typed = await scene.Terminal.ApplyAsync(spec with { AddOns = addOns });
+        var isSilent = typed.Plan is { Unreached: [] } plan
+            && !plan.Losses.Any(loss => loss.Contains(Tenants.Password));
+        if (isProtected && isSilent)
+            scene.Break(Promise.Plan, "The plan does not say that a site loses its password.");
+
         return $"A person asks for Traefik and an elastic IP, and runs {typed}.";
     }
 
