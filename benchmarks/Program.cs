@@ -6,5 +6,5 @@ using Masterplan.Bench.Pki;
 using Masterplan.Bench.Runtime;
 using Masterplan.Bench.Serving;
 
-var root = new RootCommand("Measures Masterplan on this machine.") { BootstrapBench.Create(), UpgradeBench.Create(), RuntimeBench.Create(), PkiBench.Create(), HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(), IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(), SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(), RunbookBench.Create() };
+var root = new RootCommand("Measures Masterplan on this machine.") { BootstrapBench.Create(), UpgradeBench.Create(), RuntimeBench.Create(), PkiBench.Create(), HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(), IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(), SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(), RunbookBench.Create(), ApplyBench.Create() };
 return await root.Parse(args).InvokeAsync();

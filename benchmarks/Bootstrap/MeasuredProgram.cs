@@ -23,6 +23,8 @@ internal sealed class MeasuredProgram : IAsyncDisposable
     /// <summary>One bootstrap from the start of the process to its end. The rehearsal's start is part of the first.</summary>
     public Task<Measurement> BootstrapAsync(double speed) => MeasureAsync("bootstrap", ["--spec", spec], speed, ChangesOfRun);
 
+    public Task<Measurement> ApplyAsync(double speed) => MeasureAsync("apply", ["--spec", spec], speed, ChangesOfRun);
+
     public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", ["--spec", spec], speed, summary => summary.GetProperty("steps").GetArrayLength());
 
     /// <summary>One reading of the cluster. A reading that gives up on nodes would look cheap, so the cluster must be healthy.</summary>

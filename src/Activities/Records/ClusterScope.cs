@@ -199,7 +199,10 @@ public abstract class NamedClusterActivity : DurableActivity
         var plan = await registry.PlanAsync(ClusterOf(context), cancellationToken);
         var scope = new ClusterScope(context, plan, cancellationToken);
         if (scope.FindService<IUsersRuns>() is { } runs)
+        {
+            await runs.AdmitAsync(context.WorkflowExecutionContext.Id, GetType(), cancellationToken);
             await runs.RecordClusterAsync(scope.Run, scope.Cluster, cancellationToken);
+        }
 
         return scope;
     }

@@ -3,6 +3,7 @@ namespace Masterplan.Activities.Records;
 /// <summary>The shipped workflows whose runs some steps or the simulator have to recognize.</summary>
 public static class WorkflowIds
 {
+    public const string Apply = "cluster-apply";
     public const string Backup = "cluster-backup";
     public const string Bootstrap = "cluster-bootstrap";
     public const string DrainCleanup = "drain-cleanup";

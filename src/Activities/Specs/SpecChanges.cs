@@ -53,6 +53,11 @@ public static class SpecChanges
     private static bool Differ(SpecField one, SpecField other) =>
         JsonSerializer.Serialize(one.Value) != JsonSerializer.Serialize(other.Value);
 
+    /// <summary>A manifest may contain a Secret, even in one line.</summary>
+    private static bool IsDocument(string text, string path) =>
+        text.Contains('\n', StringComparison.Ordinal)
+        || (text.Length > 0 && path.EndsWith(".content", StringComparison.Ordinal));
+
     private static string Digest(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
 
     private static IEnumerable<(string Path, string Value)> Members(object value, string path) => value switch
@@ -63,7 +68,7 @@ public static class SpecChanges
         FileSpec file => [(path.TrimStart('.'), $"(mode {file.Mode}, text with SHA-256 {Digest(file.Content)})")],
         SpecTree tree when tree != SpecTree.Empty => [(path.TrimStart('.'), $"(values with SHA-256 {Digest($"{tree}")})")],
         IReadOnlyDictionary<string, string> map => map.SelectMany(pair => Members(pair.Value, $"{path}[{pair.Key}]")),
-        string text when text.Contains('\n', StringComparison.Ordinal) => [(path.TrimStart('.'), $"(text with SHA-256 {Digest(text)})")],
+        string text when IsDocument(text, path) => [(path.TrimStart('.'), $"(text with SHA-256 {Digest(text)})")],
         _ when ClusterSpecSchema.IsSpec(value.GetType()) => ClusterSpecSchema.Members(value.GetType())
             .SelectMany(member => Members(member.GetValue(value)!, $"{path}.{SpecBinder.CamelCase(member)}")),
         _ => [(path.TrimStart('.'), JsonSerializer.Serialize(value))],

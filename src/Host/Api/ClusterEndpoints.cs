@@ -308,7 +308,7 @@ internal sealed record FetchRequest(
 
 internal sealed record FetchedBackup(string Backup, bool IsNew);
 
-internal sealed record PlanRequest(
+internal record PlanRequest(
     [property: Description("The cluster's spec, as an object or as YAML in a text; the one known, or the "
         + "defaults, if unset.")] JsonNode? Spec = null,
     [property: Description("Whether versions and images that the spec does not name become those of this release.")]

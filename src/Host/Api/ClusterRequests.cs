@@ -54,7 +54,8 @@ internal sealed class ClusterRequests(ClusterRuns runs, IWorkflowDefinitions def
             throw;
         }
 
-        return await runs.StartAsync(start with { Input = start.Input.Concat(input.Values).ToDictionary() }, cancellationToken);
+        var values = start.Input.Concat(input.Values).ToDictionary();
+        return await runs.StartAsync(start with { Input = values }, isAdmin, cancellationToken);
     }
 
     private static IResult Accepted(Operation workflow, string cluster, string run, bool isRejoined)

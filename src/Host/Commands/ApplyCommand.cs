@@ -1,86 +1,212 @@
+using System.CommandLine.Parsing;
 using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Commands;
 
-/// <summary>Shows one plan, then starts its runs one after another. Repeated, it plans only what is left.</summary>
-internal static class ApplyCommand
+/// <summary>Shows the plan, asks for consent, and follows the run.</summary>
+internal sealed class ApplyCommand(HostClient host, ParseResult parsed, CancellationToken token)
 {
-    private static readonly string[] Workflows =
-        [WorkflowIds.Bootstrap, WorkflowIds.Upgrade, WorkflowIds.WorkerRemove, WorkflowIds.MasterRemove];
+    private static readonly string[] Awaited =
+    [
+        WorkflowIds.Apply, WorkflowIds.Bootstrap, WorkflowIds.Upgrade,
+        WorkflowIds.WorkerRemove, WorkflowIds.MasterRemove,
+    ];
 
-    private static readonly Option<FileInfo?> File =
-        CommonOptions.Of<FileInfo?>("--spec", "FILE", "The cluster's spec (YAML or JSON), or - for standard input.", isRequired: true);
+    private static readonly Operation Apply = Operation.Of<ApplyOperation>();
+    private static readonly Option<FileInfo?> Spec = InputOption.Option<FileInfo?>(ApplyOperation.Spec);
 
-    public static Command Create() =>
-        CommonOptions.Create("apply", "Make a cluster equal to a spec: build, change, shrink and upgrade it.",
-                CommonOptions.Cluster, File, CommonOptions.Yes, DryRun.Option, CommonOptions.Verbose)
-            .WithRehearsal().Running(RunAsync);
+    private static readonly Option<FileInfo?> Plan =
+        CommonOptions.Of<FileInfo?>("--plan", "FILE", ApplyOperation.Plan.Description);
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private static readonly Option<FileInfo?> Out =
+        CommonOptions.Of<FileInfo?>("--out", "FILE", "With --dry-run: save the plan for --plan.");
+
+    private string Cluster => parsed.GetValue(CommonOptions.Cluster)!;
+
+    private bool IsJson => parsed.GetValue(CommonOptions.Json);
+
+    private bool HasConsent => parsed.GetValue(CommonOptions.Yes) || parsed.GetValue(Plan) is not null;
+
+    private bool Asks => !HasConsent && !IsJson && Question.HasTerminal;
+
+    public static Command Create()
     {
-        var spec = SpecCommand.ReadText(parsed.GetValue(File)!);
-        var isDry = parsed.GetValue(DryRun.Option);
-        var role = isDry ? HostRole.Answers : HostRole.Works;
-        await using var host = await HostClient.OpenAsync(parsed, role, CloudNeed.Always, cancellationToken);
-        host.Patience = TimeSpan.FromMinutes(5);
-
-        var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken);
-        var known = clusters.FirstOrDefault(cluster => cluster.Name == parsed.GetValue(CommonOptions.Cluster));
-        if (!isDry && known?.Runs.FirstOrDefault(run => Workflows.Contains(run.Definition)) is { } active
-            && await FollowAsync(host, parsed, active.Id, isResumed: true, isLast: false, cancellationToken) is not 0 and var stopped)
-            return stopped;
-
-        var plan = await host.PostAsync<ApplyPlan>(parsed.ClusterPath("/apply-plan"), new PlanRequest(spec), cancellationToken);
-        parsed.Print([plan], () => Write(parsed, plan));
-        if (isDry)
-            return plan.Plan.Obstacles.Count > 0 ? ExitCodes.Incomplete : ExitCodes.Success;
-        if (plan.Plan.Obstacles is [var obstacle, ..])
-            throw new CommandException($"Nothing was started. {obstacle}", ExitCodes.Incomplete);
-        if (!await IsAcceptedAsync(parsed, plan.Plan, cancellationToken))
-            return ExitCodes.Cancelled;
-
-        foreach (var run in plan.Runs)
-        {
-            var id = (await host.PostAsync<JsonObject>($"workflows/{run.Workflow}", run.Inputs, cancellationToken))["run"];
-            if (await FollowAsync(host, parsed, $"{id}", isResumed: false, run == plan.Runs[^1], cancellationToken) is not 0 and var code)
-                return code;
-        }
-
-        return ExitCodes.Success;
+        var command = CommonOptions.Create(
+            Apply.Command, Apply.Summary, CommonOptions.Cluster, Spec, Plan, CommonOptions.Yes,
+            DryRun.Option, Out, CommonOptions.Verbose, CommonOptions.Webhook);
+        command.Validators.Add(Validate);
+        return command.WithRehearsal().Running(RunAsync);
     }
 
-    private static async Task<int> FollowAsync(
-        HostClient host, ParseResult parsed, string run, bool isResumed, bool isLast, CancellationToken cancellationToken)
-    {
-        var code = await new RunSession(host, parsed) { HasSuccessor = !isLast }.FollowAsync(run, isResumed, cancellationToken);
-        if (code != ExitCodes.Success && !isLast)
-            await Console.Error.WriteLineAsync("masterplan: the spec is not fully applied. Repeat this command after that run has ended.");
-        return code;
-    }
-
-    private static void Write(ParseResult parsed, ApplyPlan plan)
+    public static void Write(ParseResult parsed, ApplyPlan plan)
     {
         PlanCommand.Write(parsed, plan.Plan);
-        if (plan.Runs.Count == 1)
+        if (plan.Runs.Count <= 1)
             return;
 
-        Console.WriteLine("The runs, in their order:");
+        Console.WriteLine("`apply` runs these operations in order:");
         foreach (var (index, run) in plan.Runs.Index())
             Console.WriteLine($"  {index + 1}. {run.Title}");
     }
 
-    private static async Task<bool> IsAcceptedAsync(ParseResult parsed, BootstrapPreview plan, CancellationToken cancellationToken)
+    private static void Validate(CommandResult result)
     {
-        if (parsed.GetValue(CommonOptions.Yes))
-            return true;
+        if (result.GetResult(Spec) is null && result.GetResult(Plan) is null)
+            result.AddError("Option '--spec' or '--plan' is required.");
+        if (result.GetResult(Out) is not null && !result.GetValue(DryRun.Option))
+            result.AddError("--out belongs to --dry-run; name both.");
+    }
 
-        if (Question.HasTerminal && !parsed.GetValue(CommonOptions.Json))
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var request = new ApplyPlanRequest { Spec = Read(Spec), Plan = Read(Plan) };
+        var isDry = parsed.GetValue(DryRun.Option);
+        var role = isDry ? HostRole.Answers : HostRole.Works;
+        await using var host = await HostClient.OpenAsync(parsed, role, CloudNeed.Always, cancellationToken);
+        host.Patience = Apply.LongestCheck!.Value;
+
+        var command = new ApplyCommand(host, parsed, cancellationToken);
+        return await (isDry ? command.DryRunAsync(request) : command.ApplyAsync(request));
+
+        string? Read(Option<FileInfo?> option) =>
+            parsed.GetValue(option) is { } file ? SpecCommand.ReadText(file, option.Name) : null;
+    }
+
+    private static CommandException TooOld() =>
+        new("The server is older than this command, and cannot run it. Update the server.", ExitCodes.Server);
+
+    private Task<ApplyPlan> PlanAsync(ApplyPlanRequest request) =>
+        host.PostAsync<ApplyPlan>(parsed.ClusterPath("/apply-plan"), request, token);
+
+    private async Task<int> DryRunAsync(ApplyPlanRequest request)
+    {
+        var target = parsed.GetValue(Out);
+        if (target is not null && target.FullName == parsed.GetValue(Spec)?.FullName)
+            throw new ConfigurationException("The option --out", "", "It would overwrite the spec.");
+
+        var plan = await PlanAsync(request with { Save = target is not null });
+        parsed.Print([plan with { Saved = null }], () => Write(parsed, plan));
+        if (plan.Plan.Obstacles.Count > 0)
+            return ExitCodes.Incomplete;
+
+        if (target is not null)
+            await SaveAsync(target, plan.Saved ?? throw TooOld());
+        return ExitCodes.Success;
+    }
+
+    private async Task SaveAsync(FileInfo target, string text)
+    {
+        try
         {
-            var matters = plan.Losses.Count > 0 || (plan.Cloud == CloudName.Exoscale && PlanText.Differs(plan));
-            return !matters || await new Question(plan.Losses).AskAsync(cancellationToken);
+            await File.WriteAllTextAsync(target.FullName, text, token);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            var problem = $"'{target.FullName}' cannot be written: {exception.Message}";
+            throw new ConfigurationException("The option --out", "", problem);
         }
 
-        if (plan.Losses.Count == 0)
+        if (!IsJson)
+            Console.WriteLine($"The plan is saved. Next: `masterplan apply {Cluster} --plan {target}`");
+    }
+
+    private async Task<int> ApplyAsync(ApplyPlanRequest request)
+    {
+        // Only the host knows whether this request replaces a suspended apply.
+        var active = await FindActiveAsync();
+        if (active is not (null or { Definition: WorkflowIds.Apply, Status: RunLine.Suspended }))
+        {
+            var code = await AwaitAsync(active);
+            if (code != ExitCodes.Success)
+                return code;
+            active = null;
+        }
+
+        ApplyPlan plan;
+        try
+        {
+            plan = await PlanAsync(request with { Save = Asks, StartsNext = true });
+        }
+        catch (CommandException refusal) when (active is not null && refusal.ExitCode == ExitCodes.RunUnderWay)
+        {
+            var code = await AwaitAsync(active);
+            return code == ExitCodes.Success ? await ApplyAsync(request) : code;
+        }
+
+        return await ExecuteAsync(request, plan);
+    }
+
+    private async Task<int> ExecuteAsync(ApplyPlanRequest request, ApplyPlan plan)
+    {
+        if (IsJson || !plan.IsUnchanged)
+            parsed.Print([plan], () => Write(parsed, plan));
+        if (plan.Plan.Obstacles is [var obstacle, ..])
+            throw new CommandException($"Nothing was started. {obstacle}", ExitCodes.Incomplete);
+        if (!await IsAcceptedAsync(plan.Plan))
+            return ExitCodes.Cancelled;
+
+        var run = await StartAsync(request with { Plan = request.Plan ?? plan.Saved });
+        var line = plan.IsUnchanged ? $"Cluster '{Cluster}' already matches the spec. Nothing was changed." : null;
+        return await new RunSession(host, parsed) { OnlyLine = line }.FollowAsync(run, resumed: false, token);
+    }
+
+    private async Task<RunLine?> FindActiveAsync()
+    {
+        var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", token);
+        var runs = clusters.FirstOrDefault(cluster => cluster.Name == Cluster)?.Runs;
+
+        // A new cluster is not listed until its first run has stored the spec.
+        var path = $"api/runs?cluster={Uri.EscapeDataString(Cluster)}&definition={Apply.Id}&pageSize=1";
+        runs ??= (await host.GetAsync<RunList>(path, token)).Runs;
+        return runs.FirstOrDefault(run => !run.IsOver && Awaited.Contains(run.Definition));
+    }
+
+    private async Task<int> AwaitAsync(RunLine active)
+    {
+        var session = new RunSession(host, parsed) { HasSuccessor = true };
+        var code = await session.FollowAsync(active.Id, resumed: true, token);
+        if (code == ExitCodes.Success)
+            return code;
+
+        var advice = active.Definition == Apply.Id
+            ? "An apply of a different spec replaces that run while it is suspended."
+            : "That run may have another spec. Repeat this command after it has ended.";
+        await Console.Error.WriteLineAsync($"masterplan: the spec is not fully applied. {advice}");
+        return code;
+    }
+
+    private async Task<string> StartAsync(ApplyPlanRequest request)
+    {
+        var input = RunInput.Of(
+            Cluster,
+            (ApplyOperation.Spec, request.Spec),
+            (ApplyOperation.Plan, request.Plan),
+            (ApplyOperation.AcceptLosses, parsed.GetValue(CommonOptions.Yes)));
+        input.Values[RunInput.WebhookName] = parsed.GetValue(CommonOptions.Webhook);
+
+        // The start waits for the cancel of the run that it replaces.
+        host.Begin();
+        try
+        {
+            var path = $"workflows/{Apply.Id}?rejoin=true";
+            var answer = await host.PostAsync<JsonObject>(path, input.ToRequest(), token);
+            return $"{answer["run"]}";
+        }
+        catch (CommandException refusal) when (refusal.IsUnknownRoute)
+        {
+            throw TooOld();
+        }
+    }
+
+    private async Task<bool> IsAcceptedAsync(BootstrapPreview plan)
+    {
+        if (Asks)
+        {
+            var matters = plan.Losses.Count > 0 || (plan.Cloud == CloudName.Exoscale && PlanText.Differs(plan));
+            return !matters || await new Question(plan.Losses).AskAsync(token);
+        }
+
+        if (HasConsent || plan.Losses.Count == 0)
             return true;
         var losses = string.Concat(plan.Losses.Select(loss => $"\n- {Printable.Line(loss)}"));
         throw new CommandException($"Nothing was started. Add --yes to accept these losses:{losses}", ExitCodes.BadInput);

@@ -73,6 +73,8 @@ internal static class ClusterStatusText
             Console.WriteLine(Printable.Line($"Attention: {finding.Text}"));
         foreach (var due in status.Conditions.Where(condition => condition.IsDue).ExceptBy(described, condition => condition.Key))
             Console.WriteLine(Printable.Line($"Attention: {due.Text}"));
+        if (CareConditions.OfApply(status) is { } apply)
+            Console.WriteLine($"Attention: {apply.Text}");
         foreach (var machine in status.UnknownMachines)
             Console.WriteLine($"Attention: {machine}");
     }

@@ -105,7 +105,6 @@ internal static class RootCommandFactory
     [
         InitCommand.Create(),
         DoctorCommand.Create(),
-        ApplyCommand.Create(),
         StatusCommand.Create(),
         SshCommand.Create(),
         LogsCommand.Create(),

@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Commands;
 
@@ -17,6 +18,9 @@ internal sealed class OperationCommand
     public static IEnumerable<Command> All(params IReadOnlyList<OtherUse> others) =>
         Operation.All.GroupBy(operation => operation.Command, StringComparer.Ordinal).Select(operations =>
         {
+            if (operations.First() is ApplyOperation)
+                return ApplyCommand.Create();
+
             var other = others.SingleOrDefault(use => operations.Contains(use.Operation));
             return new OperationCommand(operations, other).Create(operations.Key);
         });

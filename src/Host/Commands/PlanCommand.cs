@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Commands;
 
@@ -10,10 +11,8 @@ internal static class PlanCommand
     private static readonly Option<bool> ExitCode = CommonOptions.Of<bool>("--exit-code", null,
         "Exit with 17 if anything differs from the spec, and with 18 if the plan is incomplete.");
 
-    private static readonly string[] PartsOfApply = ["upgrade", WorkflowIds.WorkerRemove, WorkflowIds.MasterRemove];
-
     public static Command Create() =>
-        CommonOptions.Create("plan", "Show what a bootstrap would create, change, restart, revert and delete. Changes nothing.",
+        CommonOptions.Create("plan", "Show what an apply would create, change, restart, revert and delete. Changes nothing.",
                 CommonOptions.Cluster, SpecCommand.File, SpecCommand.AdoptDefaults, SpecCommand.StartEmpty, ExitCode, CommonOptions.Verbose)
             .WithRehearsal().Running(RunAsync);
 
@@ -37,23 +36,34 @@ internal static class PlanCommand
         var spec = await SpecCommand.ReadFileAsync(parsed, cancellationToken);
         var request = new PlanRequest(spec, parsed.GetValue(SpecCommand.AdoptDefaults), parsed.GetValue(SpecCommand.StartEmpty));
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
-        var preview = await PreviewAsync(host, parsed, request, cancellationToken);
-        parsed.Print([preview], () => Write(parsed, preview));
-        return parsed.GetValue(ExitCode) ? ExitCodeOf(preview) : ExitCodes.Success;
+        var plan = await PlanAsync(host, parsed, request, cancellationToken);
+        parsed.Print([plan.Plan], () => ApplyCommand.Write(parsed, plan));
+        return parsed.GetValue(ExitCode) ? ExitCodeOf(plan.Plan) : ExitCodes.Success;
     }
 
-    private static async Task<BootstrapPreview> PreviewAsync(
+    /// <summary>A bootstrap plans some files that an apply refuses, such as those with fields for admins.</summary>
+    private static async Task<ApplyPlan> PlanAsync(
         HostClient host, ParseResult parsed, PlanRequest request, CancellationToken token)
     {
+        host.Patience = Operation.Of<ApplyOperation>().LongestCheck!.Value;
+        CommandException? ofApply = null;
         try
         {
-            return await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, token);
+            if (request is { AdoptDefaults: false, StartEmpty: false } && !SpecText.IsBlank(request.ToYaml()))
+                return await host.PostAsync<ApplyPlan>(parsed.ClusterPath("/apply-plan"), request, token);
         }
-        catch (CommandException refused) when (PartsOfApply.Any(name => refused.Message.Contains($"`masterplan {name} ")))
+        catch (CommandException refusal) when (refusal.ExitCode == ExitCodes.BadInput)
         {
-            var apply = $"masterplan apply {parsed.GetValue(CommonOptions.Cluster)} --spec FILE --dry-run";
-            var hint = $"`plan` previews no upgrade or removal. Use `{apply}`.";
-            throw new CommandException($"{hint}\n{refused.Message}", refused.ExitCode);
+            ofApply = refusal;
+        }
+
+        try
+        {
+            return new([], await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, token));
+        }
+        catch (CommandException) when (ofApply is { IsUnknownRoute: false })
+        {
+            throw ofApply;
         }
     }
 

@@ -20,6 +20,24 @@ internal abstract class ProgressView
     public abstract void End(RunSummary summary);
 }
 
+/// <summary>Prints one line if the run succeeds without a warning.</summary>
+internal sealed class QuietView(StepTracker steps, string line) : ProgressView
+{
+    public override void Begin(bool resumed, string? cloud)
+    {
+    }
+
+    public override async Task ShowAsync(IAsyncEnumerable<RunEvent> events) => await events.CountAsync();
+
+    public override void End(RunSummary summary)
+    {
+        if (summary is { IsSuccess: true, Warnings: [] })
+            Console.WriteLine(line);
+        else
+            new PlainView(steps).End(summary);
+    }
+}
+
 internal sealed class JsonView(StepTracker steps) : ProgressView
 {
     private static readonly JsonSerializerOptions Options =

@@ -13,6 +13,9 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
     /// <summary>The run had ended before this command.</summary>
     public bool WasOver { get; init; }
 
+    /// <summary>For people, this replaces the progress and the summary of a success.</summary>
+    public string? OnlyLine { get; init; }
+
     private bool IsJson => parsed.GetValue(CommonOptions.Json);
 
     public static async Task<int> RunAsync(ParseResult parsed, Operation operation, RunInput input, CancellationToken cancellationToken)
@@ -46,8 +49,10 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         var reader = new RunEventReader(host, run, fromNow: resumed, Surroundings.Current.Clock);
         var events = reader.Start(cancellationToken);
         var about = await host.GetAsync<HostView>("api/host", cancellationToken);
-        var view = ProgressView.Create(new StepTracker(reader.NodeOf, run, Surroundings.Current.Clock, about.Now), IsJson,
-            await ExpectedAsync(run, cancellationToken));
+        var steps = new StepTracker(reader.NodeOf, run, Surroundings.Current.Clock, about.Now);
+        var view = OnlyLine is null || IsJson
+            ? ProgressView.Create(steps, IsJson, await ExpectedAsync(run, cancellationToken))
+            : new QuietView(steps, OnlyLine);
         var cloud = CloudName.Of(about.IsRehearsal);
         if (IsJson || !WasOver)
             view.Begin(resumed, cloud);

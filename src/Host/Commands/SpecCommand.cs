@@ -25,18 +25,18 @@ internal static class SpecCommand
         return text;
     }
 
-    public static string ReadText(FileInfo file)
+    public static string ReadText(FileInfo file, string option = "--spec")
     {
         if (file.ToString() == "-")
-            return Read(Console.OpenStandardInput, SourceOf(file));
+            return Read(Console.OpenStandardInput, SourceOf(file), option);
         if (!file.Exists)
-            throw new ConfigurationException("The option --spec", "", $"There is no file {SourceOf(file)}.");
-        return Read(file.OpenRead, SourceOf(file));
+            throw new ConfigurationException($"The option {option}", "", $"There is no file {SourceOf(file)}.");
+        return Read(file.OpenRead, SourceOf(file), option);
     }
 
     private static string SourceOf(FileInfo file) => file.ToString() == "-" ? "Standard input" : $"'{file.FullName}'";
 
-    private static string Read(Func<Stream> open, string source)
+    private static string Read(Func<Stream> open, string source, string option)
     {
         try
         {
@@ -45,7 +45,7 @@ internal static class SpecCommand
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException("The option --spec", "", $"{source} cannot be read: {exception.Message}");
+            throw new ConfigurationException($"The option {option}", "", $"{source} cannot be read: {exception.Message}");
         }
     }
 

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Composition;
 
@@ -49,7 +50,9 @@ internal sealed class CancellationCleanup(IServiceProvider services, DisruptionL
 
     public async Task<string?> MissedAsync(WorkflowInstance instance, Action<string> warn, CancellationToken cancellationToken)
     {
-        if (instance.ParentInstanceId is not null || Operation.Find(instance.DefinitionId) is not { } operation)
+        var isAskedFor = instance.ParentInstanceId is null
+            || await services.GetRequiredService<ApplyParts>().IsPartAsync(instance, cancellationToken);
+        if (!isAskedFor || Operation.Find(instance.DefinitionId) is not { } operation)
             return null;
         var scope = ScopeOf(instance, cancellationToken);
         if (await scope.FindAsync() is null)

@@ -1,5 +1,7 @@
+using Masterplan.Activities.Apply;
 using Masterplan.Activities.Notifications;
 using Masterplan.Exoscale.Http;
+using Masterplan.Host.Clusters.Apply;
 using Masterplan.Host.Clusters.Messaging;
 using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Clusters.Schedules;
@@ -33,6 +35,7 @@ internal static class HostServices
         .AddSingleton<IWorkflowCancellationHandler, CancellationCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, ApplyParts>()
         .AddSingleton<HealthRequests>()
         .AddSingleton<Activities.Health.IHealthRequests>(provider => provider.GetRequiredService<HealthRequests>())
         .AddSingleton<IRunAnnouncer, RunWebhooks>()
@@ -88,6 +91,10 @@ internal static class HostServices
         .AddSingleton<IUsersRuns>(provider => provider.GetRequiredService<UsersRuns>())
         .AddSingleton<ActiveRuns>()
         .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ActiveRuns>())
+        .AddSingleton<IApplyCourse, ApplyCourse>()
+        .AddSingleton<ApplyParts>()
+        .AddSingleton<PlanFiles>()
+        .AddSingleton<RecentPlans>()
         .AddSingleton<IOperations, WorkflowOperations>()
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()

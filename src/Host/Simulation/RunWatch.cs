@@ -1,3 +1,4 @@
+using Masterplan.Activities.Apply;
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Upgrades;
@@ -38,6 +39,9 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     /// <summary>When a run last ended or was suspended, other than a scheduled backup or a drill.</summary>
     public DateTimeOffset LastStop { get; private set; }
+
+    /// <summary>An apply has begun its work, and no spec has been applied in full since.</summary>
+    public bool HasUnappliedSpec { get; private set; }
 
     public bool IsAnyWorking => _active.Exists(IsWorking);
 
@@ -86,6 +90,8 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     {
         if (run.Workflow is not (WorkflowIds.ScheduledBackup or WorkflowIds.Drill))
             LastStop = clock.GetUtcNow();
+        if (outcome == "succeeded" && run.Id == run.Root && run.Workflow is WorkflowIds.Apply or WorkflowIds.Bootstrap)
+            HasUnappliedSpec = false;
         Stopped?.Invoke(run, outcome);
     }
 
@@ -100,6 +106,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     private void NoticeStep(WatchedRun run, string step, RunEvent happened)
     {
         run.HasSoaked |= step == nameof(BeginSoak) || step == nameof(LetSoak);
+        HasUnappliedSpec |= step == nameof(ChooseNextOperation) && happened.EventName == "Completed";
         if (happened.EventName == "Completed")
             Steps++;
         if (happened.EventName == "Faulted")

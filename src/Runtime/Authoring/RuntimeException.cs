@@ -13,6 +13,11 @@ public sealed class AlreadyRunningException(
         $"'{definitionId}' was not started{(correlationId is null ? "" : $" for '{correlationId}'")}: "
             + $"run '{runningInstanceId}' of '{runningDefinitionId}' is still under way. Wait for it, or resume, retry or cancel it.")
 {
+    /// <summary>A further sentence about the active run.</summary>
+    public string? Detail { get; init; }
+
+    public override string Message => $"{base.Message} {Detail}".TrimEnd();
+
     public string RunningInstanceId { get; } = runningInstanceId;
 
     public string RunningDefinitionId { get; } = runningDefinitionId;

@@ -72,7 +72,9 @@ public sealed class WorkflowFilesTests
         foreach (var step in steps.Where(step => (string?)step["type"] == "Elsa.ExecuteWorkflow"))
         {
             var child = JsonNode.Parse(Read($"{step["workflowDefinitionId"]!["expression"]!["value"]}.json"))!;
-            child["inputs"]!.AsArray().Select(input => (string?)input!["name"]).ShouldContain("Run");
+            // An operation with its cluster as the correlation id has its own locks.
+            var isOperation = step["correlationId"] is not null;
+            child["inputs"]!.AsArray().Any(input => (string?)input!["name"] == "Run").ShouldBe(!isOperation);
             ((bool)step["waitForCompletion"]!["expression"]!["value"]!).ShouldBeTrue();
         }
     }

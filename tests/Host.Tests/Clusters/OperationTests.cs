@@ -32,6 +32,23 @@ public sealed class OperationTests
     }
 
     [Fact]
+    public void No_request_joins_a_run_that_lacks_one_of_its_inputs()
+    {
+        foreach (var operation in Operation.All)
+        {
+            var asking = operation.Inputs.Where(input => input.Name is not ("Plan" or "AcceptLosses"));
+            foreach (var input in asking.Append(new("AddedInStudio", InputKind.Text, "")))
+            {
+                var request = RunInput.Of("demo", (input, "workers: {count: 7}"));
+                var scope = new OperationScope(null!, request, TestContext.Current.CancellationToken);
+
+                operation.AsksForSame(scope, request).ShouldBeTrue();
+                operation.AsksForSame(scope, RunInput.Of("demo")).ShouldBeFalse($"{operation.Id} {input.Name}");
+            }
+        }
+    }
+
+    [Fact]
     public void No_definition_id_is_written_twice_in_the_source()
     {
         var files = Directory.EnumerateFiles(Repository.PathOf("src"), "*.*", SearchOption.AllDirectories)

@@ -23,7 +23,7 @@ public sealed partial class ReferenceTests
     public void The_operations_are_current() => ShouldBeInPage(OperationReference.Generate(), "reference/operations.md");
 
     [Fact]
-    public void The_conflicts_are_current() => ShouldBeInPage(OperationReference.Conflicts(), "explanation/concurrent-runs.md");
+    public void The_conflicts_are_current() => ShouldBeInPage(OperationReference.Conflicts(), "reference/conflicts.md");
 
     [Fact]
     public async Task The_activities_are_current()

@@ -24,6 +24,7 @@ public sealed class DryRunTests
         "worker-add demo --workers 3",
         "worker-remove demo --node demo-worker-2",
         "master-replace demo demo-master-2",
+        "worker-replace demo demo-worker-1",
         "backup demo",
         "backup demo --verify",
         "health demo",
@@ -75,7 +76,9 @@ public sealed class DryRunTests
         }
 
         string.Join('\n', differences).ShouldBeEmpty();
-        planned.Distinct().ShouldBe(Operation.Ids, ignoreOrder: true);
+
+        // ApplyTests compares the plans of an apply.
+        planned.Distinct().ShouldBe(Operation.Ids.Except(["cluster-apply"]), ignoreOrder: true);
     }
 
     [Fact]
@@ -148,6 +151,25 @@ public sealed class DryRunTests
         (await stage.RunAsync("approvals")).Texts("consequences").ShouldBe([Loss]);
         compact.Stop();
         await compact.EndAsync();
+    }
+
+    [Fact]
+    public async Task An_approval_shows_the_plan_of_the_version_that_runs()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await EditAsync(stage, "etcd-compaction", "CompactKubernetes",
+            Step("Wait", "Elsa.Delay", ("timeSpan", "00:01:00")), "Done",
+            Step("Ask", "Masterplan.WaitForApproval", ("subject", "Continue")));
+        await Apply.DurableApplyTests.StartAndKillAsync(stage.Start("compact", "demo"));
+        await EditAsync(stage, "etcd-compaction", "Ask",
+            Step("Delete", "Masterplan.DeleteInstance", ("node", "demo-worker-1")), "Done",
+            Step("Launch", "Masterplan.LaunchCoreOsNode", ("node", "demo-worker-1")));
+
+        using var compact = stage.Start("compact", "demo");
+        (await compact.NextAsync(line => line["message"].Contains("approvals approve"))).ShouldNotBeNull();
+
+        (await stage.RunAsync("approvals")).Texts("consequences").ShouldBeEmpty();
     }
 
     [Fact]

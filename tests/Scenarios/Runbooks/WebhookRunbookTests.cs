@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
 using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
@@ -43,6 +44,30 @@ public sealed class WebhookRunbookTests
 
         await ShouldSucceedAsync(stage, run);
         (await stage.ChangesAsync(run)).ShouldHaveSingleItem().ShouldContain("Running a Job");
+    }
+
+    [Fact]
+    public async Task An_open_endpoint_runs_no_command_through_a_child()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await Runbook.PublishAsync(stage, Runbook.Step("RunCommand", new { cluster = "demo", node = "worker-1", command = "true" }));
+        var endpoint = Runbook.Step("Elsa.HttpEndpoint", new { path = "open" });
+        endpoint["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
+        var call = Runbook.Step("Elsa.ExecuteWorkflow", new { workflowDefinitionId = "mine", waitForCompletion = true });
+        await Runbook.ImportAsync(stage, $$"""
+            {"definitionId": "open", "root": {"id": "All", "type": "Elsa.Sequence", "activities": [{{endpoint}}, {{call}}]} }
+            """);
+        var commands = await Runbook.WatchCommandsAsync(stage);
+        var remote = await stage.ServeAsync(Token);
+
+        using var http = stage.Http(new(remote.Address));
+        using var response = await http.GetAsync("/workflows/open", Token);
+
+        var run = (await stage.RunAsync("runs", "--search", "open")).Summary["id"];
+        await stage.UntilAsync(async () => await stage.StatusOfAsync(run) != "under way");
+        commands.ShouldBeEmpty();
+        (await stage.RunPlainAsync("runs", "show", run)).Output.ShouldContain("Anybody could have started it");
     }
 
     private static async Task ShouldSucceedAsync(Stage stage, string run)

@@ -56,6 +56,16 @@ public sealed class SeedTests
         outcome.Played.Count(played => played.Kind.Name == kind).ShouldBe(2, outcome.Told());
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task The_operator_completes_a_cancelled_apply()
+    {
+        var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, "apply#1; apply#4 host-killed@20; apply#1 cancel@12"));
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        outcome.Told().ShouldContain("The operator runs `masterplan apply", customMessage: outcome.Told());
+    }
+
     [Theory]
     [InlineData("masters-lost", "cluster-recovery")]
     [InlineData("namespace-deleted", "object-undelete")]

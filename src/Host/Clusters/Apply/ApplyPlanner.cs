@@ -4,54 +4,78 @@ using Masterplan.Activities.Records.Claims;
 namespace Masterplan.Host.Clusters.Apply;
 
 /// <summary>The runs that make a cluster equal to a spec, in their order, and one plan of them all.</summary>
-internal sealed record ApplyPlan(IReadOnlyList<ApplyRun> Runs, BootstrapPreview Plan);
+internal sealed record ApplyPlan(IReadOnlyList<ApplyRun> Runs, BootstrapPreview Plan)
+{
+    /// <summary>The cluster matches the spec, so an apply starts none of the runs.</summary>
+    public bool IsUnchanged { get; init; }
+
+    /// <summary>The suspended apply that a start cancels.</summary>
+    public string? Replaces { get; init; }
+
+    /// <summary>The text of a plan file, if the request asked for one.</summary>
+    public string? Saved { get; init; }
+
+    [JsonIgnore]
+    public DateTimeOffset? ClusterCreatedAt { get; init; }
+}
 
 /// <summary>The inputs are the body of <c>POST /workflows/WORKFLOW</c>.</summary>
 internal sealed record ApplyRun(string Workflow, string Title, Dictionary<string, object?> Inputs);
 
 /// <summary>Checks every run before the first one starts, so that a bad file removes nothing.</summary>
-internal sealed class ApplyPlanner(OperationScope scope, bool isAdmin)
+internal sealed class ApplyPlanner(OperationScope scope, string spec)
 {
     private string Subject => $"The spec of cluster '{scope.Cluster}'";
 
+    private CancellationToken Token => scope.CancellationToken;
+
     public async Task<ApplyPlan> PlanAsync()
     {
-        var token = scope.CancellationToken;
         var steps = await StepsAsync();
-        foreach (var step in steps.AsEnumerable().Reverse())
-        {
-            // A removal after other runs would be judged without the workers that those add.
-            if (step.Operation is not WorkerRemoveOperation || step == steps[0])
-                await scope.Get<ClusterRuns>().CheckAloneAsync(step.Operation, step.Input, isAdmin, token);
-        }
+        var last = steps[^1];
+        if (!scope.IsAdmin)
+            await new ClusterChecks(scope.Services, last.Input, Token).GuardedAsync();
 
         var previews = scope.Get<BootstrapPreviews>();
-        var plan = steps.Count == 1
-            ? await previews.ReadAsync(scope.Input, onlyChanged: false, token)
-            : await previews.ReadAsync(scope.Input, onlyChanged: false, _ => WalkAsync(steps), token);
-        if (steps[^1].After.Kubernetes.Version is var version && version != plan.Version)
+        var plan = await previews.ReadAsync(last.Input, onlyChanged: false, after => WalkAsync(steps, after), Token);
+        if (last.After.Kubernetes.Version is var version && version != plan.Version)
             plan = plan with { Version = version, Changes = [$"kubernetes.version: {plan.Version} -> {version}", .. plan.Changes] };
-        return new(steps.ConvertAll(step => new ApplyRun(step.Operation.Id, step.Title, step.Input.ToRequest())), plan);
+
+        var conflicts = await scope.Get<RunPreviews>().ConflictsAsync(Operation.Of<ApplyOperation>(), scope);
+        plan = plan with { Obstacles = [.. conflicts, .. plan.Obstacles] };
+        var replaced = await SuspendedApply.FindAsync(scope);
+        if (replaced is not null)
+            plan = await WithReplacementAsync(plan, replaced, steps);
+
+        var known = await scope.FindAsync();
+        return new(steps.ConvertAll(step => new ApplyRun(step.Operation.Id, step.Title, step.Input.ToRequest())), plan)
+        {
+            Replaces = replaced?.Run,
+            ClusterCreatedAt = known?.CreatedAt,
+            IsUnchanged = known is not null && await IsUnchangedAsync(plan, known, last.Input),
+        };
     }
 
-    private async Task<List<ApplyStep>> StepsAsync()
+    public async Task<List<ApplyStep>> StepsAsync()
     {
-        var request = BootstrapOperation.RequestOf(scope.Input);
+        var values = RunInput.Of(scope.Cluster, (BootstrapOperation.Spec, spec)).Values;
+        var file = new RunInput(values) { FollowsOtherRuns = true };
+        var request = BootstrapOperation.RequestOf(file);
         if (SpecText.IsBlank(request.Yaml))
             throw new ConfigurationException(Subject, "", $"It is empty. `masterplan init {scope.Cluster}` writes one.");
 
         var known = await scope.FindAsync();
         var wanted = SpecRevision.Revise(known, scope.Cluster, request).Spec;
         if (known?.ReadSpec().LastKnown is not { } current)
-            return [ApplySteps.Last(wanted, scope.Input)];
+            return [ApplySteps.Last(wanted, file)];
 
         var built = (await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken))
             .Where(row => row.ConfiguredAt is not null).Select(row => row.Name).ToList();
         if (built.Count > 0)
             wanted = wanted with { Kubernetes = wanted.Kubernetes with { Version = VersionOf(request.Yaml, wanted, known.Version) } };
 
-        scope.Input.Values[BootstrapOperation.Spec.Name] = SpecEditor.WithKubernetesVersion(request.Yaml, wanted.Kubernetes.Version);
-        var steps = ApplySteps.Between(current, wanted, scope.Input).ToList();
+        file.Values[BootstrapOperation.Spec.Name] = SpecEditor.WithKubernetesVersion(request.Yaml, wanted.Kubernetes.Version);
+        var steps = ApplySteps.Between(current, wanted, built, file).ToList();
         if (built.Count == 0 && steps.Count > 1)
         {
             throw new ConfigurationException(Subject, "", "The cluster is not built yet, so it can neither shrink nor change its version. "
@@ -84,24 +108,54 @@ internal sealed class ApplyPlanner(OperationScope scope, bool isAdmin)
             + $"Write that version, or take the last upgrade back with `masterplan rollback {scope.Cluster}`.");
     }
 
-    /// <summary>All workflows share one preview, so each finds the cluster as the earlier ones leave it.</summary>
-    private async Task<BootstrapPlan> WalkAsync(List<ApplyStep> steps)
+    private async Task<BootstrapPreview> WithReplacementAsync(
+        BootstrapPreview plan, SuspendedApply replaced, List<ApplyStep> steps)
     {
-        var token = scope.CancellationToken;
-        var preview = await Preview.OfAsync(scope.Services, await scope.PlanAsync(), Footprint.Routine, token);
-        var removed = new List<string>();
-        foreach (var step in steps)
-        {
-            var own = new OperationScope(scope.Services, step.Input, token);
-            removed.AddRange(await step.Operation.LostMachinesAsync(own));
-            foreach (var loss in await step.Operation.LossesAsync(own))
-                preview.Losses.Enqueue(loss);
+        if (await replaced.ObstacleAsync(scope, steps) is { } obstacle)
+            return plan with { Obstacles = [obstacle, .. plan.Obstacles] };
 
-            preview.NextSpec = step.After;
-            await scope.Get<IWorkflowWalk>().WalkAsync(step.Operation.Id, step.Input.Values, preview, token);
-            preview.Accept(step.After);
+        var warning = $"Run {replaced.Run} of an earlier spec is suspended. This apply cancels it.";
+        return plan with { Warnings = [warning, .. plan.Warnings] };
+    }
+
+    /// <summary>A plan leaves out waits. Only a bootstrap that has succeeded has seen them end.</summary>
+    private async Task<bool> IsUnchangedAsync(BootstrapPreview plan, ClusterRow known, RunInput file)
+    {
+        if (PlanText.Differs(plan) || plan is not { Losses: [], Obstacles: [], Unreached: [], NotPreviewed: [] })
+            return false;
+        if (UnappliedSpec.Find(scope.Get<ClaimBook>(), scope.Cluster) is not null)
+            return false;
+
+        var next = SpecRevision.Revise(known, scope.Cluster, BootstrapOperation.RequestOf(file));
+        if (known.SpecYaml != next.Yaml && known.SpecYaml != spec)
+            return false;
+
+        var newest = new InstanceFilter { CorrelationId = scope.Cluster, DefinitionId = WorkflowIds.Bootstrap, Take = 1 };
+        var bootstraps = await scope.Get<IWorkflowInstances>().ListAsync(newest, Token);
+        return bootstraps.Items is [{ SubStatus: WorkflowSubStatus.Finished }];
+    }
+
+    /// <summary>All workflows share one preview, so each finds the cluster as the earlier ones leave it.</summary>
+    private async Task<BootstrapPlan> WalkAsync(List<ApplyStep> steps, ClusterPlan after)
+    {
+        foreach (var step in steps.SkipLast(1).Reverse())
+        {
+            // A removal after other runs would be judged without the workers that those add.
+            if (step.Operation is not WorkerRemoveOperation || step == steps[0])
+                await scope.Get<ClusterRuns>().CheckAloneAsync(step.Operation, step.Input, scope.IsAdmin, Token);
         }
 
-        return await new PreviewResult(preview) { KnownLosses = removed }.ReadAsync(token);
+        var isOneRun = steps.Count == 1;
+        var before = isOneRun ? after : await scope.PlanAsync();
+        var footprint = isOneRun ? steps[0].Operation.Footprint : Footprint.Routine;
+        var preview = await Preview.OfAsync(scope.Services, before, footprint, Token);
+        var walk = preview.Part<ApplyWalk>();
+        walk.Left = new(steps);
+
+        var input = new Dictionary<string, object?>(scope.Input.Values) { [ApplyOperation.Spec.Name] = spec };
+        await scope.Get<IWorkflowWalk>().WalkAsync(WorkflowIds.Apply, input, preview, Token);
+
+        var result = new PreviewResult(preview) { FindsReverts = isOneRun, KnownLosses = walk.Removed };
+        return await result.ReadAsync(Token);
     }
 }

@@ -6,15 +6,21 @@ internal sealed record ApplyStep(Operation Operation, RunInput Input, string Tit
 /// <summary>Chooses the operations that make a cluster equal to a file.</summary>
 internal static class ApplySteps
 {
-    /// <summary>Workers leave before an upgrade, which may fail at a broken one. If others take their place, they leave last.</summary>
-    public static IEnumerable<ApplyStep> Between(ClusterSpec current, ClusterSpec wanted, RunInput file)
+    /// <summary>
+    /// Workers leave before an upgrade, which may fail at a broken one.
+    /// Built workers leave last if their successors are not built yet.
+    /// </summary>
+    public static IEnumerable<ApplyStep> Between(
+        ClusterSpec current, ClusterSpec wanted, IReadOnlyList<string> built, RunInput file)
     {
-        var leaving = Names(current).Except(Names(wanted)).ToList();
-        var hasSuccessors = leaving.Count > 0 && Names(wanted).Except(Names(current)).Any();
-        if (leaving.Count > 0 && !hasSuccessors)
+        var hasSuccessors = Names(wanted).Except(Names(current).Intersect(built)).Any();
+        var surplus = Names(current).Except(Names(wanted)).ToList();
+        var leaving = surplus.FindAll(name => hasSuccessors && built.Contains(name));
+        if (surplus.Except(leaving).ToList() is [_, ..] first)
         {
-            current = WithWorkers(current, current.WorkerPools, new ClusterPlan(wanted).Workers);
-            yield return Removal(leaving, current);
+            var staying = new ClusterPlan(current).Workers.ExceptBy(first, node => node.Name);
+            current = WithWorkers(current, current.WorkerPools, [.. staying]);
+            yield return Removal(first, current);
         }
 
         if (wanted.Masters.Count is var count && count < current.Masters.Count)
@@ -29,7 +35,7 @@ internal static class ApplySteps
             yield return Step<UpgradeOperation>(UpgradeOperation.Version, version, $"Upgrade to {version}", current);
         }
 
-        if (hasSuccessors)
+        if (leaving.Count > 0)
         {
             var both = WithBoth(current, wanted, leaving);
             yield return Step<BootstrapOperation>(BootstrapOperation.Spec, SpecWriter.Write(both), "Add the new workers", both);

@@ -111,7 +111,7 @@ internal sealed class AutoscaledPools(
         var start = new StartRequest(definitionId) { Input = input.Values };
         await audit.AroundStartAsync(
             $"cluster-autoscaler of {cluster}", what, cluster,
-            () => runs.StartAsync(start, cancellationToken), reason: what);
+            () => runs.StartAsync(start, isAdmin: false, cancellationToken), reason: what);
     }
 }
 

@@ -13,7 +13,7 @@ internal sealed class RenewalOperation : Operation
     public static OperationInput RenewsAll { get; } =
         new("All", InputKind.Flag, "With --renew: renew all of them. The old ones stay valid until they expire.")
         {
-            IsIgnoredOnRejoin = true,
+            Joining = Joining.SameOrNone,
             Label = "Also those with more than 30 days left",
             FormName = OperationForm.Value,
         };

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Clusters.Claims;
 
@@ -71,7 +72,8 @@ internal sealed class ActiveRuns(
         var claiming = await ListAsync(cluster, cancellationToken);
         var ofUsers = await usersRuns.WorkingOnAsync(cluster, cancellationToken);
         var lines = new List<RunLine>();
-        foreach (var run in claiming.UnionBy(ofUsers, run => (run.Id, run.CorrelationId)))
+        var shown = claiming.Where(run => !ApplyParts.IsPart(run, claiming));
+        foreach (var run in shown.UnionBy(ofUsers, run => (run.Id, run.CorrelationId)))
         {
             var incidents = await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken);
             lines.Add(RunLine.Of(run, incidents.Count));
@@ -98,7 +100,7 @@ internal sealed class ActiveRuns(
     public async Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken)
     {
         var work = await ReadAsync(cluster, cancellationToken);
-        return [.. work.Runs.Where(run => !ClusterWorkflows.OnlyWatches(run.Workflow))];
+        return [.. work.Runs.Where(run => run.Footprint.Reach != Reach.Watching)];
     }
 
     public async Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken)
@@ -136,7 +138,12 @@ internal sealed class ActiveRuns(
 
         var runs = new List<ActiveRun>();
         foreach (var run in active)
-            runs.Add(await DescribeAsync(run, masters, cancellationToken));
+        {
+            var described = await DescribeAsync(run, masters, cancellationToken);
+            if (active.Any(other => ApplyParts.IsPart(other, [run])))
+                described = described with { Footprint = Footprint.Watching, BusyNodes = [] };
+            runs.Add(described);
+        }
 
         if (plan is null)
             return new(new(runs) { HasMasters = false, HasWorkers = false });

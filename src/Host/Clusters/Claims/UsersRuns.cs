@@ -1,6 +1,8 @@
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Runbooks;
 using Masterplan.Host.Clusters.LoadBalancers;
 using Masterplan.Runtime.Activities.Scheduling;
+using Masterplan.Runtime.Execution.Triggers;
 
 namespace Masterplan.Host.Clusters.Claims;
 
@@ -16,6 +18,8 @@ internal sealed class UsersRuns(
 
     /// <summary>Every attempt of every step reports its cluster.</summary>
     private readonly ConcurrentDictionary<(string Run, string Cluster), bool> _recorded = new();
+
+    private readonly ConcurrentDictionary<string, bool> _admitted = new(StringComparer.Ordinal);
 
     public static bool Includes(WorkflowInstance run) =>
         !ClusterWorkflows.Ids.Contains(run.DefinitionId)
@@ -44,6 +48,24 @@ internal sealed class UsersRuns(
         if (_recorded.Count >= MostKept)
             _recorded.Clear();
         _recorded[(run, cluster)] = true;
+    }
+
+    /// <summary>Publishing checks one workflow. Which others it calls is known only now.</summary>
+    public async Task AdmitAsync(string instance, Type step, CancellationToken cancellationToken)
+    {
+        if (step.Namespace != typeof(ForEachNode).Namespace || _admitted.ContainsKey(instance))
+            return;
+
+        if (await WithAncestorsAsync(instance, cancellationToken) is [.., var root]
+            && await IsOpenAsync(root, cancellationToken))
+        {
+            var advice = $"Switch on 'Authorize' in the HTTP endpoint of '{root.DefinitionId}'.";
+            throw new ConfigurationException("The step", "", $"Anybody could have started it. {advice}");
+        }
+
+        if (_admitted.Count >= MostKept)
+            _admitted.Clear();
+        _admitted[instance] = true;
     }
 
     public async Task<bool> ObeysFreezesAsync(string instance, CancellationToken cancellationToken)
@@ -104,6 +126,20 @@ internal sealed class UsersRuns(
             from run in page.Items
             where !ClusterWorkflows.Ids.Contains(run.DefinitionId)
             select run with { CorrelationId = cluster };
+    }
+
+    private async Task<bool> IsOpenAsync(WorkflowInstance root, CancellationToken token)
+    {
+        var entries = services.GetRequiredService<IEntryPoints>();
+        var steps = await instances.ExecutionsAsync(root.Id, null, isCompleted: true, token);
+        foreach (var endpoint in steps.Where(step => step.ActivityType == HttpEndpoint.TypeName))
+        {
+            var triggers = await entries.TriggersAsync(root.DefinitionVersionId, endpoint.ActivityId, token);
+            if (triggers.Any(trigger => trigger.Endpoint is { Authorize: false }))
+                return true;
+        }
+
+        return false;
     }
 
     private async Task<List<WorkflowInstance>> WithAncestorsAsync(string run, CancellationToken token)

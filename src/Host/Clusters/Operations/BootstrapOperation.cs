@@ -13,7 +13,7 @@ internal sealed class BootstrapOperation : Operation
         "The cluster's spec (YAML or JSON), or - for standard input; without it the one known, or the defaults.")
     {
         ValueName = "FILE",
-        IsIgnoredOnRejoin = true,
+        Joining = Joining.SameOrNone,
         Label = "Spec",
         FormName = OperationForm.Value,
     };

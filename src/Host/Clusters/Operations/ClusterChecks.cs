@@ -7,7 +7,7 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
 
     private ClusterRegistry Registry => services.GetRequiredService<ClusterRegistry>();
 
-    private SpecRequest Request => BootstrapOperation.RequestOf(input);
+    private SpecRequest Request => BootstrapOperation.RequestOf(input) with { FollowsOtherRuns = true };
 
     /// <summary>In another cloud than its own, a cluster would be built a second time.</summary>
     public async Task SameCloudAsync()

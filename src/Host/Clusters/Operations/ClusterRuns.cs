@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Apply;
+
 namespace Masterplan.Host.Clusters.Operations;
 
 /// <summary>The only way to start a cluster's workflows: checked first, and never beside a conflicting run.</summary>
@@ -11,7 +13,8 @@ internal sealed class ClusterRuns(
     public async Task CheckAsync(string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
         var operation = Operation.Find(definitionId)!;
-        var work = await active.ReadAsync(input.Cluster, cancellationToken);
+        var replaced = await operation.ReplacesAsync(new(services, input, cancellationToken));
+        var work = (await active.ReadAsync(input.Cluster, cancellationToken)).Without(replaced);
         if (work.Obstacle(definitionId) is { } other)
             throw new AlreadyRunningException(definitionId, input.Cluster, other.Id, other.Workflow);
 
@@ -62,9 +65,9 @@ internal sealed class ClusterRuns(
     public void CheckForAll(string definitionId, RunInput input) =>
         Refuse(definitionId, webhooks.Faults(input.Webhook));
 
-    public async Task<string> StartAsync(StartRequest request, CancellationToken cancellationToken)
+    public async Task<string> StartAsync(StartRequest request, bool isAdmin, CancellationToken cancellationToken)
     {
-        var ofCluster = await OfClusterAsync(request, cancellationToken);
+        var ofCluster = await OfClusterAsync(request, isAdmin, cancellationToken);
         var run = await runtime.StartAsync(ofCluster, cancellationToken);
 
         var folder = services.GetRequiredService<DataFolder>();
@@ -73,11 +76,14 @@ internal sealed class ClusterRuns(
         return run;
     }
 
-    public async Task<StartRequest> OfClusterAsync(StartRequest request, CancellationToken cancellationToken)
+    public async Task<StartRequest> OfClusterAsync(
+        StartRequest request, bool isAdmin, CancellationToken cancellationToken)
     {
-        var scope = new OperationScope(services, new(request.Input), cancellationToken);
+        var scope = new OperationScope(services, new(request.Input), cancellationToken) { IsAdmin = isAdmin };
         var cluster = scope.Cluster;
         var operation = Operation.Find(request.DefinitionId)!;
+        await operation.AdmitAsync(scope);
+
         var version = await operation.VersionAsync(scope);
         AuditTrail.Describe(await DescribeAsync(request, operation, scope));
 
@@ -103,16 +109,24 @@ internal sealed class ClusterRuns(
         if (same is null)
             return null;
 
-        var asked = RunInput.Of(await instances.GetAsync(same, cancellationToken));
-        var compared = Operation.Find(definitionId)!.Inputs.Where(one => !one.IsIgnoredOnRejoin);
-        if (compared.All(one => asked.Text(one) == input.Text(one)))
-            return same;
+        var operation = Operation.Find(definitionId)!;
+        var scope = new OperationScope(services, input, cancellationToken);
+        if (await operation.ReplacesAsync(scope) is [_, ..])
+            return null;
+
+        var instance = await instances.GetAsync(same, cancellationToken);
+        if (operation.AsksForSame(scope, RunInput.Of(instance)))
+            return ApplyParts.IsPart(instance, runs) ? instance.RootInstanceId : same;
 
         // Another upgrade takes over from a soak.
         if (working is null)
             return null;
 
-        throw new AlreadyRunningException(definitionId, cluster, same, definitionId);
+        var takesSpec = operation.Inputs.Any(one => one.Kind == InputKind.Spec);
+        throw new AlreadyRunningException(definitionId, cluster, same, definitionId)
+        {
+            Detail = takesSpec ? "It has another spec or other options." : "It has other options.",
+        };
     }
 
     /// <summary>The run that an earlier request with this key started.</summary>

@@ -53,6 +53,9 @@ internal sealed record ClusterWork(Situation Situation)
     /// <summary>The run that prevents a start of this workflow, or null.</summary>
     public ActiveRun? Obstacle(string workflow) => Ask(workflow).Obstacle;
 
+    public ClusterWork Without(IReadOnlyList<string> runs) =>
+        this with { Situation = Situation with { Runs = [.. Runs.ExceptBy(runs, run => run.Id)] } };
+
     public Verdict Ask(string workflow, params IReadOnlyCollection<string> nodes)
     {
         if (workflow == WorkflowIds.Renewal && RenewsEveryNode)

@@ -84,6 +84,22 @@ internal abstract class Operation
     /// <summary>Refuses bad input before a run exists.</summary>
     public virtual Task CheckAsync(OperationScope scope) => scope.KnownAsync();
 
+    /// <summary>Whether a request may join a run with this input. Inputs that users have added count too.</summary>
+    public virtual bool AsksForSame(OperationScope scope, RunInput active)
+    {
+        var added = scope.Input.Values.Keys
+            .Except(Inputs.Select(input => input.Name).Append(RunInput.WebhookName))
+            .Select(name => new OperationInput(name, InputKind.Text, ""));
+        return Inputs.Concat(added).All(input => input.Joins(scope.Input.Text(input), active.Text(input)));
+    }
+
+    /// <summary>The active runs that are no obstacle, because the admission ends them.</summary>
+    public virtual Task<IReadOnlyList<string>> ReplacesAsync(OperationScope scope) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
+
+    /// <summary>The last step before a run is stored. It may refuse, or add to the input.</summary>
+    public virtual Task AdmitAsync(OperationScope scope) => Task.CompletedTask;
+
     /// <summary>The nodes that a run with this input changes, whichever other run is at them.</summary>
     public virtual Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
 

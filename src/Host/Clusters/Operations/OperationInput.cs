@@ -23,8 +23,7 @@ internal sealed record OperationInput(string Name, InputKind Kind, string Descri
     /// <summary>A value that means the same as none.</summary>
     public string? Neutral { get; init; }
 
-    /// <summary>A repeated command continues the active run, even if this input differs.</summary>
-    public bool IsIgnoredOnRejoin { get; init; }
+    public Joining Joining { get; init; }
 
     /// <summary>Without a label, the form has no field for it.</summary>
     public string? Label { get; init; }
@@ -46,8 +45,38 @@ internal sealed record OperationInput(string Name, InputKind Kind, string Descri
         return Kind != InputKind.Flag || !text.Equals(bool.FalseString, StringComparison.OrdinalIgnoreCase);
     }
 
+    public bool AreSame(string one, string other) => Normalized(one) == Normalized(other);
+
+    /// <summary>Whether a request may join a run, as far as this input is concerned.</summary>
+    public bool Joins(string asked, string active) => Joining switch
+    {
+        Joining.Any => true,
+        Joining.SameOrNone when Normalized(asked).Length == 0 => true,
+        _ => AreSame(asked, active),
+    };
+
     public ConfigurationFault LackedBy(Operation operation) =>
         new(Path, $"The published version of '{operation.Id}' does not have this input. Add it in Studio, or take the shipped version.");
+
+    private string Normalized(string value)
+    {
+        if (Kind == InputKind.Spec)
+            return SpecText.IsBlank(value) ? "" : value.ReplaceLineEndings("\n").TrimEnd();
+
+        return Matters(value) ? value : "";
+    }
+}
+
+/// <summary>The values of an input with which a request joins an active run.</summary>
+internal enum Joining
+{
+    Same,
+
+    /// <summary>A run with a value also does all that a request without one asks for.</summary>
+    SameOrNone,
+
+    /// <summary>The input gives consent, and asks for nothing.</summary>
+    Any,
 }
 
 internal enum InputKind

@@ -17,6 +17,9 @@ internal sealed class OperationScope(IServiceProvider services, RunInput input, 
     /// <summary>When that run began.</summary>
     public DateTimeOffset Began { get; init; }
 
+    /// <summary>The caller's role, for admissions and plans.</summary>
+    public bool IsAdmin { get; init; }
+
     public string Cluster => Input.Cluster;
 
     public ClusterRegistry Registry => Get<ClusterRegistry>();

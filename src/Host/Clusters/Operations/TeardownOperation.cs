@@ -16,7 +16,6 @@ internal sealed class TeardownOperation : Operation
         "Delete the volumes and snapshots too, with their data. Without it they stay, and are named.")
     {
         IsLater = true,
-        IsIgnoredOnRejoin = true,
         Label = "Delete the volumes and snapshots too, with their data",
         FormName = "volumes",
     };

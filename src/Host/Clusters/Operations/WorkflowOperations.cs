@@ -81,6 +81,6 @@ internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowIns
             request.Caller,
             $"Start '{request.Operation}'",
             request.Cluster,
-            () => runs.StartAsync(start, cancellationToken));
+            () => runs.StartAsync(start, isAdmin: false, cancellationToken));
     }
 }

@@ -17,8 +17,12 @@ internal sealed class BootstrapPreviews(
     private static readonly Operation Bootstrap = Operation.Of<BootstrapOperation>();
 
     /// <summary>With <paramref name="onlyChanged"/>, a cluster whose spec stays the same is not looked at.</summary>
-    public Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken cancellationToken) =>
-        ReadAsync(input, onlyChanged, plan => WalkAsync(plan, input, cancellationToken), cancellationToken);
+    public async Task<BootstrapPreview> ReadAsync(RunInput input, bool onlyChanged, CancellationToken token)
+    {
+        var preview = await ReadAsync(input, onlyChanged, plan => WalkAsync(plan, input, token), token);
+        var conflicts = await previews.ConflictsAsync(Bootstrap, new(services, input, token));
+        return preview with { Obstacles = [.. conflicts, .. preview.Obstacles] };
+    }
 
     public async Task<BootstrapPreview> ReadAsync(
         RunInput input, bool onlyChanged, Func<ClusterPlan, Task<BootstrapPlan>> look, CancellationToken cancellationToken)
@@ -51,7 +55,6 @@ internal sealed class BootstrapPreviews(
             NewerDefaults = after.NewerDefaults(),
             Changes = changes,
             ChangedFields = current is null ? [] : SpecChanges.Fields(current, plan.Spec),
-            Obstacles = await previews.ConflictsAsync(Bootstrap, new(services, input, cancellationToken)),
             Warnings =
             [
                 .. problems,

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Clusters.Plans;
 
@@ -20,6 +21,9 @@ internal sealed class RunPreviews(
             var bootstraps = services.GetRequiredService<BootstrapPreviews>();
             return await bootstraps.ReadAsync(input, onlyChanged: false, cancellationToken);
         }
+
+        if (operation is ApplyOperation)
+            return await OfApplyAsync(input, cancellationToken);
 
         var scope = new OperationScope(services, input, cancellationToken);
         var plan = await scope.PlanAsync();
@@ -64,10 +68,22 @@ internal sealed class RunPreviews(
     {
         var work = await active.ReadAsync(scope.Cluster, scope.CancellationToken);
         var nodes = await operation.NodesAsync(scope);
-        if (work.Ask(operation.Id, nodes).Obstacle is not { } run)
+        var replaced = await operation.ReplacesAsync(scope);
+        if (work.Without(replaced).Ask(operation.Id, nodes).Obstacle is not { } run)
             return [];
 
         return [$"Run {run.Id} of '{run.Workflow}' is active. A new {operation.Command} starts only after its end."];
+    }
+
+    private async Task<RunPreview> OfApplyAsync(RunInput input, CancellationToken cancellationToken)
+    {
+        // The checks of a start have judged the role for a spec in the input, but not for one in a saved plan.
+        var isChecked = input.Text(ApplyOperation.Spec).Length > 0;
+        var scope = new OperationScope(services, input, cancellationToken) { IsAdmin = isChecked };
+        var (spec, reviewed) = ApplyRequest.Of(scope);
+        var plan = await new ApplyPlanner(scope, spec).PlanAsync();
+        reviewed?.Check(plan);
+        return plan.Plan with { Workflow = WorkflowIds.Apply };
     }
 
     /// <summary>A broken cluster must not prevent its repair, so a walk that fails gives a part of the plan.</summary>

@@ -13,13 +13,8 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
     private const int MostOperations = 20;
 
     public async Task WalkAsync(
-        string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken)
-    {
-        var visitor = new Visitor(preview, new StepPreviews(preview, cancellationToken));
-        var previews = services.GetRequiredService<IWorkflowPreviews>();
-        await previews.WalkAsync(workflow, input, await unpublished(), visitor, cancellationToken);
-        await services.GetRequiredService<UnclaimedChanges>().PreviewAsync(workflow, preview, cancellationToken);
-    }
+        string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken) =>
+        await WalkAsync(workflow, input, await unpublished(), preview, cancellationToken);
 
     public async Task WalkOperationAsync(
         string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken)
@@ -33,10 +28,22 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         await WalkAsync(operation, input.Values, preview, cancellationToken);
     }
 
+    /// <summary>The run and its active children keep their versions. Later children get the published ones.</summary>
     public async Task WalkRunAsync(string run, Preview preview, CancellationToken cancellationToken)
     {
-        var instance = await services.GetRequiredService<IWorkflowInstances>().GetAsync(run, cancellationToken);
-        await WalkAsync(instance.DefinitionId, RunInput.Of(instance).Values, preview, cancellationToken);
+        var instances = services.GetRequiredService<IWorkflowInstances>();
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var instance = await instances.GetAsync(run, cancellationToken);
+        var children = await instances.DescendantsAsync(run, cancellationToken);
+
+        var documents = (await unpublished()).ToDictionary();
+        foreach (var member in children.Where(child => child.FinishedAt is null).Append(instance))
+        {
+            if (await definitions.FindByVersionIdAsync(member.DefinitionVersionId, cancellationToken) is { } pinned)
+                documents[member.DefinitionId] = pinned.Document;
+        }
+
+        await WalkAsync(instance.DefinitionId, RunInput.Of(instance).Values, documents, preview, cancellationToken);
     }
 
     /// <summary>The inputs that the operation's workflow declares.</summary>
@@ -52,6 +59,19 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         }
 
         return document["inputs"] as JsonArray ?? [];
+    }
+
+    private async Task WalkAsync(
+        string workflow,
+        IDictionary<string, object?> input,
+        IReadOnlyDictionary<string, JsonObject> documents,
+        Preview preview,
+        CancellationToken cancellationToken)
+    {
+        var visitor = new Visitor(preview, new StepPreviews(preview, cancellationToken));
+        var previews = services.GetRequiredService<IWorkflowPreviews>();
+        await previews.WalkAsync(workflow, input, documents, visitor, cancellationToken);
+        await services.GetRequiredService<UnclaimedChanges>().PreviewAsync(workflow, preview, cancellationToken);
     }
 
     private sealed class Nesting

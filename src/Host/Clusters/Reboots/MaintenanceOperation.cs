@@ -12,14 +12,14 @@ internal sealed class MaintenanceOperation : Operation
         new("IgnoreWindows", InputKind.Flag, "Reboot now, whatever the maintenance windows say.")
         {
             Option = "--now",
-            IsIgnoredOnRejoin = true,
+            Joining = Joining.SameOrNone,
         };
 
     public static OperationInput RetryUpdate { get; } =
         new(UpdateTrial.RetryInput, InputKind.Flag, "Also reboot into a version of Flatcar that has failed on another node.")
         {
             Option = "--retry-update",
-            IsIgnoredOnRejoin = true,
+            Joining = Joining.SameOrNone,
         };
 
     public override string Id => WorkflowIds.Maintenance;

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Runbooks;
+using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Clusters.Runs;
 
@@ -28,7 +29,17 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
 
     public static async Task<RunDetail> ReadAsync(
         IRunHistory history, ChangeLog changes, string run, CancellationToken cancellationToken) =>
-        Of(await ReadTreeAsync(history, run, cancellationToken), await changes.ListAsync(run, cancellationToken));
+        await OfAsync(await ReadTreeAsync(history, run, cancellationToken), changes, cancellationToken);
+
+    /// <summary>The changes of an apply include those of its parts.</summary>
+    public static async Task<RunDetail> OfAsync(RunTree tree, ChangeLog log, CancellationToken cancellationToken)
+    {
+        var changes = new List<string>();
+        foreach (var run in ApplyParts.WithParts(tree))
+            changes.AddRange(await log.ListAsync(run, cancellationToken));
+
+        return Of(tree, changes);
+    }
 
     public static Task<RunTree> ReadTreeAsync(IRunHistory history, string run, CancellationToken cancellationToken) =>
         history.TreeAsync(run, [AttemptFailed, Waiting, MissedResult, Warning], cancellationToken);

@@ -9,7 +9,7 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
     {
         var run = await instances.GetAsync(id, cancellationToken);
         var tree = await RunDetail.ReadTreeAsync(history, id, cancellationToken);
-        var detail = RunDetail.Of(tree, await changes.ListAsync(id, cancellationToken));
+        var detail = await RunDetail.OfAsync(tree, changes, cancellationToken);
         var count = detail.Changes.Count + await ChangesOfOperationsAsync(tree, cancellationToken);
         return new(id, run.DefinitionId, RunLine.ClusterOf(run) ?? "", run.FinishedAt is null ? RunLine.Suspended : detail.Run.Status,
             count, 0, await ChainAsync(run, cancellationToken), [.. detail.Open])
@@ -37,7 +37,7 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
         {
             var started = await instances.ListAsync(new() { IdempotencyKey = $"{step.InstanceId}/{step.Id}" }, cancellationToken);
             if (started.Items is [var run])
-                count += await changes.CountAsync(run.Id, cancellationToken);
+                count += (await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken)).Changes.Count;
         }
 
         return count;

@@ -36,6 +36,7 @@ internal sealed record RunSummary(
     public int ExitCode => Status switch
     {
         "succeeded" => ExitCodes.Success,
+        "suspended" when HasFailedPart => ExitCodes.Failed,
         "suspended" => ExitCodes.Suspended,
         "cancelled" => ExitCodes.Cancelled,
         _ when Definition == WorkflowIds.DressRehearsal && Report is { Error: null, Findings.Count: > 0 } => ExitCodes.Differs,
@@ -50,6 +51,11 @@ internal sealed record RunSummary(
         _ => "The webhook has not answered yet. `./masterplan serve`, or the next command that executes runs of this data folder, "
             + "notifies it.",
     };
+
+    /// <summary>An operation of an apply has missed its goal.</summary>
+    [JsonIgnore]
+    public bool HasFailedPart =>
+        Definition == WorkflowIds.Apply && Missed is not null && Incidents is [{ ActivityType: "Elsa.ExecuteWorkflow" }];
 
     [JsonIgnore]
     public bool IsSuccess => Status == "succeeded";
@@ -69,7 +75,7 @@ internal sealed record RunSummary(
         $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" get nodes";
 
     private string NextCommand =>
-        Definition == WorkflowIds.Bootstrap ? Kubectl : $"./masterplan status {Cluster}{There}";
+        Definition is WorkflowIds.Bootstrap or WorkflowIds.Apply ? Kubectl : $"./masterplan status {Cluster}{There}";
 
     [JsonIgnore]
     public string Next => OfOperation ?? Status switch

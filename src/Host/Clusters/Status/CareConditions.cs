@@ -12,6 +12,18 @@ internal static class CareConditions
     public static IEnumerable<Condition> Of(ClusterStatus status) =>
         [.. OfRecords(status), .. OfBackups(status), .. OfCredentials(status), .. OfLeftovers(status)];
 
+    public static Condition? OfApply(ClusterStatus status)
+    {
+        if (status.Apply is not { } apply)
+            return null;
+
+        var unapplied = Due("apply", "A spec is not fully applied", apply.Describe());
+        if (status.Runs.Any(run => run.Definition == WorkflowIds.Apply))
+            return unapplied;
+
+        return unapplied.AdviseCommand($"apply {status.Cluster} --spec FILE", "completes it, or applies another spec");
+    }
+
     private static Condition Due(string key, string title, string cause, string? command = null) =>
         new Condition(key, key.Split('/')[0]).Fails(title, cause) with
         {
@@ -37,6 +49,8 @@ internal static class CareConditions
             yield return Due("lock", "A lock was not released", "The disruption lock is left.", unlock);
         }
 
+        if (OfApply(status) is { } apply)
+            yield return apply;
         if (status.UnappliedSettings is { } unapplied)
             yield return Due("settings", "Settings are not applied", unapplied, $"bootstrap {name}");
         if (status.Patches?.Problem is { } patch)

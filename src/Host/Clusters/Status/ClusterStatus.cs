@@ -2,6 +2,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Undeletion;
+using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Clusters.Status;
 
@@ -112,6 +113,9 @@ internal sealed record ClusterStatus
         // A server of an earlier release sends only this.
         init => Runs = Runs.Count == 0 && value is not null ? [value] : Runs;
     }
+
+    /// <summary>Null unless an apply has begun and not succeeded.</summary>
+    public UnappliedSpec? Apply { get; init; }
 
     public int OpenIncidents => Runs.Sum(run => run.Incidents);
 }

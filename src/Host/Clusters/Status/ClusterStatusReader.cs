@@ -3,6 +3,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Host.Clusters.Apply;
 
 namespace Masterplan.Host.Clusters.Status;
 
@@ -19,6 +20,7 @@ internal sealed class ClusterStatusReader(
     DrillReports drills,
     PatchRecords patches,
     ApprovalDesk approvals,
+    ClaimBook claims,
     TimeProvider clock,
     DrainLeftovers leftovers,
     IServiceProvider services)
@@ -86,6 +88,7 @@ internal sealed class ClusterStatusReader(
             Backup = await BackupAsync(plan, row, cancellationToken),
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
             Runs = await runs.LinesAsync(cluster, cancellationToken),
+            Apply = UnappliedSpec.Find(claims, cluster),
             Approvals = await approvals.ListAsync(cluster, isOpenOnly: true, cancellationToken),
             Patches = isReadable ? await PatchesAsync(cluster, plan, row.Version, cancellationToken) : null,
             Upgrade = isReadable ? await UpgradeAsync(row, cancellationToken) : null,

@@ -16,7 +16,9 @@ internal static class HealthVerdict
         if (cluster.Problem is not null)
             return Broken;
 
-        if (cluster.Conditions.Any(condition => condition.IsTrue) && !cluster.Conditions.Any(condition => condition.HarmsHealth))
+        var isWell = cluster.Conditions.Any(condition => condition.IsTrue)
+            && !cluster.Conditions.Any(condition => condition.HarmsHealth);
+        if (isWell && cluster.Apply is null)
             return Healthy;
 
         // A run takes nodes and etcd members away on purpose, unless it only reads.
@@ -25,6 +27,8 @@ internal static class HealthVerdict
             .FirstOrDefault(run => run.Definition is not (WorkflowIds.Backup or WorkflowIds.ScheduledBackup));
         if (run is not null)
             return run.Status == RunLine.UnderWay ? Changing : Incomplete;
+        if (isWell)
+            return Incomplete;
 
         if (cluster.Nodes.All(node => node.Address is null))
             return NotBuilt;

@@ -101,8 +101,9 @@ internal sealed class Starter(IWorkflowDefinitions definitions, ClusterRuns clus
             return start;
         }
 
-        await clusters.CheckAsync(definitionId, input, context.User.IsAtLeast(AccessRole.Admin), cancellationToken);
-        return await clusters.OfClusterAsync(start, cancellationToken);
+        var isAdmin = context.User.IsAtLeast(AccessRole.Admin);
+        await clusters.CheckAsync(definitionId, input, isAdmin, cancellationToken);
+        return await clusters.OfClusterAsync(start, isAdmin, cancellationToken);
     }
 
     /// <summary>An edited workflow of the first release has no such property, and takes that of the shipped version.</summary>

@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Apply;
 using Masterplan.Host.Pages.Runs;
 
 namespace Masterplan.Host.Pages.Clusters;
@@ -81,6 +82,9 @@ internal sealed class ClusterTimeline(
                 found.Add(run with { CorrelationId = filter.CorrelationIdOrTag ?? run.CorrelationId });
         }
 
-        return found.DistinctBy(run => run.Id).Where(run => !(run.FinishedAt < cluster.CreatedAt)).OrderByDescending(run => run.CreatedAt);
+        return found
+            .DistinctBy(run => run.Id)
+            .Where(run => !(run.FinishedAt < cluster.CreatedAt) && !ApplyParts.IsPart(run, found))
+            .OrderByDescending(run => run.CreatedAt);
     }
 }

@@ -105,7 +105,8 @@ internal static class OperationPages
         {
             var plan = await operation.PlanAsync(new(context.RequestServices, RunInput.Of(subject.Cluster), context.RequestAborted), form);
             var runs = context.Service<ClusterRuns>();
-            await runs.CheckAsync(plan.Operation.Id, plan.Input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
+            var isAdmin = context.User.IsAtLeast(AccessRole.Admin);
+            await runs.CheckAsync(plan.Operation.Id, plan.Input, isAdmin, context.RequestAborted);
             if (!form.IsConfirmed)
             {
                 AuditTrail.Describe($"Show the plan of '{plan.Operation.Id}'");
@@ -113,7 +114,8 @@ internal static class OperationPages
                 return View.Of<PlanPage>(new PlanView(subject, form, plan, preview)).Answer();
             }
 
-            var run = await runs.StartAsync(new StartRequest(plan.Operation.Id) { Input = plan.Input.Values }, context.RequestAborted);
+            var start = new StartRequest(plan.Operation.Id) { Input = plan.Input.Values };
+            var run = await runs.StartAsync(start, isAdmin, context.RequestAborted);
             RunOrigin.Explain(form[Reason]);
             context.Concerns(subject.Cluster, run);
             return SeeOther.To($"/runs/{run}", context);

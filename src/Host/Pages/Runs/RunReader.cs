@@ -85,7 +85,7 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
         if (await FindTreeAsync(id, cancellationToken) is not { } tree)
             return null;
         var now = clock.GetUtcNow();
-        var detail = RunDetail.Of(tree, await changes.ListAsync(id, cancellationToken));
+        var detail = await RunDetail.OfAsync(tree, changes, cancellationToken);
         var run = await names.NameAsync(await clouds.CompleteAsync(detail.Run, cancellationToken), cancellationToken);
         if (run.Cluster is null && detail.Root is not null)
             run = run with { Cluster = RunDetail.Input(tree.Instances[0], "Cluster") };

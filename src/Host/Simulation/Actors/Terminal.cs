@@ -47,11 +47,15 @@ internal sealed class Terminal(Scene scene)
         var isCalm = scene.Runs.Active.Count == 0
             && scene.Injuries is { Open.Count: 0, HasFresh: false }
             && scene.World.Nodes().All(node => node.IsReady);
-        if (!isCalm || Operation.All.All(operation => operation.Command != arguments[0]))
+        if (!isCalm || arguments.Contains("--dry-run") || Operation.All.All(operation => operation.Command != arguments[0]))
             return null;
 
         var typed = await RunAsync([.. arguments, "--dry-run"]);
-        return typed.ExitCode == 0 ? JsonSerializer.Deserialize<RunPreview>(typed.Output, JsonSerializerOptions.Web) : null;
+        if (typed.ExitCode != 0)
+            return null;
+
+        var answer = JsonNode.Parse(typed.Output)!;
+        return (answer["plan"] ?? answer).Deserialize<RunPreview>(JsonSerializerOptions.Web);
     }
 
     /// <summary>The time of the backup that the question before a restore or a recovery names.</summary>

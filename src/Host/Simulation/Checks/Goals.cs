@@ -106,6 +106,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
             Unbuilt(nodes, new ClusterPlan(spec).AllNodes) ?? Unpinned(nodes, spec) ?? Unpublished(nodes, spec),
         ["apply", ..] when typed.Spec is { } spec && WasCalm && nodes.Count != new ClusterPlan(spec).AllNodes.Count() =>
             $"the cluster has {nodes.Count} machines",
+        ["apply", ..] when typed.Spec is { } spec => Unbuilt(nodes, new ClusterPlan(spec).AllNodes),
         [WorkflowIds.WorkerAdd, ..] => Unbuilt(nodes, AddedWorker()),
         [WorkflowIds.WorkerRemove, .., var name] when Has(nodes, name) => $"'{name}' still exists",
         [WorkflowIds.MasterRemove, .., var count] when nodes.Count(scene.IsMaster) > int.Parse(count) =>

@@ -15,10 +15,16 @@ internal sealed class Plans
         scene.Terminal.Accepted += typed =>
         {
             if (typed is { Run: { } run, IsNewRun: true, Plan: { Unreached: [], NotPreviewed: [] } plan })
-                _running[run] = new(typed, plan, Events() + 1);
+                _running[run] = new(typed, plan, Events() + 1, [run]);
         };
         scene.Runs.Stopped += (run, outcome) =>
         {
+            if (run.Id != run.Root && outcome == "succeeded" && _running.TryGetValue(run.Root, out var apply))
+            {
+                apply.Runs.Add(run.Id);
+                return;
+            }
+
             var isAlone = _running.Remove(run.Id, out var planned) && _running.Count == 0;
             if (isAlone && outcome == "succeeded" && Events() <= planned!.Events)
                 _ended.Add(planned);
@@ -34,9 +40,12 @@ internal sealed class Plans
         if (!_scene.Host.IsRunning)
             return;
 
-        foreach (var (typed, plan, _) in _ended)
+        foreach (var (typed, plan, _, runs) in _ended)
         {
-            var recorded = await _scene.Host.Services.GetRequiredService<ChangeLog>().ReadAsync(typed.Run!);
+            var recorded = new List<Change>();
+            foreach (var run in runs)
+                recorded.AddRange(await _scene.Host.Services.GetRequiredService<ChangeLog>().ReadAsync(run));
+
             if (PlanComparison.Differences(plan, recorded).FirstOrDefault() is { } difference)
                 _scene.Break(Promise.Plan, $"{typed} has succeeded, but {difference}");
         }
@@ -46,6 +55,6 @@ internal sealed class Plans
 
     private int Events() => _scene.Story.Lines.Count(line => line.IsEvent);
 
-    /// <summary>The number of events includes the command itself.</summary>
-    private sealed record Planned(TypedCommand Typed, RunPreview Plan, int Events);
+    /// <summary>The number of events includes the command itself. The runs include the parts of an apply.</summary>
+    private sealed record Planned(TypedCommand Typed, RunPreview Plan, int Events, List<string> Runs);
 }

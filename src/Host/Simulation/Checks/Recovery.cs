@@ -98,6 +98,8 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             return faults;
         if (scene.Host.IsRunning && await IsLockedAsync())
             faults.Add(new(Promise.Recovery, "the disruption lock is still held"));
+        if (scene.Runs.HasUnappliedSpec)
+            faults.Add(new(Promise.Recovery, "a spec is half applied"));
         if (Differences.StaleBackup(scene) is { } stale)
             faults.Add(new(Promise.Backups, stale));
         return faults;

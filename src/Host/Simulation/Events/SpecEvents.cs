@@ -10,7 +10,7 @@ internal static class SpecEvents
 
     public static IReadOnlyList<EventKind> All { get; } =
     [
-        Kind("apply", 10, ResizeAsync),
+        Kind("apply", 40, ResizeAsync),
         Kind("ingress-address", 60, ChangeIngressAsync),
         Kind("os-pin", 40, PinAsync),
     ];
@@ -23,12 +23,33 @@ internal static class SpecEvents
         var spec = scene.Plan.Spec;
         var shrinks = spec.Workers.Count > 2 && !spec.Workers.Autoscale.IsOn();
         spec = spec with { Workers = spec.Workers with { Count = spec.Workers.Count + (shrinks ? -1 : 1) } };
+        var renames = random.Chance(0.5);
+        if (renames)
+            spec = WithRenamedPool(spec);
+
         string[] command = ["apply", scene.Name, "--spec", scene.Terminal.Write(spec, "merged.yaml")];
         if (shrinks && await scene.Terminal.TypeAsync(command) is { IsNewRun: true })
             scene.Break(Promise.Data, "`apply` has begun to remove a worker without a yes.");
 
-        var typed = await scene.Terminal.TypeAsync([.. command, "--yes"], spec);
-        return $"A merge asks for {spec.Workers.Count} workers, and the pipeline runs {typed}.";
+        var consent = random.Chance(0.5) ? await ReviewAsync(scene, command) : ["--yes"];
+        var typed = await scene.Terminal.TypeAsync([.. command, .. consent], spec);
+        var pool = renames ? " and another pool" : "";
+        return $"A merge asks for {spec.Workers.Count} workers{pool}, and the pipeline runs {typed}.";
+    }
+
+    private static ClusterSpec WithRenamedPool(ClusterSpec spec)
+    {
+        var name = spec.WorkerPools.Any(pool => pool.Name == "blue") ? "green" : "blue";
+        var others = spec.WorkerPools.Where(pool => pool.Name is not ("blue" or "green"));
+        return spec with { WorkerPools = [.. others, new() { Name = name, Count = 1 }] };
+    }
+
+    /// <summary>Returns the options that apply the saved plan.</summary>
+    private static async Task<string[]> ReviewAsync(Scene scene, string[] command)
+    {
+        var file = Path.Combine(scene.Folder, "reviewed.plan");
+        var saved = await scene.Terminal.TypeAsync([.. command, "--dry-run", "--out", file]);
+        return saved.ExitCode == 0 ? ["--plan", file] : ["--yes"];
     }
 
     private static async Task<string?> ChangeIngressAsync(Scene scene, Random random)

@@ -1,0 +1,53 @@
+namespace Masterplan.Host.Clusters.Apply;
+
+/// <summary>
+/// What an apply may do. The host adds it to the run's input, so both are stored in one transaction.
+/// </summary>
+/// <param name="IsAdmin">Whether the caller was an admin.</param>
+/// <param name="Runs">The parts, in their order.</param>
+/// <param name="Changes">The changes of the spec, for the audit log.</param>
+/// <param name="Losses">The accepted losses. Null accepts all.</param>
+internal sealed record Admission(
+    bool IsAdmin,
+    IReadOnlyList<ApplyRun> Runs,
+    IReadOnlyList<string> Changes,
+    IReadOnlyList<string>? Losses)
+{
+    private const string InputName = "Admission";
+
+    public static Admission? Of(RunInput input) =>
+        input.Values.TryGetValue(InputName, out var json) ? JsonSerializer.Deserialize<Admission>($"{json}") : null;
+
+    /// <summary>Refuses a plan with an obstacle or an unaccepted loss.</summary>
+    public static async Task GrantAsync(OperationScope scope)
+    {
+        var request = ApplyRequest.Of(scope);
+        var plan = scope.Get<RecentPlans>().Take(scope, request.Spec)
+            ?? await new ApplyPlanner(scope, request.Spec).PlanAsync();
+        request.Reviewed?.Check(plan);
+
+        var acceptsAll = request.Reviewed is null && scope.Input.Flag(ApplyOperation.AcceptLosses);
+        var losses = acceptsAll ? null : request.Reviewed?.Losses ?? [];
+        var admission = new Admission(scope.IsAdmin, plan.IsUnchanged ? [] : plan.Runs, plan.Plan.Changes, losses);
+        List<ConfigurationFault> faults =
+        [
+            .. plan.Plan.Obstacles.Select(obstacle => new ConfigurationFault("spec", obstacle)),
+            .. admission.Unaccepted(plan),
+        ];
+        if (faults.Count > 0)
+            throw new ConfigurationException($"The apply of cluster '{scope.Cluster}'", faults);
+
+        if (await SuspendedApply.FindAsync(scope) is { } replaced && replaced.Run == plan.Replaces)
+            await replaced.CancelAsync(scope);
+
+        scope.Input.Values[ApplyOperation.Spec.Name] = request.Spec;
+        scope.Input.Values[InputName] = JsonSerializer.Serialize(admission);
+    }
+
+    public List<ConfigurationFault> Unaccepted(ApplyPlan plan) =>
+    [
+        .. from loss in plan.Plan.Losses
+           where Losses?.Contains(loss) == false
+           select new ConfigurationFault(ApplyOperation.AcceptLosses.Path, $"This loss was not accepted: {loss}"),
+    ];
+}

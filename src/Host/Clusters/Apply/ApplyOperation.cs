@@ -1,0 +1,105 @@
+using Masterplan.Activities.Apply;
+using Masterplan.Activities.Records.Claims;
+using Masterplan.Host.Clusters.Apply;
+
+[assembly: Operation(typeof(ApplyOperation))]
+
+namespace Masterplan.Host.Clusters.Apply;
+
+/// <summary>Runs other operations as its children, which are called its parts.</summary>
+internal sealed class ApplyOperation : Operation
+{
+    public static OperationInput Spec { get; } = BootstrapOperation.Spec with
+    {
+        Description = "The cluster's spec (YAML or JSON), or - for standard input.",
+        Joining = Joining.Same,
+    };
+
+    public static OperationInput Plan { get; } =
+        new("Plan", InputKind.Text, "Apply a saved plan, and refuse any change or loss beyond it.")
+        {
+            ValueName = "FILE",
+            Joining = Joining.Any,
+        };
+
+    public static OperationInput AcceptLosses { get; } =
+        new("AcceptLosses", InputKind.Flag, "Accept all losses. It has no effect with a saved plan.")
+        {
+            Option = "--yes",
+            Joining = Joining.Any,
+        };
+
+    public override string Id => WorkflowIds.Apply;
+
+    public override string Command => "apply";
+
+    public override string Summary => "Make a cluster equal to a spec: build, change, shrink and upgrade it.";
+
+    public override string Label => "Apply spec";
+
+    public override int Rank => 5;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Spec, Plan, AcceptLosses];
+
+    /// <summary>It keeps the turn between its parts. Each part has its own footprint.</summary>
+    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.None };
+
+    public override Consent Consent => Consent.Plan;
+
+    public override TimeSpan? LongestCheck => TimeSpan.FromMinutes(5);
+
+    /// <summary>The plan makes the checks, both for a dry run and for the admission.</summary>
+    public override Task CheckAsync(OperationScope scope) => Task.CompletedTask;
+
+    public override bool AsksForSame(OperationScope scope, RunInput active)
+    {
+        var completed = new RunInput(scope.Input.Values.ToDictionary());
+        completed.Values[Spec.Name] = ApplyRequest.Of(scope).Spec;
+        return base.AsksForSame(new(scope.Services, completed, scope.CancellationToken), active);
+    }
+
+    public override async Task<IReadOnlyList<string>> ReplacesAsync(OperationScope scope) =>
+        (await SuspendedApply.FindAsync(scope))?.Runs ?? [];
+
+    public override Task AdmitAsync(OperationScope scope) => Admission.GrantAsync(scope);
+
+    public override Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope) =>
+        Task.FromResult(Admission.Of(scope.Input)!.Changes);
+
+    public override async Task<string?> MissedAsync(OperationScope scope)
+    {
+        var runs = Admission.Of(scope.Input)?.Runs ?? [];
+        var undone = await scope.Get<ApplyParts>().FirstUndoneAsync(scope.Run, runs, scope.CancellationToken);
+        return undone is null ? null : $"'{undone.Workflow}' has not run";
+    }
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        Of<BootstrapOperation>().GoalOf(scope, plan);
+
+    public override string? ClosingText(RunSummary summary)
+    {
+        if (summary.HasFailedPart)
+            return $"{summary.Missed} Correct the cause, and repeat the command.";
+        if (summary is { Incidents: [{ ActivityType: $"Masterplan.{nameof(ChooseNextOperation)}" }] })
+            return "Remove the cause, or review a new plan. Then apply again, which replaces this run.";
+        if (summary.Status != "cancelled")
+            return null;
+
+        return "The spec is not fully applied. "
+            + $"See what is left with: ./masterplan status {summary.Cluster}{summary.There}";
+    }
+
+    public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope)
+    {
+        var fields = await Of<BootstrapOperation>().FieldsAsync(scope);
+        return [.. fields.Where(field => field.Kind == FieldKind.Spec)];
+    }
+
+    /// <summary>The page of the plan lists the losses above its button.</summary>
+    public override async Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form)
+    {
+        var plan = await base.PlanAsync(scope, form);
+        plan.Input.Values[AcceptLosses.Name] = form.IsConfirmed;
+        return plan;
+    }
+}

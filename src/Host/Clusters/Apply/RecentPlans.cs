@@ -1,0 +1,25 @@
+namespace Masterplan.Host.Clusters.Apply;
+
+/// <summary>
+/// The command starts its run right after it has shown the plan. That start need not read all nodes again.
+/// </summary>
+internal sealed class RecentPlans(TimeProvider clock)
+{
+    private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<string, Recent> _byCluster = new(StringComparer.Ordinal);
+
+    public void Keep(OperationScope scope, string spec, ApplyPlan plan) =>
+        _byCluster[scope.Cluster] = new(spec, scope.IsAdmin, clock.GetTimestamp(), plan);
+
+    public ApplyPlan? Take(OperationScope scope, string spec)
+    {
+        if (!_byCluster.TryRemove(scope.Cluster, out var recent))
+            return null;
+
+        var isSame = recent.Spec == spec && recent.IsAdmin == scope.IsAdmin;
+        return isSame && clock.GetElapsedTime(recent.Made) < Life ? recent.Plan : null;
+    }
+
+    private sealed record Recent(string Spec, bool IsAdmin, long Made, ApplyPlan Plan);
+}

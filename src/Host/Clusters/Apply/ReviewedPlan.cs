@@ -1,0 +1,64 @@
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle.Planning;
+
+namespace Masterplan.Host.Clusters.Apply;
+
+/// <summary>What a saved plan allows. Less is fine, so the same file can complete an interrupted apply.</summary>
+internal sealed record ReviewedPlan(
+    string Cluster,
+    string? Cloud,
+    DateTimeOffset? ClusterCreatedAt,
+    string Spec,
+    IReadOnlyList<string> Losses,
+    IReadOnlyList<string> Work)
+{
+    private const int MostNamed = 20;
+
+    public static ReviewedPlan Of(string spec, ApplyPlan plan)
+    {
+        var preview = plan.Plan;
+        return new(preview.Cluster, preview.Cloud, plan.ClusterCreatedAt, spec, preview.Losses, WorkOf(plan));
+    }
+
+    public void Check(ApplyPlan now)
+    {
+        if (Cloud != now.Plan.Cloud)
+            throw PlanFiles.Refusal($"It was made for the cloud '{Cloud}'.");
+        if (ClusterCreatedAt is not null && ClusterCreatedAt != now.ClusterCreatedAt)
+            throw PlanFiles.Refusal("It was made for another cluster of this name.");
+
+        List<string> beyond = [.. now.Plan.Losses.Except(Losses), .. WorkOf(now).Except(Work)];
+        if (beyond.Count == 0)
+            return;
+
+        var named = beyond.Take(MostNamed).Select(one => $"Not in the plan: {Printable.Line(one)}");
+        var count = Plural.Of(beyond.Count, "difference");
+        throw PlanFiles.Refusal($"It is outdated, with {count} from today's plan.", named);
+    }
+
+    private static List<string> WorkOf(ApplyPlan plan)
+    {
+        var preview = plan.Plan;
+        var troubled =
+            from workload in preview.Workloads
+            where workload.Outcome != WorkloadForecast.Moves
+            select $"{workload.Kind} '{workload.Namespace}/{workload.Name}': {workload.Outcome}";
+        return
+        [
+            .. preview.Changes,
+            .. troubled,
+            .. preview.Steps.SelectMany(WorkOf),
+            .. preview.NotPreviewed,
+            .. preview.Unreached,
+        ];
+    }
+
+    /// <summary>Pods come and go, so drains count by their nodes, and by their effects on workloads.</summary>
+    private static IEnumerable<string> WorkOf(PlannedStep step)
+    {
+        if (step.Data is { DependsOnTheMoment: true } or { FreesVolumes: true })
+            return [];
+
+        return step.Fields.Select(field => $"{step.What}: {field}").DefaultIfEmpty(step.What);
+    }
+}
