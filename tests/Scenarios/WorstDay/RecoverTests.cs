@@ -50,16 +50,17 @@ public sealed class RecoverTests
     public async Task Backup_that_is_ahead_of_the_survivor_wins()
     {
         await using var stage = new Stage();
-        await WriteAroundBackupAsync(stage);
-        await using (var records = stage.Records)
-        {
-            var backup = (await records.Backups.NewestAsync("demo"))!;
-            await records.Backups.CompleteAsync("demo", backup.Id, [.. backup.Snapshots.Select(one => one with { Revision = 1_000_000 })]);
-        }
+        await stage.BootstrapAsync(masters: 3);
+        await StrikeAsync(stage, "well well stopped");
+        await stage.CreateConfigMapAsync("missed");
+        await stage.SucceedAsync("backup demo");
+        await stage.CreateConfigMapAsync("late");
+        await StrikeAsync(stage, "deleted deleted");
+        await stage.KillRehearsalAsync();
 
-        await StrikeAsync(stage, "deleted deleted well");
+        (await stage.SucceedAsync("recover demo")).Summary["warnings"].ShouldContain("and the survivors only");
 
-        (await stage.SucceedAsync("recover demo")).Summary["warnings"].ShouldContain("it has revision 1000000");
+        await ShouldExistAsync(stage, "configmap/missed");
         await ShouldBeGoneAsync(stage, "configmap/late");
     }
 

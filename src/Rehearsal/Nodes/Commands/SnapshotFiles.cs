@@ -22,8 +22,9 @@ internal static class SnapshotFiles
 
         machine.World.Etcds.LastSnapshot = machine.World.Now;
         var secretsKey = SecretsKeys.In(machine.Disk.ReadText("/etc/kubernetes/encryption.yaml") ?? "").FirstOrDefault();
-        var text = new StringBuilder($"etcd-snapshot {cluster.Keys.Revision} {secretsKey}{mark}\n");
-        foreach (var pair in cluster.Keys.WithPrefix(""))
+        var data = cluster.Missed.DataOf(machine.Name);
+        var text = new StringBuilder($"etcd-snapshot {data.Revision} {secretsKey}{mark}\n");
+        foreach (var pair in data.Keys)
         {
             var key = Convert.ToBase64String(Encoding.UTF8.GetBytes(pair.Key));
             text.Append(key).Append(' ').Append(Convert.ToBase64String(pair.Value)).Append('\n');

@@ -20,6 +20,8 @@ public sealed class EtcdCluster
         Register = File.Exists(file) ? JsonSerializer.Deserialize<Membership>(File.ReadAllText(file))! : new Membership();
         Keys = new Keyspace(_folder);
         Space = new EtcdSpace(world, this);
+        Missed = new(world, this);
+        Keys.Changed += Missed.Notice;
     }
 
     public Guid Id { get; }
@@ -31,6 +33,8 @@ public sealed class EtcdCluster
     public Keyspace Keys { get; }
 
     public EtcdSpace Space { get; }
+
+    internal MissedWrites Missed { get; }
 
     public EtcdMember? Leader { get; private set; }
 
@@ -91,6 +95,7 @@ public sealed class EtcdCluster
         {
             if (Leader is not null && !CanLead(Leader))
                 Leader = null;
+            CatchUp();
             if (Leader is null && !_electing && _running.Any(CanLead))
             {
                 _electing = true;
@@ -117,6 +122,23 @@ public sealed class EtcdCluster
         return true;
     }
 
+    /// <summary>The members that do not run, and have had every write so far.</summary>
+    internal List<Slot> NewlyAbsent()
+    {
+        lock (_gate)
+            return Register.Members.FindAll(slot => slot is { Joined: true, BehindSince: null } && !Runs(slot));
+    }
+
+    /// <summary>Only a leader sends a member the writes that it has missed.</summary>
+    private void CatchUp()
+    {
+        var returned = Register.Members.FindAll(slot => slot.BehindSince is not null && Runs(slot));
+        if (Leader is not null && returned.Count > 0)
+            Save(_ => returned.ForEach(slot => slot.BehindSince = null));
+    }
+
+    private bool Runs(Slot slot) => _running.Exists(member => member.Id == slot.Id);
+
     private bool CanLead(EtcdMember member) =>
         _running.Contains(member) && IsVoter(member) && _running.Count(r => IsVoter(r) && member.Reaches(r)) >= Quorum;
 
@@ -134,6 +156,7 @@ public sealed class EtcdCluster
             Leader = _running.Where(CanLead).MaxBy(r => r.Id);
             if (Leader is not null)
                 Save(r => r.Term++);
+            CatchUp();
         }
 
         Changed.Raise();
@@ -170,6 +193,9 @@ public sealed class EtcdCluster
         public bool Joined { get; set; }
 
         public bool IsLearner { get; set; }
+
+        /// <summary>The time of the first write that it lacks.</summary>
+        public DateTimeOffset? BehindSince { get; set; }
 
         /// <summary>Bytes that a defragmentation returns.</summary>
         public long Unused { get; set; }
