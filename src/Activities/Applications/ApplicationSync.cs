@@ -167,6 +167,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             var earlier = inventory.IsOnce ? [] : inventory.Stale.Union(inventory.Objects);
             inventory.Stale = [.. earlier.Where(key => !owners.Wants(key))];
             inventory.Objects = wanted;
+            new SparedObjects(scope).Remove([SparedObjects.KeyOf(inventory), .. wanted]);
             await inventory.SaveAsync(scope, api);
             var waits = entry.Wait && scope.Plan.Workers.Count > 0;
             if (!inventory.IsReady && scope.Preview is not null)

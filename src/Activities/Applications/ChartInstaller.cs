@@ -53,7 +53,8 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
 
         scope.Preview?.Losses.Enqueue($"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.");
         var doomed = new HashSet<ObjectKey>();
-        foreach (var key in last.Keys.Where(key => !key.HoldsData()))
+        var spared = new SparedObjects(scope);
+        foreach (var key in last.Keys.Where(key => !key.HoldsData() && !spared.Has(key)))
         {
             if (await objects.FindAsync(key) is not { } found || owners.HasSuccessor(inventory, found))
                 continue;

@@ -5,11 +5,15 @@ namespace Masterplan.Activities.Applications;
 /// <summary>Deletes the objects of an inventory that left the spec, unless another entry has them now.</summary>
 internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners owners)
 {
+    private readonly SparedObjects _spared = new(scope);
+
     /// <summary>The whole entry has left the spec.</summary>
     public async Task RemoveAsync(Inventory inventory)
     {
-        if (inventory.IsOnce)
+        var entry = SparedObjects.KeyOf(inventory);
+        if (inventory.IsOnce || _spared.Has(entry))
         {
+            _spared.Add([entry, .. inventory.Objects, .. inventory.Stale]);
             scope.Warn($"The objects of {inventory.Title} stay, because its mode was once.");
         }
         else
@@ -31,7 +35,9 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
 
     public async Task PruneStaleAsync(Inventory inventory)
     {
-        if (!inventory.IsOnce)
+        if (inventory.IsOnce)
+            _spared.Add(inventory.Stale);
+        else
             await PruneAsync(inventory, inventory.Stale);
 
         inventory.Stale = [];
@@ -48,10 +54,15 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
         {
             if (await objects.FindAsync(key) is not { Live: not null } found || owners.HasSuccessor(inventory, found))
                 continue;
+            if (key.HoldsData() && !inventory.DeletesData)
+                _spared.Add(key);
+
             if (!Owners.IsOwn(inventory, found))
                 stay.Add($"{found.Key} stays, because {inventory.Title} did not create it.");
             else if (key.HoldsData() && !inventory.DeletesData)
                 stay.Add($"{found.Key} stays, because {inventory.Title} did not have deleteData. Delete it with kubectl if it is unused.");
+            else if (_spared.Has(key))
+                stay.Add($"{found.Key} stays, because it was kept when it left the spec.");
             else
                 await DeleteAsync(inventory, found);
         }

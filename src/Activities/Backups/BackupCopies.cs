@@ -44,6 +44,17 @@ public sealed class BackupCopies(
         return copied;
     }
 
+    /// <summary>Writes the records of now into the newest complete copy.</summary>
+    internal async Task UpdateRecordsAsync(Bucket bucket, string cluster, CancellationToken cancellationToken)
+    {
+        var there = await ListAsync(bucket, cluster, cancellationToken);
+        var local = await backups.ListAsync(cluster, cancellationToken);
+        var regular = local.Where(backup => !backup.IsBeforeRestore).Select(backup => backup.Id);
+        var latest = NewestFirst(regular.Intersect(Whole(there)), clock.GetUtcNow()).FirstOrDefault();
+        if (latest is not null && !await IsNewerAsync(bucket, there[latest], cancellationToken))
+            await CopyAsync(bucket, cluster, latest, [.. there[latest]], cancellationToken);
+    }
+
     /// <summary>Also restores the cluster's records if the cluster is unknown here.</summary>
     public async Task<(string Id, bool IsNew)> FetchAsync(
         Bucket bucket, string cluster, string id, CancellationToken cancellationToken)
@@ -62,7 +73,7 @@ public sealed class BackupCopies(
         }
 
         if (isNew)
-            (await RotatedAsync(bucket, cluster, cancellationToken) ?? records).Add(database, secrets);
+            (await NewestRecordsAsync(bucket, records, cancellationToken)).Add(database, secrets);
 
         await database.SaveChangesAsync(cancellationToken);
         return (backup.Id, isNew);
@@ -138,18 +149,22 @@ public sealed class BackupCopies(
         await WriteAsync(bucket, folder + Manifest, manifest, cancellationToken);
     }
 
-    /// <summary>The newest records, if the cluster's keys were ever rotated. Those of an older backup may have the old keys.</summary>
-    private async Task<ClusterRecords?> RotatedAsync(Bucket bucket, string cluster, CancellationToken cancellationToken)
+    /// <summary>
+    /// The records of an older backup may have keys and nodes that the cluster has given up since.
+    /// </summary>
+    private async Task<ClusterRecords> NewestRecordsAsync(
+        Bucket bucket, ClusterRecords named, CancellationToken token)
     {
         try
         {
-            var newest = await FindAsync(bucket, cluster, EtcdBackups.Latest, cancellationToken);
-            return newest.Records.Secrets.ContainsKey(ClusterSecrets.RotationOf(cluster)) ? newest.Records : null;
+            var newest = (await FindAsync(bucket, named.Cluster.Name, EtcdBackups.Latest, token)).Records;
+            var isSameCluster = newest.Cluster.CreatedAt == named.Cluster.CreatedAt;
+            return isSameCluster ? newest : named;
         }
         catch (MasterplanException fault) when (fault is NewerCopyException or SecretException or ConfigurationException)
         {
             // That is why an older backup was named.
-            return null;
+            return named;
         }
     }
 

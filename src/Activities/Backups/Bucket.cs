@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
@@ -40,8 +41,23 @@ public sealed class Bucket : IDisposable
 
     internal TimeProvider Clock { get; init; } = Surroundings.Current.Clock;
 
+    internal SimulatedStorage? Simulated { get; private init; }
+
+    internal static Bucket Open(BucketAddress address, IServiceProvider services)
+    {
+        var key = services.GetService<BucketKey>();
+        var storage = services.GetService<SimulatedStorage>();
+        if (key is null && storage is not null && SimulatedStorage.Covers(address))
+            return new(address, new("unused", "unused")) { Simulated = storage.Of(address) };
+
+        return new(address, key);
+    }
+
     public async Task<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken)
     {
+        if (Simulated is not null)
+            return Simulated.List(prefix);
+
         var names = new List<string>();
         var request = new ListObjectsV2Request { BucketName = _address.Name, Prefix = _address.Folder + prefix };
         do
@@ -61,13 +77,16 @@ public sealed class Bucket : IDisposable
 
     public Task<byte[]> ReadAsync(string name, CancellationToken cancellationToken) => AskAsync(async token =>
     {
+        if (Simulated is not null)
+            return Simulated.Read(name);
+
         using var response = await _client.GetObjectAsync(_address.Name, KeyOf(name), token);
         using var content = new MemoryStream();
         await response.ResponseStream.CopyToAsync(content, token);
         return content.ToArray();
     }, cancellationToken);
 
-    public Task WriteAsync(string name, byte[] content, CancellationToken cancellationToken) => AskAsync(token =>
+    public async Task WriteAsync(string name, byte[] content, CancellationToken cancellationToken)
     {
         var request = new PutObjectRequest
         {
@@ -76,11 +95,20 @@ public sealed class Bucket : IDisposable
             InputStream = new MemoryStream(content),
             UseChunkEncoding = false,
         };
-        return _client.PutObjectAsync(request, token);
-    }, cancellationToken);
+        if (Simulated is null)
+            await AskAsync(token => _client.PutObjectAsync(request, token), cancellationToken);
+        else
+            Simulated.Write(name, content);
+    }
 
-    public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
-        AskAsync(token => _client.DeleteObjectAsync(_address.Name, KeyOf(name), token), cancellationToken);
+    public async Task DeleteAsync(string name, CancellationToken cancellationToken)
+    {
+        var key = KeyOf(name);
+        if (Simulated is null)
+            await AskAsync(token => _client.DeleteObjectAsync(_address.Name, key, token), cancellationToken);
+        else
+            Simulated.Delete(name);
+    }
 
     public void Dispose()
     {

@@ -15,7 +15,7 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
         var failures = scope.Context.GetRequiredService<CopyFailures>();
         try
         {
-            using var bucket = new Bucket(address, scope.Context.GetService<BucketKey>());
+            using var bucket = Bucket.Open(address, scope.Service<IServiceProvider>());
             var copies = scope.Context.GetRequiredService<BackupCopies>();
             var keep = scope.Plan.Spec.Backup.Keep;
             var copied = await copies.UpdateAsync(bucket, scope.Cluster, keep, scope.CancellationToken);
@@ -43,7 +43,7 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
 
         try
         {
-            using var bucket = new Bucket(address, scope.Context.GetService<BucketKey>());
+            using var bucket = Bucket.Open(address, scope.Service<IServiceProvider>());
         }
         catch (BucketException closed)
         {

@@ -34,7 +34,7 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
 
         foreach (var file in files.Except(newest))
         {
-            await using var node = await scope.OpenAsync(file.Master);
+            await using var node = await MovedMachines.OpenAsync(scope, file.Master);
             await node.DeleteAsync([file.Path], scope.CancellationToken);
         }
 
@@ -51,7 +51,7 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
         var snapshots = new List<EtcdSnapshot>();
         foreach (var file in newest)
         {
-            await using var node = await scope.OpenAsync(file.Master);
+            await using var node = await MovedMachines.OpenAsync(scope, file.Master);
             snapshots.Add(await file.StoreAsync(scope, node, id));
         }
 
@@ -82,7 +82,7 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
     {
         var (database, token) = ($"{etcd.DataFolder}/member/snap/db", scope.CancellationToken);
         var address = await scope.AddressAsync(master);
-        await using var node = await scope.OpenAsync(master);
+        await using var node = await MovedMachines.OpenAsync(scope, master);
         if (await node.RunAsync(new("test", "-e", database), token) is { Succeeded: false })
             return null;
 

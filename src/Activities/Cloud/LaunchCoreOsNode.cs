@@ -151,8 +151,7 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
 
     private static async Task<NewInstance> RequestAsync(ClusterScope scope, PlannedNode node)
     {
-        var row = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
-        var version = KubernetesVersion.Parse(row!.Version);
+        var version = await scope.LaunchVersionAsync(node.Name);
         var pins = scope.Context.GetRequiredService<ArtifactPins>();
         var checksums = scope.MirrorLogin() is null ? await pins.ResolveAsync(scope.Plan, version, scope.CancellationToken) : null;
         var ignition = IgnitionConfig.Render(scope.Plan, node, version, scope.Secrets.SshKey(scope.Cluster).PublicKey, checksums);

@@ -23,7 +23,7 @@ public static class CloudPreflight
                 $"The cloud has no zone '{plan.Spec.Zone}'; it has {string.Join(", ", zones.Select(zone => zone.Name))}.");
     }
 
-    private static IEnumerable<ConfigurationFault> Types(ClusterPlan plan, IReadOnlyList<InstanceType> types)
+    internal static IEnumerable<ConfigurationFault> Types(ClusterPlan plan, IReadOnlyList<InstanceType> types)
     {
         foreach (var (path, wanted) in plan.Spec.Pools().Select(pool => ($"{pool.Path}.instanceType", pool.Pool.FullInstanceType())))
         {
@@ -49,7 +49,7 @@ public static class CloudPreflight
         let all = string.Join(", ", networks.Select(network => network.Name).DefaultIfEmpty("none"))
         select new ConfigurationFault(item.Path, $"Zone '{plan.Spec.Zone}' has {found} called '{name}'; it has {all}.");
 
-    private static IEnumerable<(string Path, string Name)> Named(ClusterPlan plan) =>
+    internal static IEnumerable<(string Path, string Name)> Named(ClusterPlan plan) =>
     [
         .. plan.Spec.Network.Private is { Length: > 0 } name ? [("network.private", name)] : Array.Empty<(string, string)>(),
         .. plan.Spec.Pools().SelectMany(pool => pool.Pool.PrivateNetworks.Select(name => ($"{pool.Path}.privateNetworks", name))),
@@ -202,6 +202,13 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
         if (scope.Preview is { Footprint.Reach: Reach.Alone })
             return;
         var (built, lost) = await LostMasters.FindAsync(scope);
+        if (await MovedMachines.FindMembersAsync(scope) is [var first, ..] moved)
+        {
+            var (command, effect) = MovedMachines.RemedyOf(scope.Cluster, built.Count - lost.Count, moved);
+            var problem = $"{first} `masterplan {command}` {effect}.";
+            throw new ConfigurationException($"Cluster '{scope.Cluster}'", "", problem);
+        }
+
         if (lost.Count == 0 || lost.Count * 2 < built.Count)
             return;
         var areAllLost = lost.Count == built.Count;

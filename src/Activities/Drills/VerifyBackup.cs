@@ -65,7 +65,7 @@ internal sealed class BackupSource(ClusterScope scope, EtcdBackup backup) : IDis
         var why = $"Bucket '{address}' does not have backup '{backup.Id}'.";
         try
         {
-            Bucket = new(address, scope.Context.GetService<BucketKey>());
+            Bucket = Bucket.Open(address, scope.Service<IServiceProvider>());
             if (await scope.Service<BackupCopies>().HasAsync(Bucket, backup, scope.CancellationToken))
                 return;
         }

@@ -26,6 +26,8 @@ internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
 
     public IReadOnlyList<AbsentMachine> Absent { get; init; } = [];
 
+    public List<MovedMachine> Moved => MovedMachines.Of(Plan, Built, Held, Instances.Value ?? []);
+
     /// <summary>The masters whose API server is ready.</summary>
     public IReadOnlyList<string> ReadyApiServers { get; init; } = [];
 

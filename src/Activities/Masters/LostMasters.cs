@@ -59,7 +59,7 @@ internal static class LostMasters
 
     public static async Task<bool> HasDataAsync(ClusterScope scope, string master)
     {
-        await using var node = await scope.OpenAsync(master);
+        await using var node = await MovedMachines.OpenAsync(scope, master);
         return (await node.RunAsync(new("test", "-e", EtcdCluster.Infra.DataFolder), scope.CancellationToken)).Succeeded;
     }
 

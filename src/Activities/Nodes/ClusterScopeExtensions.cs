@@ -154,7 +154,9 @@ public static class ClusterScopeExtensions
         await scope.VersionAsync(await scope.NodeAsync(node));
 
     public static async Task<KubernetesVersion> VersionAsync(this ClusterScope scope, NodeRow node) =>
-        KubernetesVersion.Parse(node.Version ?? (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))?.Version
+        KubernetesVersion.Parse(node.Version
+            ?? scope.FindLateVersion()
+            ?? (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))?.Version
             ?? scope.Plan.Spec.Kubernetes.Version);
 
     public static async Task UploadAsync(this ClusterScope scope, INode node, IReadOnlyList<NodeFile> files)

@@ -196,9 +196,18 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 
         if (changes.StaticPods is not [var pod, ..])
             return false;
+        if (pod.Name == StaticPods.Etcd && !await RunsEtcdAsync(scope, node))
+            return false;
 
         var found = await node.InspectAsync([pod.Manifest.Path], scope.CancellationToken);
         return found.Count > 0;
+    }
+
+    /// <summary>A member that refuses clients may still vote, so only a closed peer port counts.</summary>
+    private static async Task<bool> RunsEtcdAsync(ClusterScope scope, INode node)
+    {
+        var listening = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
+        return ListeningPort.Find(listening, [EtcdCluster.Kubernetes.PeerPort]) is not null;
     }
 
     private static bool RestartsEtcd(NodeChanges changes) =>

@@ -25,7 +25,9 @@ internal enum RecoveryWay
 /// <summary>What has happened to the masters, and the way back that loses least.</summary>
 internal sealed record Damage(IReadOnlyDictionary<string, MasterState> Masters, bool HasQuorum)
 {
-    /// <summary>A restore has taken the masters out of service, and has not ended.</summary>
+    /// <summary>
+    /// Only a restore brings the members together: one has not ended, or most have new addresses.
+    /// </summary>
     public bool IsHalfRestored { get; init; }
 
     public List<string> Lost => With(MasterState.Deleted, MasterState.Silent, MasterState.Stopped, MasterState.Empty);

@@ -21,6 +21,7 @@ internal sealed class DamageSurvey(ClusterScope scope)
 
         var found = await Task.WhenAll(built.Select(StateOfAsync));
         var states = built.Select(row => row.Name).Zip(found).ToDictionary();
+        var needsNewAddresses = await JudgeMovedAsync(states);
         var alive = built.FindAll(row => states[row.Name] == MasterState.Alive);
 
         var views = new List<EtcdHealth>();
@@ -31,7 +32,9 @@ internal sealed class DamageSurvey(ClusterScope scope)
             states[member] = MasterState.Alive;
 
         var hasQuorum = views.Exists(view => view.HasQuorum);
-        return new(states, hasQuorum) { IsHalfRestored = alive.Exists(row => row.ConfiguredAt is null) };
+        var isHalfRestored = alive.Exists(row => row.ConfiguredAt is null);
+        var mustRebuild = needsNewAddresses && !hasQuorum;
+        return new(states, hasQuorum) { IsHalfRestored = isHalfRestored || mustRebuild };
     }
 
     /// <summary>If no node at all answers, the fault is probably in this host's network, and the masters may be well.</summary>
@@ -58,6 +61,23 @@ internal sealed class DamageSurvey(ClusterScope scope)
 
     public async Task<Instance?> FindInstanceAsync(string master) =>
         (await CloudResources.InstancesAsync(scope, master)).FirstOrDefault(instance => !instance.IsLeaving);
+
+    /// <summary>
+    /// Beside a majority, masters with another address are lost to etcd. True if their data is needed.
+    /// </summary>
+    private async Task<bool> JudgeMovedAsync(Dictionary<string, MasterState> states)
+    {
+        var usable =
+            states.Keys.Where(name => states[name] is MasterState.Alive or MasterState.Stopped).ToList();
+        var members = await MovedMachines.FindMembersAsync(scope);
+        var moved = members.Select(member => member.Name).Intersect(usable).ToList();
+        if ((usable.Count - moved.Count) * 2 <= states.Count)
+            return moved.Count > 0;
+
+        foreach (var master in moved.Where(name => states[name] == MasterState.Alive))
+            states[master] = MasterState.Silent;
+        return false;
+    }
 
     private ConfigurationException Refusal(string reason) => new($"Cluster '{scope.Cluster}'", "", reason);
 
@@ -113,7 +133,7 @@ internal sealed class DamageSurvey(ClusterScope scope)
             .Where(master => states.GetValueOrDefault(master.Key) is not (MasterState.Deleted or MasterState.Stopped))
             .ToList();
 
-        await using var node = await scope.OpenAsync(asked);
+        await using var node = await MovedMachines.OpenAsync(scope, asked);
         var seen = await new EtcdCtl(node, EtcdCluster.Kubernetes, members).ObserveAsync(scope.CancellationToken);
 
         // A full etcd is not healthy, but a restore would not help it.

@@ -13,6 +13,21 @@ internal sealed class SavedObjects
     public List<SavedObject> Volumes { get; } = [];
 
     public List<string> Unreadable { get; } = [];
+
+    /// <summary>False if the request names its objects.</summary>
+    public bool IsWholeNamespace { get; set; }
+
+    public List<SavedRelease> Releases { get; } = [];
+
+    /// <summary>
+    /// Cluster-wide objects that point into the namespace, and belong to none of its releases.
+    /// </summary>
+    public List<SavedObject> Related { get; } = [];
+
+    public void NoteUnreadable(Reading reading, EtcdBackup backup) =>
+        Unreadable.AddRange(reading.Objects.Values
+            .Where(one => one.Unreadable is not null)
+            .Select(one => $"{one} of backup {backup.Id} cannot be read: {one.Unreadable}"));
 }
 
 /// <summary>Reads backups through the API server of a drill. The check, the plan and the run of a request share one reading.</summary>
@@ -81,10 +96,7 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
         foreach (var backup in candidates)
         {
             var selection = new Selection(request.Namespace, lacking);
-            var reading = await VisitAsync(scope, backup, selection);
-            saved.Unreadable.AddRange(reading.Objects.Values
-                .Where(one => one.Unreadable is not null)
-                .Select(one => $"{one} of backup {backup.Id} cannot be read: {one.Unreadable}"));
+            saved.NoteUnreadable(await VisitAsync(scope, backup, selection), backup);
 
             if (selection.Objects() is not { Count: > 0 } found)
             {
@@ -96,6 +108,9 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
             saved.Backups.Add(backup.Id);
             saved.Objects.AddRange([.. found.ExceptBy(saved.Objects.Select(one => one.Path), one => one.Path)]);
             saved.Volumes.AddRange(selection.Volumes);
+            if (lacking.Count == 0)
+                await CompleteNamespaceAsync(scope, backup, selection, saved);
+
             lacking = [.. selection.Lacking];
             if (lacking.Count == 0)
                 return saved;
@@ -106,6 +121,23 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
 
         var faults = NotFound(request, lacking, candidates);
         throw Refusal(scope, faults.Concat(saved.Unreadable.Select(why => new ConfigurationFault("backup", why))));
+    }
+
+    /// <summary>
+    /// Only a release knows its objects, so those outside the namespace need a second reading.
+    /// </summary>
+    private async Task CompleteNamespaceAsync(
+        ClusterScope scope, EtcdBackup backup, Selection selection, SavedObjects saved)
+    {
+        saved.IsWholeNamespace = true;
+        saved.Releases.AddRange(SavedRelease.Of(saved));
+        if (saved.Releases.Exists(release => release.Unread.Count > 0))
+            saved.NoteUnreadable(await VisitAsync(scope, backup, new OutsideObjects(saved.Releases)), backup);
+
+        var outside = saved.Releases.SelectMany(release => release.Outside);
+        var taken = saved.Objects.Select(one => one.Path).ToHashSet();
+        saved.Objects.AddRange(outside.Where(one => taken.Add(one.Path)));
+        saved.Related.AddRange(selection.Related.Where(one => !taken.Contains(one.Path)));
     }
 
     private static IEnumerable<ConfigurationFault> NotFound(

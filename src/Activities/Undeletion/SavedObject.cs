@@ -58,6 +58,14 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         _ => null,
     };
 
+    /// <summary>It runs to an end, which it may have reached after the backup.</summary>
+    public bool RunsOnce => Resource.Name switch
+    {
+        "pods" => (string?)Content["spec"]!["restartPolicy"] is "Never" or "OnFailure",
+        "jobs.batch" => (bool?)Content["spec"]!["suspend"] != true,
+        _ => false,
+    };
+
     /// <summary>Data comes before the workloads and operators that would otherwise create it empty.</summary>
     public int Rank => Resource.Name switch
     {
@@ -67,6 +75,7 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         "serviceaccounts" => 3,
         "pods" or "replicationcontrollers" => 5,
         "resourcequotas" => 7,
+        _ when Resource.Group is "admissionregistration.k8s.io" or "apiregistration.k8s.io" => 8,
         _ when Resource.IsCustom => 6,
         _ when Resource.Group is "apps" or "batch" => 5,
         _ => 4,
@@ -76,6 +85,29 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         (Content["imagePullSecrets"] ?? Content["automountServiceAccountToken"] ?? Metadata["annotations"]) != null;
 
     public static bool IsBookkeeping(ApiResource resource) => resource.IsFleeting || Bookkeeping.Contains(resource.Name);
+
+    public static bool MayPointIntoNamespace(ApiResource resource) => resource is
+    {
+        IsCustom: false,
+        Kind: "ClusterRoleBinding" or "APIService"
+            or "ValidatingWebhookConfiguration" or "MutatingWebhookConfiguration",
+    };
+
+    /// <summary>
+    /// Whether it is cluster-wide, and names a service account or a Service of that namespace.
+    /// </summary>
+    public bool PointsInto(string space)
+    {
+        if (!MayPointIntoNamespace(Resource))
+            return false;
+
+        var subjects = Content["subjects"] as JsonArray ?? [];
+        var webhooks = Content["webhooks"] as JsonArray ?? [];
+        return webhooks.Select(webhook => webhook?["clientConfig"]?["service"])
+            .Concat(subjects)
+            .Append(Content["spec"]?["service"])
+            .Any(target => $"{target?["namespace"]}" == space);
+    }
 
     /// <summary>Without its owners: Kubernetes deletes an object whose owner has another uid.</summary>
     public JsonObject ForCreation()

@@ -16,6 +16,8 @@ internal sealed class Selection(string space, IReadOnlyList<ObjectName> names) :
     /// <summary>A namespace that was being deleted has lost a part of its objects already.</summary>
     public SavedObject? Namespace => _read.Find(one => one.Resource.Name == "namespaces" && one.Name == space);
 
+    public IEnumerable<SavedObject> Related => _read.Where(one => one.PointsInto(space));
+
     private IEnumerable<SavedObject> Asked => space.Length > 0 && Namespace is null
         ? []
         : _read.Where(one => IsAsked(one.Resource, one.Resource.IdOf(one.Content)));
@@ -54,6 +56,7 @@ internal sealed class Selection(string space, IReadOnlyList<ObjectName> names) :
             "namespaces" => id == space,
             SavedObject.Claims => id.StartsWith($"{space}/", StringComparison.Ordinal),
             SavedObject.Volumes => true,
+            _ when SavedObject.MayPointIntoNamespace(resource) => names.Count == 0,
             _ => resource.Name == CopyReader.Definitions.Name && (space.Length == 0 || _kinds.Contains(id)),
         };
     }

@@ -37,9 +37,44 @@ internal sealed class UndeletePlan
             plan.Warnings.AddRange(unseen.Values.Where(one => one.Harm is not null).Select(one => $"{one} is left out: {one.Harm}."));
         }
 
+        if (saved.IsWholeNamespace)
+            await plan.RespectLaterChangesAsync(api, saved, scope.CancellationToken);
+
         await plan.FindVolumesAsync(scope, api, saved);
         plan.StopSetsWithoutVolumes();
         return plan;
+    }
+
+    /// <summary>A request for a whole namespace must not repeat work, nor undo a later decision.</summary>
+    private async Task RespectLaterChangesAsync(
+        KubernetesApi api, SavedObjects saved, CancellationToken token)
+    {
+        foreach (var release in saved.Releases)
+        {
+            var absent = Missing.Intersect([.. release.Revisions, .. release.Outside]).ToList();
+            if (absent.Count == 0 || !await release.HasChangedAsync(api, token))
+                continue;
+
+            Missing.RemoveAll(absent.Contains);
+            var names = string.Join(", ", absent);
+            Warnings.Add($"{release} has changed since the backup, so these are left out: {names}.");
+        }
+
+        foreach (var work in Missing.FindAll(one => one.RunsOnce))
+            LeaveOut(work, "it may have finished since the backup, and would run again");
+
+        foreach (var related in saved.Related)
+        {
+            if (await api.GetAsync(related.Path, token) is null)
+                LeaveOut(related, "it is cluster-wide, and may have been deleted on purpose");
+        }
+    }
+
+    private void LeaveOut(SavedObject one, string reason)
+    {
+        Missing.Remove(one);
+        var name = ObjectName.Of(one.Resource, one.Name);
+        Warnings.Add($"{one} is left out: {reason}. To undelete it, add `--object {name}`.");
     }
 
     private void Compare(SavedObject saved, JsonObject live)

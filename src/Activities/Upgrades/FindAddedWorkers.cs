@@ -17,6 +17,9 @@ public sealed class FindAddedWorkers : ClusterActivity, IPreviewed
         if (others.FirstOrDefault(run => MayAdd(run, scope)) is { } adding)
             return Progress.NotYet($"Run '{adding.Id}' is adding workers");
 
+        if (scope.FindUpgrade() is { Phase: UpgradePhase.Upgrading } upgrade)
+            scope.Save(upgrade with { CoversNewMachines = true });
+
         var built = await NodeSurvey.BuiltAsync(scope);
         var workers = built.Where(node => node.Role == NodeRole.Worker).Select(node => node.Name);
         var known = (scope.Context.Get(Known) ?? []).Except(await ReplacedAsync(scope));

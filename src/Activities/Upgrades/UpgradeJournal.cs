@@ -23,6 +23,20 @@ internal static class UpgradeJournal
         return KubernetesVersion.Parse(cluster!.Version);
     }
 
+    /// <summary>The version of new machines near the end of an upgrade. Null at other times.</summary>
+    public static string? FindLateVersion(this ClusterScope scope) =>
+        scope.FindUpgrade() is { Phase: UpgradePhase.Upgrading, CoversNewMachines: true } upgrade
+            ? upgrade.To
+            : null;
+
+    /// <summary>
+    /// During an upgrade, the successor of an upgraded node must not start with the old version.
+    /// </summary>
+    public static Task<KubernetesVersion> LaunchVersionAsync(this ClusterScope scope, string node) =>
+        scope.FindUpgrade() is { Phase: UpgradePhase.Upgrading }
+            ? scope.VersionAsync(node)
+            : scope.ClusterVersionAsync();
+
     /// <summary>With those of the masters that have joined during a soak.</summary>
     public static IReadOnlyDictionary<string, ProgramBuild> BuildsOf(this UpgradeRecord record, ClusterPlan plan)
     {

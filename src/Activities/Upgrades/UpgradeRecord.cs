@@ -25,6 +25,13 @@ public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, D
     /// <summary>Whether an API server of the higher version has run without emulation.</summary>
     public bool HasLeftSoak { get; init; }
 
+    /// <summary>
+    /// The upgrade looks for no more workers, so new machines start with the higher version.
+    /// </summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool CoversNewMachines { get; init; }
+
     [JsonIgnore]
     public KubernetesVersion Lower => KubernetesVersion.Parse(From);
 

@@ -74,6 +74,8 @@ public sealed class UpgradeReview(
     {
         if (plan.Spec.Backup.Bucket is not { Length: > 0 } bucket || bucketKeys.Any())
             return;
+        if (SimulatedStorage.Covers(BucketAddress.Of(plan.Spec, clouds?.IsRehearsal == true)!))
+            return;
 
         report.Warnings.Add(
             $"The upgrade stops when it copies its backup to bucket '{bucket}', for which this host has no key. "

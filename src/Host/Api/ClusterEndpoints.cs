@@ -222,7 +222,7 @@ internal static class ClusterEndpoints
         context.Concerns(name);
         var address = BucketAddress.Parse(request.Url ?? "") ?? throw new ConfigurationException("The bucket",
             "url", $"'{request.Url}' is not a bucket's address; one is https://sos-ch-gva-2.exo.io/my-backups.");
-        using var bucket = new Bucket(address, context.RequestServices.GetService<BucketKey>());
+        using var bucket = Bucket.Open(address, context.RequestServices);
         var (id, isNew) = await copies.FetchAsync(bucket, name, request.Backup ?? EtcdBackups.Latest, context.RequestAborted);
         return Results.Ok(new FetchedBackup(id, isNew));
     }

@@ -68,6 +68,12 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
         return Task.CompletedTask;
     }
 
+    /// <summary>
+    /// The next start builds a stopped machine again, from its disk and the cloud's record.
+    /// </summary>
+    internal Task UnloadAsync(Guid id) =>
+        _machines.TryRemove(id, out var machine) ? machine.Abandon() : Task.CompletedTask;
+
     public Task StopAsync(Guid id, CancellationToken cancellationToken) => Find(id)?.ShutDown() ?? Task.CompletedTask;
 
     public async Task RebootAsync(Guid id, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
+using Masterplan.Rehearsal.Cloud.Resources;
 using Masterplan.Rehearsal.Nodes;
 
 namespace Masterplan.Rehearsal.Virtual;
@@ -12,6 +13,7 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
     private static readonly ConditionalWeakTable<byte[], StrongBox<DateTimeOffset>> Expiries = [];
     private readonly SimulatedNodes _nodes = rehearsal.Services.GetRequiredService<SimulatedNodes>();
     private readonly CloudState _cloud = rehearsal.Services.GetRequiredService<CloudState>();
+    private readonly QuotaLimits _quota = rehearsal.Services.GetRequiredService<QuotaLimits>();
     private (Task Network, long Revision, long Commits)? _seen;
 
     public World World => _nodes.World;
@@ -23,6 +25,8 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
 
     /// <summary>Null unless an API server would accept a write now.</summary>
     public Registry? Writable => Servers().FirstOrDefault(server => !server.IsStorageFull())?.Cluster.Objects;
+
+    public bool IsOverQuota => _quota.Usage(QuotaLimits.Instances) > _quota.Limit(QuotaLimits.Instances);
 
     public bool IsEtcdFull => Servers().Any(server => server.IsStorageFull());
 
@@ -39,6 +43,29 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
     {
         Cluster = Servers().FirstOrDefault()?.Cluster ?? Cluster;
         return [.. Machines().Select(one => Describe(one.Machine, one.State)).OrderBy(node => node.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>
+    /// Stops a running machine, and starts it with another public address. False if it is gone.
+    /// </summary>
+    public async Task<bool> ChangeAddressAsync(Guid id)
+    {
+        await _nodes.StopAsync(id, CancellationToken.None);
+        await _nodes.UnloadAsync(id);
+        lock (_cloud.Gate)
+        {
+            if (_cloud.Instances.Find(id) is not { } instance)
+                return false;
+
+            var address = rehearsal.Services.GetRequiredService<AddressPool>().Node();
+            _cloud.Instances.Put(id, instance with { Address = address });
+            _cloud.Commit();
+        }
+
+        var running = rehearsal.Services.GetRequiredService<InstanceEffects>().Running();
+        foreach (var machine in running.Where(machine => machine.Id == id))
+            await _nodes.StartAsync(machine, CancellationToken.None);
+        return true;
     }
 
     public bool HasElasticIp(Guid instance) => _cloud.Instances.Find(instance)?.ElasticIps.Any() == true;

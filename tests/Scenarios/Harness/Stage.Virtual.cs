@@ -124,6 +124,14 @@ public sealed partial class Stage
     public async Task<SimulatedMachine> MachineAsync(string node) =>
         new SimulatedWorld(await StartRehearsalAsync()).Nodes().Single(one => one.Name == node).Machine;
 
+    public async Task ChangeAddressAsync(string node)
+    {
+        var machine = await MachineAsync(node);
+        var world = new SimulatedWorld(await StartRehearsalAsync());
+        await _test.RunAsync(() => world.ChangeAddressAsync(machine.Id));
+        await Task.Delay(TimeSpan.FromMinutes(1), Clock);
+    }
+
     /// <summary>The cloud still calls the machine running.</summary>
     public async Task HangAsync(string node) => await (await MachineAsync(node)).Hang();
 

@@ -58,7 +58,8 @@ public sealed class RecoverTests
         await StrikeAsync(stage, "deleted deleted");
         await stage.KillRehearsalAsync();
 
-        (await stage.SucceedAsync("recover demo")).Summary["warnings"].ShouldContain("and the survivors only");
+        (await stage.SucceedAsync("recover demo")).Summary["warnings"]
+            .ShouldContain("and the survivors only");
 
         await ShouldExistAsync(stage, "configmap/missed");
         await ShouldBeGoneAsync(stage, "configmap/late");

@@ -162,7 +162,7 @@ internal sealed class EtcdRule : IHealthRule
     /// <summary>The key of the machine's own fault, if it has one that stops etcd.</summary>
     private static string? OfMachine(ClusterSnapshot snapshot, string master)
     {
-        if (snapshot.IsLost(master))
+        if (snapshot.IsLost(master) || snapshot.Moved.Exists(machine => machine.Name == master))
             return MachineRule.KeyOf(master);
 
         var disk = ResourceRule.OfDisk(master, snapshot.FactsOf(master));

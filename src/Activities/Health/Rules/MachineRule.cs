@@ -17,6 +17,7 @@ internal sealed class MachineRule : IHealthRule
     public IEnumerable<Condition> Judge(ClusterSnapshot snapshot)
     {
         var lost = snapshot.Plan.Masters.Select(master => master.Name).Where(snapshot.IsLost).ToList();
+        var moved = snapshot.Moved;
         var quorum = OfQuorum(snapshot, lost);
         if (quorum is not null)
             yield return quorum;
@@ -35,7 +36,9 @@ internal sealed class MachineRule : IHealthRule
 
         foreach (var node in present)
         {
-            if (snapshot.FactsOf(node) is not null)
+            if (moved.Find(machine => machine.Name == node) is { } machine)
+                yield return Moved(snapshot, machine, moved);
+            else if (snapshot.FactsOf(node) is not null)
                 yield return Of(node).Holds();
             else if (lost.Contains(node))
                 yield return HangingMaster(snapshot, node, isAlone: lost.Count == 1) with { ExplainedBy = quorum?.Key };
@@ -107,6 +110,15 @@ internal sealed class MachineRule : IHealthRule
         var advice = $"`masterplan doctor {cluster}` tries the way to each node. "
             + $"`masterplan bootstrap {cluster}` restores the firewall's rules.";
         return Of(node).Unknown(reason).Advise(advice, Remedy.Run(Remedy.FilesDiffer, $"bootstrap {cluster}"));
+    }
+
+    private static Condition Moved(ClusterSnapshot snapshot, MovedMachine machine, List<MovedMachine> all)
+    {
+        var members = snapshot.Members.Count(member => !snapshot.IsAbsent(member));
+        var (command, effect) = MovedMachines.RemedyOf(snapshot.Cluster, members, all);
+        return Of(machine.Name)
+            .Fails("A machine has another address", $"{machine}")
+            .AdviseCommand(command, effect, Remedy.AddressChanged);
     }
 
     private static Condition Hanging(string node, string title) =>

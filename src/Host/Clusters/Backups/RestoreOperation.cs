@@ -1,4 +1,6 @@
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Recovery;
 
 [assembly: Operation(typeof(RestoreOperation))]
 
@@ -6,12 +8,15 @@ namespace Masterplan.Host.Clusters.Backups;
 
 internal sealed class RestoreOperation : Operation
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
     private static readonly string[] Interruptions =
     [
         "Nothing can be changed for up to a minute.",
         "Pods that were created or replaced since the backup are stopped, and those of the backup start again. "
             + "Their Services may be unavailable for a minute or more.",
         "Admission webhooks that could block the restore fail open until their backend is ready.",
+        RepeatedWork.Rule,
     ];
 
     public static OperationInput Backup { get; } =
@@ -70,7 +75,7 @@ internal sealed class RestoreOperation : Operation
         var cancels = await scope.Get<ActiveRuns>().CancelledByAsync(Id, scope.Cluster, token);
 
         var loss = $"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.";
-        return [loss, .. cancels, .. unreadable, .. Interruptions];
+        return [loss, .. cancels, .. unreadable, .. Interruptions, .. await RepeatedAsync(scope, backup)];
     }
 
     public override string? ClosingText(RunSummary summary)
@@ -100,6 +105,17 @@ internal sealed class RestoreOperation : Operation
             Labels = labels,
         };
         return [choice];
+    }
+
+    /// <summary>Empty if the API does not answer, which is a common reason for a restore.</summary>
+    private static async Task<List<string>> RepeatedAsync(OperationScope scope, EtcdBackup backup)
+    {
+        var seen = await Observed.ReadAsync(await scope.OfClusterAsync(), "The Jobs", Patience, async own =>
+        {
+            var work = new RepeatedWork(await own.AnyApiServerAsync(), own.CancellationToken);
+            return await work.BeforeRestoreAsync(backup.TakenAt);
+        });
+        return seen.Value ?? [];
     }
 
     private static string[] UnreadableAfterRollback(string cluster, string saved, string current)

@@ -42,8 +42,14 @@ internal sealed class RotationOperation : Operation
 
     public override IReadOnlyList<string> Effects => ["The components of each node restart twice, one node at a time. Your pods continue."];
 
-    public override async Task CheckAsync(OperationScope scope) =>
-        PlanRotation.Check(await scope.OfClusterAsync(), scope.Input.Flag(Complete), scope.Input.Text(Leak));
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var cluster = await scope.OfClusterAsync();
+        var leak = scope.Input.Text(Leak);
+        PlanRotation.Check(cluster, scope.Input.Flag(Complete), leak);
+        if (leak.Length > 0)
+            await CheckSuccessor.CheckAsync(cluster, leak);
+    }
 
     public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
     {

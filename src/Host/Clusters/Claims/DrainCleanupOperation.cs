@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Rehearsal.Latencies;
 
@@ -22,6 +23,13 @@ internal sealed class DrainCleanupOperation : Operation
 
     public override IReadOnlyList<string> Effects =>
         ["Deployments lose the extra replica of an interrupted drain.", "Spare workers are drained and deleted."];
+
+    public override async Task<string?> MissedAsync(OperationScope scope)
+    {
+        var hasSpares =
+            await scope.Get<DrainLeftovers>().HasSparesAsync(scope.Cluster, scope.CancellationToken);
+        return hasSpares ? $"cluster '{scope.Cluster}' still has spare workers" : null;
+    }
 
     public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>
         Task.FromResult(WaitChain.OfRemoval(waits));

@@ -55,6 +55,8 @@ internal sealed class SourceChecks(ClusterScope scope)
         if (scope.FindService<BucketKey>() is not { } key)
         {
             var message = $"This host has no key for bucket '{address.Name}'.";
+            if (SimulatedStorage.Covers(address))
+                message += " The rehearsal simulates it.";
             return isRehearsal ? Warning(check, message, Remedy) : Failed(check, message, Remedy);
         }
 

@@ -57,6 +57,8 @@ internal sealed class MasterReplaceOperation : Operation
                 + $"Raise masters.count to 3 first. If it is lost, run `masterplan recover {scope.Cluster}`.";
             throw new ConfigurationException(subject, Node.Path, problem);
         }
+
+        await CheckSuccessor.CheckAsync(await scope.OfClusterAsync(), node);
     }
 
     public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>

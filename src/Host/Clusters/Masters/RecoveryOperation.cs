@@ -62,6 +62,8 @@ internal sealed class RecoveryOperation : Operation
         {
             var condition = way == RecoveryWay.RestoreBackup ? "The" : "Only if no master has newer data, the";
             lines.Add($"{condition} cluster returns to backup {BackupHistory.Describe(backup)}, and loses later changes.");
+            if (damage.AfterStarts().NeedsRestore)
+                lines.Add(RepeatedWork.Rule);
         }
 
         var cancels = await scope.Get<ActiveRuns>().CancelledByAsync(Id, scope.Cluster, scope.CancellationToken);

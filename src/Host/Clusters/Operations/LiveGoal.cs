@@ -8,7 +8,7 @@ namespace Masterplan.Host.Clusters.Operations;
 /// <summary>What the cluster and the cloud must show after a run, whatever the records say.</summary>
 internal sealed record LiveGoal
 {
-    /// <summary>For the Ready nodes that the cluster had at the start of the run.</summary>
+    /// <summary>For the Ready nodes that no other run is changing.</summary>
     public string? Kubelet { get; init; }
 
     /// <summary>These nodes have a Node object.</summary>
@@ -86,9 +86,9 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
         if (goal.Kubelet is null)
             return null;
 
-        var earlier = await EarlierNodesAsync(isBusy, token);
         var behind = nodes
-            .IntersectBy(earlier, node => node.Name())
+            .IntersectBy(plan.AllNodes.Select(node => node.Name), node => node.Name())
+            .Where(node => !isBusy(node.Name()))
             .FirstOrDefault(node => node.IsReady() && node.KubeletVersion() != goal.Kubelet);
         if (behind is null)
             return null;

@@ -271,6 +271,8 @@ internal static class IncidentRemedy
             return MissingMachine;
 
         var fault = incident.ExceptionType.Split('.')[^1];
+        if (fault == nameof(ConfigurationException) && incident.ActivityType == "Masterplan.CheckSuccessor")
+            return Cloud with { Text = "The node is kept. Remove the cause, or cancel this run." };
         if (OfFaults.TryGetValue(fault, out var remedy))
             return remedy;
         var step = incident.ActivityType.Split('.')[^1];

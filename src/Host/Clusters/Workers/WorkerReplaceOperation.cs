@@ -33,8 +33,12 @@ internal sealed class WorkerReplaceOperation : Operation
 
     public override Consent Consent => Consent.Losses;
 
-    public override async Task CheckAsync(OperationScope scope) =>
-        CheckWorker.Check(await scope.OfClusterAsync(), WorkerOf(scope));
+    public override async Task CheckAsync(OperationScope scope)
+    {
+        var cluster = await scope.OfClusterAsync();
+        CheckWorker.Check(cluster, WorkerOf(scope));
+        await CheckSuccessor.CheckAsync(cluster, WorkerOf(scope));
+    }
 
     public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
         new() { Replaced = WorkerOf(scope), Registered = [WorkerOf(scope)] };

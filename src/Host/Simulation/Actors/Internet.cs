@@ -31,6 +31,12 @@ internal sealed class Internet(Scene scene)
     /// <summary>When the bucket last got a complete backup that it did not have.</summary>
     public DateTimeOffset? LastCopy { get; private set; }
 
+    /// <summary>When the bucket last got the cluster's records.</summary>
+    public DateTimeOffset? LastRecords { get; private set; }
+
+    public bool HasWorkingBucket =>
+        Bucket is { } bucket && !scene.Network.Unreachable.Contains(MemoryNetwork.AddressOf(bucket.Endpoint));
+
     public bool IsCloudAway =>
         scene.Network.Unreachable.Contains(MemoryNetwork.AddressOf(scene.World.Description.BaseAddress));
 
@@ -53,7 +59,11 @@ internal sealed class Internet(Scene scene)
             Path.IsPathRooted(address) || address.StartsWith(block, StringComparison.Ordinal) ? null : anywhere;
         _bucket.Written += path =>
         {
-            if (path.EndsWith("/manifest", StringComparison.Ordinal) && _copies.Add(path))
+            if (!path.EndsWith("/manifest", StringComparison.Ordinal))
+                return;
+
+            LastRecords = scene.Now;
+            if (_copies.Add(path))
                 LastCopy = scene.Now;
         };
     }

@@ -116,6 +116,10 @@ internal sealed class Operator(Scene scene, Pacer pacer)
 
     private static bool Hangs(NodeState node) => node is { IsUp: false, IsStopped: false };
 
+    private static bool HasOtherAddress(NodeState node) =>
+        node.Machine.Disk.ReadText($"{NodePaths.Manifests}/{StaticPods.Etcd}.yaml") is { } manifest
+        && !manifest.Contains($"//{node.Machine.Address}:", StringComparison.Ordinal);
+
     private static bool HasFailedUnit(NodeState node) =>
         node.IsUp && node.Machine.Units.Get("kubelet").ActiveState == "inactive" && node.IsRegistered;
 
@@ -146,6 +150,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
         Remedy.BudgetBlocks => scene.Workloads.HasStrictBudget || IsShortOfReplicas(),
         Remedy.WebhookDown => scene.Workloads.HasDeadWebhook || scene.Tenants.HasGate,
         Remedy.QuotaReached => scene.World.World.Faults.IsOn(FaultNames.Quota),
+        Remedy.AddressChanged => Nodes(HasOtherAddress).Any(),
         Remedy.SpecIsWrong => true,
         Remedy.UpdateIsSound => !HasBadUpdate(),
         Remedy.VersionIsUnwanted => HasUnwantedVersion(),

@@ -15,6 +15,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private readonly List<NodeState> _before = [.. scene.World.Nodes().Where(scene.IsWell)];
     private readonly List<string> _oldKeys = typed.Arguments[0] == "rotate" ? OldestKeys(scene) : [];
     private readonly bool _beganCalmly = scene.Injuries.Open.Count == 0 && scene.Runs.Active.Count <= 1;
+    private readonly bool _hadBucket = scene.Internet.HasWorkingBucket;
     private readonly bool _wasDnsSpread = DnsNodes(scene).Distinct().Count() > 1;
 
     /// <summary>A run may skip nodes, with a warning, beside failures and other runs.</summary>
@@ -42,7 +43,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private void Check()
     {
         var nodes = scene.World.Nodes();
-        if ((Missed(nodes) ?? CrowdedDns(nodes)) is not { } missed)
+        if ((Missed(nodes) ?? CrowdedDns(nodes) ?? StaleBucket(nodes)) is not { } missed)
             return;
         var promise = typed.Arguments[0] == "teardown" ? Promise.Billing : Promise.Success;
         scene.Break(promise, $"{typed} has succeeded, but {missed}.");
@@ -64,6 +65,17 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
            where $"{metadata["labels"]?["k8s-app"]}" == "kube-dns" && metadata["deletionTimestamp"] is null
            select $"{pod["spec"]!["nodeName"]}",
     ];
+
+    private string? StaleBucket(IReadOnlyList<NodeState> nodes)
+    {
+        if (!WasCalm || scene.IsEnding || !_hadBucket || !scene.Internet.HasWorkingBucket)
+            return null;
+
+        var hasLostMachines = _before.ExceptBy(nodes.Select(node => node.Id), node => node.Id).Any();
+        return hasLostMachines && scene.Internet.LastRecords < _began
+            ? "the bucket lists deleted machines"
+            : null;
+    }
 
     private string? CrowdedDns(IReadOnlyList<NodeState> nodes)
     {
@@ -149,6 +161,8 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         var objects = scene.World.Cluster!.Objects;
         if (objects.Find("persistentvolumeclaims", WorstDayEvents.Space, WorstDayEvents.Claim) is not { } claim)
             return "the claim is missing";
+        if (objects.Find("jobs", WorstDayEvents.Space, WorstDayEvents.Job) is not null)
+            return "a Job of the backup runs again";
 
         var volume = objects.List("persistentvolumes")
             .FirstOrDefault(one => $"{one["spec"]!["claimRef"]?["name"]}" == WorstDayEvents.Claim);
@@ -170,7 +184,10 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
 
     private string? OtherVersion(IReadOnlyList<NodeState> nodes, string? version)
     {
-        foreach (var node in Kept(nodes).Where(node => node.IsReady && scene.IsPlanned(node)))
+        var owed = scene.Runs.Active.Count == 0
+            ? nodes.Where(node => !scene.Injuries.Excuses(node))
+            : Kept(nodes);
+        foreach (var node in owed.Where(node => node.IsReady && scene.IsPlanned(node)))
         {
             if (node.Kubelet != version)
                 return $"'{node.Name}' runs {node.Kubelet} instead of {version}";

@@ -1,4 +1,5 @@
 using Masterplan.Host.Simulation.Actors;
+using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
@@ -17,6 +18,7 @@ internal sealed class Possessions
     /// <summary>The backup that a recovery has named. It may return to it only if no master with the data is left.</summary>
     private DateTimeOffset? _lastResort;
     private HashSet<Guid> _survivors = [];
+    private EtcdCluster? _etcd;
 
     public Possessions(Scene scene)
     {
@@ -41,7 +43,7 @@ internal sealed class Possessions
         CheckVolumes(resources);
         if (_scene.Runs.Has(WorkflowIds.Recovery) && !nodes.Any(node => node.IsUp && _survivors.Contains(node.Id)))
             (_restoredTo, _lastResort) = (_lastResort ?? _restoredTo, null);
-        CheckWrites();
+        CheckWrites(nodes);
         var released = nodes.Where(node =>
             node is { IsRegistered: true, IsCordoned: false } && !_scene.Injuries.Excuses(node));
         if (released.FirstOrDefault(node => _scene.Workloads.Cordoned.Contains(node.Id)) is { } node)
@@ -70,16 +72,35 @@ internal sealed class Possessions
             _scene.Break(Promise.Data, $"The volume '{name}' was deleted.");
     }
 
-    private void CheckWrites()
+    /// <summary>
+    /// A recovery announces the loss of the writes that no survivor has. Null if one has them all.
+    /// </summary>
+    private DateTimeOffset? FirstMissedWrite(IReadOnlyList<NodeState> nodes)
+    {
+        if (_etcd is null || !_scene.Runs.Has(WorkflowIds.Recovery))
+            return null;
+
+        var names = nodes.Where(node => _survivors.Contains(node.Id)).Select(node => node.Name);
+        var times = _etcd.Register.Members
+            .IntersectBy(names, slot => slot.Name)
+            .Select(slot => slot.BehindSince)
+            .ToList();
+        return times.Contains(null) ? null : times.Max();
+    }
+
+    private void CheckWrites(IReadOnlyList<NodeState> nodes)
     {
         var workloads = _scene.Workloads;
-        if (_cluster != _scene.World.Cluster && _restoredTo is { } backup)
+        if (_cluster != _scene.World.Cluster && (_restoredTo ?? FirstMissedWrite(nodes)) is { } backup)
         {
             workloads.ReturnTo(backup);
             _restoredTo = null;
         }
 
         _cluster = _scene.World.Cluster;
+        if (_scene.World.Writable is not null)
+            _etcd = nodes.Select(node => node.LedEtcd).OfType<EtcdCluster>().FirstOrDefault();
+
         foreach (var (name, at) in workloads.Writes)
         {
             if (workloads.Find("configmaps", name) is not null)

@@ -12,12 +12,17 @@ internal sealed class Successors(Scene scene)
     public const string Scaled = "simulated-scaled";
     public const string ForeignRecord = $"sh.helm.release.v1.{Tenants.Release}.v1";
 
+    /// <summary>The machines that were in service while the quota allowed no successor.</summary>
+    private readonly Dictionary<Guid, NodeState> _irreplaceable = [];
+
     private ApiCluster? _cluster;
     private bool _hadChart;
     private string? _gateNode;
 
     public void Check(IReadOnlyList<NodeState> nodes)
     {
+        CheckQuota(nodes);
+
         // A restore takes all objects back in time.
         if (_cluster != scene.World.Cluster)
             (_cluster, _hadChart, _gateNode) = (scene.World.Cluster, false, null);
@@ -35,6 +40,24 @@ internal sealed class Successors(Scene scene)
             scene.Break(Promise.Foreign, "The Helm release of another team was upgraded.");
 
         CheckGate(nodes);
+    }
+
+    private void CheckQuota(IReadOnlyList<NodeState> nodes)
+    {
+        var isReplacing = scene.Runs.Has(WorkflowIds.MasterReplace, WorkflowIds.WorkerReplace);
+        var deleted = _irreplaceable.Values.ExceptBy(nodes.Select(node => node.Id), node => node.Id);
+        if (deleted.FirstOrDefault(node => !scene.Injuries.Excuses(node)) is { } lost)
+            scene.Break(Promise.Successor, $"'{lost.Name}' was deleted without quota for a successor.");
+
+        if (!isReplacing || !scene.World.IsOverQuota)
+        {
+            _irreplaceable.Clear();
+            return;
+        }
+
+        var inService = nodes.Where(node => node is { IsReady: true, IsCordoned: false });
+        foreach (var node in inService.Where(scene.IsPlanned))
+            _irreplaceable[node.Id] = node;
     }
 
     private void CheckGate(IReadOnlyList<NodeState> nodes)

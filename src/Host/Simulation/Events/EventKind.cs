@@ -18,7 +18,10 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
 
     /// <summary>People work on nodes in their own ways.</summary>
     public static IReadOnlyList<EventKind> Tinkering => field ??=
-        [.. UsersWorkflowEvents.All, MachineEvents.SchedulerFails, MachineEvents.EtcdStops];
+    [
+        .. UsersWorkflowEvents.All,
+        MachineEvents.SchedulerFails, MachineEvents.EtcdStops, MachineEvents.MasterMoves,
+    ];
 
     /// <summary>These may strike during any episode.</summary>
     public static IReadOnlyList<EventKind> Striking => field ??=

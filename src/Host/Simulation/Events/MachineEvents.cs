@@ -38,6 +38,10 @@ internal static class MachineEvents
     /// <summary>It only leads episodes.</summary>
     public static EventKind EtcdStops { get; } = new("etcd-stops", StopEtcdAsync) { Steps = 1 };
 
+    /// <summary>It only leads episodes.</summary>
+    public static EventKind MasterMoves { get; } =
+        Harming("master-moves", NodeRole.Master, "'NODE' restarts with another address.", MoveAsync);
+
     public static bool HasBrokenScheduler(NodeState node) =>
         node.Machine.Disk.ReadText(SchedulerManifest)?.Contains(UnknownFlag, StringComparison.Ordinal) == true;
 
@@ -118,6 +122,9 @@ internal static class MachineEvents
 
     private static Task<bool> StopAsync(Scene scene, NodeState node) =>
         scene.Portal.TryAsync(api => api.Instances.StopAsync(node.Id));
+
+    private static Task<bool> MoveAsync(Scene scene, NodeState node) =>
+        scene.World.ChangeAddressAsync(node.Id);
 
     private static Task<bool> RebootAsync(Scene scene, NodeState node) =>
         scene.Portal.TryAsync(api => api.Instances.RebootAsync(node.Id));

@@ -9,6 +9,7 @@ internal static class WorstDayEvents
 {
     public const string Space = "wiki";
     public const string Claim = "pages";
+    public const string Job = "import";
 
     private static readonly string[] Interruptions = ["cancel", "host-killed", "cloud-away", "master-hangs"];
 
@@ -68,8 +69,15 @@ internal static class WorstDayEvents
             metadata: {name: {{Claim}} }
             spec: {storageClassName: exoscale-sbs-retain, accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi} } }
             """);
+        var job = Yaml.Parse($$"""
+            metadata: {name: {{Job}} }
+            spec:
+              template:
+                spec: {restartPolicy: Never, nodeSelector: {pool: ci}, containers: [{name: app, image: app}]}
+            """);
         objects.Create("namespaces", "", Json.Of(("metadata", Json.Of(("name", Space)))));
         objects.Create("persistentvolumeclaims", Space, claim!.AsObject());
+        objects.Create("jobs", Space, job!.AsObject());
     }
 
     private static async Task<string?> RotateAsync(Scene scene, Random random)

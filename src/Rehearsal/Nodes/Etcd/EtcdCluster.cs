@@ -126,7 +126,7 @@ public sealed class EtcdCluster
     internal List<Slot> NewlyAbsent()
     {
         lock (_gate)
-            return Register.Members.FindAll(slot => slot is { Joined: true, BehindSince: null } && !Runs(slot));
+            return Register.Members.FindAll(slot => slot.Joined && slot.BehindSince is null && !Runs(slot));
     }
 
     /// <summary>Only a leader sends a member the writes that it has missed.</summary>

@@ -56,6 +56,10 @@ public static class EtcdProgram
     /// <summary>The fault <c>etcd-port-busy</c> keeps a port busy after its process has ended.</summary>
     private static void Listen(ProcessContext context, Uri url, EtcdMember? service)
     {
+        var isOfEveryMachine = url.Host is "0.0.0.0" or "127.0.0.1" or "localhost";
+        if (!isOfEveryMachine && !context.Machine.Addresses.Contains(url.Host))
+            throw new RefusalException($"listen tcp {url.Authority}: bind: cannot assign requested address");
+
         var listener = context.Machine.Ports.Bind(url.Host, url.Port, context.Program, context.Pid, service);
         context.Hold(new Held(context, listener));
     }

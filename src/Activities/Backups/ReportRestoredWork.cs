@@ -1,0 +1,17 @@
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Recovery;
+
+[Activity("Masterplan", "Recovery",
+    "After a restore, warns of unfinished Jobs, which may run again, and of cordons that have returned.",
+    DisplayName = "Report restored work")]
+public sealed class ReportRestoredWork : ClusterActivity, IUnplanned
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var api = await scope.AnyApiServerAsync();
+        var warnings = await new RepeatedWork(api, scope.CancellationToken).AfterRestoreAsync();
+        warnings.ForEach(scope.Warn);
+        return Progress.Done;
+    }
+}

@@ -1,0 +1,65 @@
+using Masterplan.Activities.Records.Claims;
+
+namespace Masterplan.Host.Clusters.Backups;
+
+/// <summary>
+/// Updates the cluster's records in its bucket when a run ends, so that no workflow can lack it.
+/// </summary>
+internal sealed class BucketRecords(IServiceProvider services, ClusterRegistry registry, TimeProvider clock)
+    : IWorkflowCancellationHandler
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    public Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken) =>
+        UpdateAsync(instance, cancellationToken);
+
+    public async Task<string?> MissedAsync(
+        WorkflowInstance instance, Action<string> warn, CancellationToken cancellationToken)
+    {
+        if (await UpdateAsync(instance, cancellationToken) is { } failure)
+            warn($"The bucket lacks the cluster's newest records until the next backup. {failure}");
+        return null;
+    }
+
+    /// <summary>Returns the cause of a failure, which the status shows too.</summary>
+    private async Task<string?> UpdateAsync(WorkflowInstance instance, CancellationToken token)
+    {
+        if (instance.CorrelationId is not { } cluster || services.GetService<IClouds>() is not { } clouds)
+            return null;
+        if (!await MayHaveChangedAsync(instance, cluster, token))
+            return null;
+
+        var spec = (await registry.FindAsync(cluster, token))?.ReadSpec().LastKnown;
+        if (spec is null || BucketAddress.Of(spec, clouds.IsRehearsal) is not { } address)
+            return null;
+
+        using var late = new CancellationTokenSource(Patience, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        try
+        {
+            using var bucket = Bucket.Open(address, services);
+            var copies = services.GetRequiredService<BackupCopies>();
+            await copies.UpdateRecordsAsync(bucket, cluster, either.Token);
+            return null;
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, token))
+        {
+            var cause = late.IsCancellationRequested
+                ? $"Bucket '{address}' did not answer."
+                : exception.Message;
+            await services.GetRequiredService<CopyFailures>().RecordAsync(cluster, cause, token);
+            return cause;
+        }
+    }
+
+    private async Task<bool> MayHaveChangedAsync(
+        WorkflowInstance instance, string cluster, CancellationToken token)
+    {
+        var reach = ClusterWorkflows.FootprintOf(instance.DefinitionId).Reach;
+        if (ClusterWorkflows.Ids.Contains(instance.DefinitionId) && reach is Reach.Disruptive or Reach.Alone)
+            return true;
+
+        return instance.ParentInstanceId is null
+            && await registry.WasChangedByAsync(cluster, instance.Id, token);
+    }
+}
