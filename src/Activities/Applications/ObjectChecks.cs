@@ -17,25 +17,23 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
     private bool MayGetKinds =>
         !Moment.Unknown.IsEmpty
         || Moment.Changes("CustomResourceDefinition", "APIService")
-        || Moment.Objects.Exists(one => PodCheck.TemplateOf(one.Content).Strings("spec.serviceAccountName").Any())
-        || !AdmissionTrial.HasSameServers(scope);
+        || Moment.Objects.Exists(one => PodCheck.TemplateOf(one.Content).Strings("spec.serviceAccountName").Any());
 
     public async Task CheckUnservedAsync(JsonObject item, string space, string owner, string unserved)
     {
         var key = ObjectKey.Of(item, space);
-        var isKnown = IsBuiltIn(key) ? AdmissionTrial.HasSameServers(scope) : !MayGetKinds;
-        if (isKnown && objects.Api != EmptyApiServer.Api)
+        if (objects.Api != EmptyApiServer.Api && KeepsSchema(key))
             Report(new(unserved), owner);
 
         key = Global.Contains(key.Kind) ? key with { Namespace = "" } : key;
         var desired = ClusterObjects.Normalized(item, key);
-        Note(desired, await TakenPortAsync(desired, key), owner);
+        Note(desired, await NodePortCheck.FindAsync(scope, objects.Api, desired), owner);
     }
 
     /// <summary>For an existing object, the desired one is the result of the API server's dry run.</summary>
     public async Task CheckAsync(JsonObject desired, FoundObject found, string owner)
     {
-        var hindrance = await TakenPortAsync(desired, found.Key);
+        var hindrance = await NodePortCheck.FindAsync(scope, objects.Api, desired);
         if (found.Live is null)
             hindrance ??= await RefusalAsync(desired, found);
 
@@ -62,8 +60,8 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
     private static bool IsBuiltIn(ObjectKey key) =>
         !key.Group.Contains('.') || key.Group is "networking.k8s.io" or "rbac.authorization.k8s.io";
 
-    private static IEnumerable<string> NodePortsOf(JsonObject service) =>
-        service.Strings("spec.ports.nodePort").Concat(service.Strings("spec.healthCheckNodePort")).Except(["0"]);
+    private bool KeepsSchema(ObjectKey key) =>
+        AdmissionTrial.HasSameServers(scope) && (IsBuiltIn(key) || !MayGetKinds);
 
     private void Note(JsonObject desired, Hindrance? hindrance, string owner)
     {
@@ -78,21 +76,6 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
     /// <summary>The API server quotes the values that it refuses.</summary>
     private void Report(Hindrance hindrance, string owner, bool isAwaited = true) =>
         (hindrance with { Text = $"In {owner}: {objects.Hide(hindrance.Text)}" }).Report(scope, isAwaited);
-
-    private async Task<Hindrance?> TakenPortAsync(JsonObject desired, ObjectKey key)
-    {
-        if (key is not { Group: "", Kind: "Service" } || !NodePortsOf(desired).Any())
-            return null;
-
-        var services = await objects.Api.ItemsAsync("/api/v1/services", scope.CancellationToken);
-        var taken =
-            from other in Moment.Over(key.Kind, services)
-            let id = FutureCluster.IdOf(other) with { Kind = key.Kind }
-            where id != key.Id()
-            from port in NodePortsOf(other).Intersect(NodePortsOf(desired))
-            select new Hindrance($"its node port {port} belongs to {id}", Moment.Knows(id.Namespace));
-        return taken.FirstOrDefault();
-    }
 
     private async Task<Hindrance?> RefusalAsync(JsonObject desired, FoundObject found)
     {
@@ -131,6 +114,6 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
         if (refusal.Text.Contains("already allocated", StringComparison.Ordinal))
             return Moment.Unknown.IsEmpty && !Moment.Changes("Service");
 
-        return IsBuiltIn(key) ? AdmissionTrial.HasSameServers(scope) : !MayGetKinds;
+        return KeepsSchema(key);
     }
 }

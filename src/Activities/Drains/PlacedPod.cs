@@ -59,7 +59,7 @@ internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)
     /// <summary>Null if the template cannot be read. The API server reports that.</summary>
     public static V1Pod? FromTemplate(WorkloadId id, JsonNode? template)
     {
-        if (template.Field("spec") is null)
+        if (template.Field("spec") is null || HasEmptyItem(template))
             return null;
 
         try
@@ -67,13 +67,24 @@ internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)
             var pod = KubernetesJson.Deserialize<V1Pod>(template!.ToJsonString());
             pod.SetLabel("pod-template-hash", "next");
             pod.Metadata.NamespaceProperty = id.Namespace;
+
+            // Quantities are parsed on use.
+            _ = new PlacedPod(id, pod).Requests;
             return pod;
         }
-        catch (Exception fault) when (fault is JsonException or FormatException or ArgumentException)
+        catch (Exception fault)
+            when (fault is JsonException or FormatException or ArgumentException or OverflowException)
         {
             return null;
         }
     }
+
+    private static bool HasEmptyItem(JsonNode? node) => node switch
+    {
+        JsonArray items => items.Any(item => item is null || HasEmptyItem(item)),
+        JsonObject fields => fields.Any(one => HasEmptyItem(one.Value)),
+        _ => false,
+    };
 
     /// <summary>A limit is the default of its request.</summary>
     private static IEnumerable<(string Resource, decimal Amount)> RequestsOf(V1ResourceRequirements? given) =>

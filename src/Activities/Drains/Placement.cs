@@ -59,7 +59,9 @@ internal sealed class Placement
     public void Enter(ClusterMoment moment)
     {
         _moment = moment;
-        _namespaces = moment.Over("Namespace", _present.Namespaces).ToDictionary(Workload.NameOf);
+        _namespaces = moment.Over("Namespace", _present.Namespaces)
+            .DistinctBy(Workload.NameOf)
+            .ToDictionary(Workload.NameOf);
         Nodes = [.. Future.List(), .. _grown];
         foreach (var node in Nodes.Where(node => !_byNode.ContainsKey(node.Name())))
             StartAgents(node);

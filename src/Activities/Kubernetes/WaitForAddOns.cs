@@ -33,20 +33,24 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    /// <summary>Checks the Deployments that the run adds. For a new cluster, the spec's rules do that.</summary>
+    /// <summary>Checks the Services and Deployments that the run adds. For a new cluster, the spec's rules do that.</summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        if (scope.Plan.Workers.Count == 0 || scope.Preview!.Stored is null)
+        if (scope.Preview!.Stored is null)
             return;
 
-        var applied = FutureCluster.Now(scope).Objects
-            .Where(change => change is { Id.Kind: WorkloadId.Deployment, IsOfAddOn: true })
-            .Select(change => change.Content!);
-        foreach (var deployment in applied)
+        foreach (var (id, item, _) in FutureCluster.Now(scope).Objects.Where(change => change.IsOfAddOn))
         {
+            if (id.Kind is not ("Service" or WorkloadId.Deployment))
+                continue;
+
             var api = await scope.AnyApiServerAsync();
-            if (await api.GetAsync(ObjectPath.Of(deployment), scope.CancellationToken) is null)
-                (await new PodCheck(scope, api, deployment, live: null).FindAsync())?.Report(scope);
+            if (await NodePortCheck.FindAsync(scope, api, item!) is { } taken)
+                (taken with { Text = $"{id} of an add-on is refused: {taken.Text}" }).Report(scope);
+
+            var isNew = await api.GetAsync(ObjectPath.Of(item!), scope.CancellationToken) is null;
+            if (isNew && scope.Plan.Workers.Count > 0)
+                (await new PodCheck(scope, api, item!, live: null).FindAsync())?.Report(scope);
         }
     }
 

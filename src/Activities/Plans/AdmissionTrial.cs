@@ -23,10 +23,17 @@ internal static class AdmissionTrial
         "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding",
     ];
 
-    /// <summary>Whether the API servers have the version and the settings of now at this step.</summary>
-    public static bool HasSameServers(ClusterScope scope) =>
-        scope.Preview!.Stored is { } stored
-        && SpecChanges.Between(stored, stored with { Kubernetes = scope.Plan.Spec.Kubernetes }).Count == 0;
+    /// <summary>Whether the API servers have the minor version and the settings of now at this step.</summary>
+    public static bool HasSameServers(ClusterScope scope)
+    {
+        if (scope.Preview!.Stored?.Kubernetes is not { } now)
+            return false;
+
+        var then = scope.Plan.Spec.Kubernetes;
+        var before = new ClusterSpec { Kubernetes = now with { Version = then.Version } };
+        return KubernetesVersion.Parse(now.Version).Minor == KubernetesVersion.Parse(then.Version).Minor
+            && SpecChanges.Between(before, before with { Kubernetes = then }).Count == 0;
+    }
 
     /// <summary>Whether admission in this namespace still decides as it does now.</summary>
     public static bool IsValid(ClusterScope scope, string space)

@@ -28,6 +28,8 @@ public sealed class ObstacleTests
             ("", Deployment("lost", On("worker-9")), "selector"),
             ("", Deployment("huge", container: "resources: {limits: {memory: 1Ti}}"), "memory"),
             ("", Deployment("apart", Apart("apart"), replicas: 2), "anti-affinity"),
+            ("", Deployment("wide", container: "resources: {limits: {cpu: 64}}"), "CPU"),
+            ("", Service("low", 80), "between"),
             ("", $@"{Service("one", 30080)}\n---\n{Service("two", 30080)}", "30080"),
         ];
         var manifests = faults.Select((fault, index) => Manifest($"m{index}", fault.Fields, fault.Objects));
@@ -91,7 +93,7 @@ public sealed class ObstacleTests
     public async Task The_plan_of_a_new_cluster_applies_Pod_Security()
     {
         await using var stage = new Stage();
-        var file = File(stage, Manifest("web", "", Deployment("host", "hostPID: true"), Deployment("web")));
+        var file = File(stage, Manifest("web", "", Deployment("host", "hostPID: true"), Deployment("web", "tolerations: [null]")));
 
         var plan = await stage.RunAsync("bootstrap", "demo", "--spec", file, "--dry-run");
 
@@ -146,6 +148,19 @@ public sealed class ObstacleTests
         "bootstrap backup upgrade patch".Split(' ').ShouldBeSubsetOf(stopped);
         stopped.ShouldNotContain("worker-add");
         (await stage.RunAsync("backup", "demo")).ShouldExitWith(3);
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_plan_names_the_node_port_that_a_new_add_on_needs()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await StartAsync(stage, Service("own", 30443));
+
+        var plan = await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(more: "addOns: {ingress: traefik}"), "--dry-run");
+
+        plan.ShouldExitWith(18).Texts("obstacles").ShouldHaveSingleItem().ShouldContain("30443 belongs to Service 'default/own'");
     }
 
     private static string File(Stage stage, params string[] manifests) =>

@@ -15,10 +15,12 @@ internal static class NodePorts
         var used = others.SelectMany(Of).ToHashSet();
         foreach (var (index, port) in Of(service).Index())
         {
-            if (port == 0 || !used.Contains(port))
+            var isInRange = port is >= 30000 and <= 32767;
+            if (port == 0 || (isInRange && !used.Contains(port)))
                 continue;
 
-            var why = $"Invalid value: {port}: provided port is already allocated";
+            var fault = isInRange ? "already allocated" : "not in the valid range";
+            var why = $"Invalid value: {port}: provided port is {fault}";
             throw ApiException.Invalid("Service", service.Name(), $"spec.ports[{index}].nodePort", why);
         }
     }
