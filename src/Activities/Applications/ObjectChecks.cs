@@ -3,11 +3,16 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Applications;
 
-/// <summary>Finds in a preview the objects that the API server would refuse, and the pods that would not start.</summary>
+/// <summary>
+/// Finds in a preview the objects that the API server would refuse, and the pods that would not start.
+/// </summary>
 internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
 {
-    /// <summary>The kinds without a namespace that other checks look up. A new cluster has no discovery.</summary>
-    private static readonly string[] Global = ["Namespace", "PriorityClass", "StorageClass", "PersistentVolume"];
+    /// <summary>
+    /// The kinds without a namespace that other checks look up. A new cluster has no discovery.
+    /// </summary>
+    private static readonly string[] Global =
+        ["Namespace", "PriorityClass", "StorageClass", "PersistentVolume"];
 
     private readonly HashSet<WorkloadId> _refused = [];
 
@@ -17,7 +22,8 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
     private bool MayGetKinds =>
         !Moment.Unknown.IsEmpty
         || Moment.Changes("CustomResourceDefinition", "APIService")
-        || Moment.Objects.Exists(one => PodCheck.TemplateOf(one.Content).Strings("spec.serviceAccountName").Any());
+        || Moment.Objects.Exists(
+            one => PodCheck.TemplateOf(one.Content).Strings("spec.serviceAccountName").Any());
 
     public async Task CheckUnservedAsync(JsonObject item, string space, string owner, string unserved)
     {
@@ -40,10 +46,13 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
         Note(desired, hindrance, owner);
     }
 
-    /// <summary>Follows all objects of an entry, because a pod waits for its ServiceAccount or claim.</summary>
+    /// <summary>
+    /// Follows all objects of an entry, because a pod waits for its ServiceAccount or claim.
+    /// </summary>
     public async Task CheckPodsAsync(IEnumerable<ObjectKey> keys, string owner, bool awaitsRollouts)
     {
-        foreach (var key in keys.Where(key => key is { Group: "apps" or "batch" } or { Group: "", Kind: "Pod" }))
+        foreach (var key
+            in keys.Where(key => key is { Group: "apps" or "batch" } or { Group: "", Kind: "Pod" }))
             await CheckPodsAsync(key, owner, isAwaited: awaitsRollouts && key.Id().HasRollout());
     }
 
@@ -70,7 +79,8 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
             return;
 
         _refused.Add(FutureCluster.IdOf(desired));
-        Report(hindrance with { Text = $"{ManifestText.Title(desired)} is refused: {hindrance.Text}" }, owner);
+        Report(
+            hindrance with { Text = $"{ManifestText.Title(desired)} is refused: {hindrance.Text}" }, owner);
     }
 
     /// <summary>The API server quotes the values that it refuses.</summary>
@@ -89,12 +99,15 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
         if (!isValid && found.Key is { Group: "", Kind: "Pod" })
         {
             var present = await FutureCluster.PresentAsync(scope, objects.Api);
-            if (await new PodNeeds(scope, objects.Api, desired, present).RefusalAsync(isNew: true) is { } refused)
+            if (await new PodNeeds(scope, objects.Api, desired, present).RefusalAsync(isNew: true)
+                is { } refused)
                 return refused;
         }
 
         // Validation is the same in every namespace, so 'default' stands in for a new one.
-        var trial = hasHome ? desired : ClusterObjects.Normalized(desired, found.Key with { Namespace = "default" });
+        var trial = hasHome
+            ? desired
+            : ClusterObjects.Normalized(desired, found.Key with { Namespace = "default" });
         var place = hasHome ? found : await objects.FindAsync(trial, "");
         if (place is not { Live: null })
             return null;
@@ -102,8 +115,10 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
         return await AdmissionTrial.RunAsync(scope, objects.Api, place.Path, trial) switch
         {
             { Cause: RefusalCause.Invalid } invalid => new(invalid.Text, ValidatesAlike(found.Key, invalid)),
-            { Cause: RefusalCause.Forbidden or RefusalCause.Quota } forbidden when isValid => new(forbidden.Text),
-            { } other when isValid => new(other.Text, other.Cause == RefusalCause.Policy && Moment.Objects.IsEmpty),
+            { Cause: RefusalCause.Forbidden or RefusalCause.Quota } forbidden when isValid =>
+                new(forbidden.Text),
+            { } other when isValid =>
+                new(other.Text, other.Cause == RefusalCause.Policy && Moment.Objects.IsEmpty),
             _ => null,
         };
     }

@@ -30,7 +30,9 @@ internal static class Rollouts
         return rolls && (updated < wanted || Count(status?["replicas"]) > updated) ? "still has pods of its earlier version" : null;
     }
 
-    /// <summary>A pod that Pod Security refuses does not exist, so only a condition or an event has the reason.</summary>
+    /// <summary>
+    /// A pod that Pod Security refuses does not exist, so only a condition or an event has the reason.
+    /// </summary>
     private static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject live)
     {
         var conditions = live["status"]?["conditions"] as JsonArray ?? [];
@@ -41,7 +43,8 @@ internal static class Rollouts
         if (hasLabels && await WaitForAddOns.WhyAsync(scope, api, live) is { Length: > 0 } why)
             return why;
 
-        var path = $"/api/v1/namespaces/{live.String("metadata.namespace")}/events?fieldSelector=reason%3DFailedCreate";
+        var space = live.String("metadata.namespace");
+        var path = $"/api/v1/namespaces/{space}/events?fieldSelector=reason%3DFailedCreate";
         var events = await api.ItemsAsync(path, scope.CancellationToken);
         var refusal = events.LastOrDefault(one => WorkloadOf(one) == live.String("metadata.name"));
         return refusal is null ? "" : $" ({refusal["message"]})";

@@ -51,7 +51,9 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
     private static readonly string[] GitOps =
         ["argocd-controller", "argocd-application-controller", "kustomize-controller"];
 
-    /// <summary>The worst comes first. A pod without a controller is a loss, and listed here only if it blocks.</summary>
+    /// <summary>
+    /// The worst comes first. A pod without a controller is a loss, and listed here only if it blocks.
+    /// </summary>
     public static IReadOnlyList<WorkloadForecast> Of(
         PresentCluster present,
         IReadOnlyList<Workload> workloads,
@@ -67,7 +69,9 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
             .. workloads
                 .Where(workload => fates.ContainsKey(workload.Id))
                 .Select(workload => rules.Of(workload, fates[workload.Id]))
-                .Where(one => one.Kind != WorkloadId.Pod || one.Outcome == WorkloadForecast.Blocks || one.Loss is not null)
+                .Where(one => one.Kind != WorkloadId.Pod
+                    || one.Outcome == WorkloadForecast.Blocks
+                    || one.Loss is not null)
                 .OrderBy(forecast => forecast.Outcome, StringComparer.Ordinal)
                 .ThenBy(forecast => $"{forecast.Namespace}/{forecast.Name}", StringComparer.Ordinal),
         ];
@@ -75,7 +79,10 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
 
     /// <summary>Each node is drained in its turn, and returns.</summary>
     public static IReadOnlyList<WorkloadForecast> OfUpgrade(
-        ClusterPlan plan, PresentCluster present, IReadOnlyList<Workload> workloads, IReadOnlyList<PlannedNode> spares)
+        ClusterPlan plan,
+        PresentCluster present,
+        IReadOnlyList<Workload> workloads,
+        IReadOnlyList<PlannedNode> spares)
     {
         var during = new ClusterMoment(plan) { New = spares };
         var leaving = during with { Cordons = spares.ToDictionary(spare => spare.Name, _ => true) };
@@ -109,7 +116,7 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
         if (LossOf(workload, fate) is not { } loss)
             return forecast;
         if (forecast.Outcome != WorkloadForecast.Blocks)
-            forecast = forecast with { Outcome = WorkloadForecast.Interrupted, Reason = $"it {loss}", MayHaveGap = false };
+            forecast = Interrupted(workload, $"it {loss}") with { ExtraReplica = forecast.ExtraReplica };
 
         return forecast with { Loss = $"{workload.Id} {loss}." };
     }
@@ -208,7 +215,9 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
         if (workload.Webhook is { } webhook && (ready.Count == 1 || fate.LacksRoom))
             return Blocks(workload, $"{obstacle}, and {WebhookBackend.Reason(webhook)}") with { IsLastBackend = true };
 
-        var exposure = ready.Count == 1 ? "it has one replica" : "all its running replicas are drained together";
+        var exposure = ready.Count == 1
+            ? "it has one replica"
+            : "all its running replicas are drained together";
         return Interrupted(workload, $"{exposure}, and {obstacle}");
     }
 

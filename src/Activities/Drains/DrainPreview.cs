@@ -1,4 +1,5 @@
 using k8s.Models;
+using Masterplan.Activities.Kubernetes.AddOns;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
@@ -46,7 +47,9 @@ internal sealed class DrainPreview
         }
     }
 
-    /// <summary>Nodes get the labels and taints of the plan. A new NoExecute taint evicts pods without a drain.</summary>
+    /// <summary>
+    /// Nodes get the labels and taints of the plan. A new NoExecute taint evicts pods without a drain.
+    /// </summary>
     public void AddMarks(ClusterScope scope, IReadOnlyDictionary<string, V1Node> present)
     {
         FutureCluster.Of(scope)!.Labelled = scope.Plan;
@@ -90,7 +93,9 @@ internal sealed class DrainPreview
             return _cordoned.Contains(node);
     }
 
-    /// <summary>Also lists the extra replicas, the pods that do not return, and those that stop the run.</summary>
+    /// <summary>
+    /// Also lists the extra replicas, the pods that do not return, and those that stop the run.
+    /// </summary>
     public async Task<IReadOnlyList<WorkloadForecast>> ForecastAsync()
     {
         if (_first is not { } scope || _drains.Count == 0 || await scope.FindApiServerAsync() is not { } api)
@@ -111,6 +116,7 @@ internal sealed class DrainPreview
         foreach (var workload in workloads)
             await ReportAsync(scope, api, workload, leaving[workload.Id]);
 
+        await ReportDaemonSetsAsync(scope, api, present);
         return workloads;
     }
 
@@ -127,6 +133,26 @@ internal sealed class DrainPreview
         catch (KubernetesException exception)
         {
             return exception.Message;
+        }
+    }
+
+    /// <summary>No drain evicts their pods, but their last node may go.</summary>
+    private static async Task ReportDaemonSetsAsync(
+        ClusterScope scope, KubernetesApi api, PresentCluster present)
+    {
+        const string Kind = "DaemonSet";
+        var end = FutureCluster.Now(scope).Settled();
+        var nodes = new FutureNodes(present, end).List();
+        var sets = end.Over(Kind, await api.ItemsAsync("/apis/apps/v1/daemonsets", scope.CancellationToken));
+        foreach (var set in sets.Where(set => !AddOnInstaller.IsOurs(set)))
+        {
+            var id = FutureCluster.IdOf(set) with { Kind = Kind };
+            if (PlacedPod.FromTemplate(id, set.Field("spec.template")) is not { } template)
+                continue;
+
+            var runsNow = present.Nodes.Any(node => NodeFit.RunsDaemon(node, template));
+            if (runsNow && !nodes.Exists(node => NodeFit.RunsDaemon(node, template)))
+                scope.Preview!.Losses.Enqueue($"{id} matches no node after the run.");
         }
     }
 

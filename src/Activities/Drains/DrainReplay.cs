@@ -75,7 +75,8 @@ internal sealed class DrainReplay(PresentCluster present, IReadOnlyList<Workload
     {
         _placement.Enter(moment);
         var evicted = _placement.Running
-            .Where(one => NodeFit.Untolerated(one.Node, one.Pod.Pod).Any(taint => taint.Effect == "NoExecute"))
+            .Where(
+                one => NodeFit.Untolerated(one.Node, one.Pod.Pod).Any(taint => taint.Effect == "NoExecute"))
             .Select(one => one.Pod);
         foreach (var pods in evicted.Where(pod => !pod.IsAgent).GroupBy(pod => pod.Owner).ToList())
         {
@@ -101,7 +102,8 @@ internal sealed class DrainReplay(PresentCluster present, IReadOnlyList<Workload
             var fate = FateOf(pod.Owner);
             var budget = _workloads.GetValueOrDefault(pod.Owner)?.Budget;
             var isAlone = !_placement.Of(pod.Owner)
-                .Exists(other => other is { IsReady: true, Node: { } host } && !moment.Cordons.GetValueOrDefault(host));
+                .Exists(other => other is { IsReady: true, Node: { } host }
+                    && !moment.Cordons.GetValueOrDefault(host));
 
             fate.Evictions++;
             fate.IsDrained = true;
@@ -116,18 +118,23 @@ internal sealed class DrainReplay(PresentCluster present, IReadOnlyList<Workload
         }
     }
 
-    /// <summary>A worker whose drain is to come may be cordoned at the same time, unless it is a spare one.</summary>
+    /// <summary>
+    /// A worker whose drain is to come may be cordoned at the same time, unless it is a spare one.
+    /// </summary>
     private bool HasRoom(PlacedPod pod, ClusterPlan plan)
     {
         var places = _placement.PlacesFor(pod).Take(atOnce).Select(node => node.Name()).ToList();
         var isEnough = places.Count == atOnce
-            || places.Exists(name => !_placement.Avoided.Contains(name) || plan.SpareCalled(name) is not null);
+            || places.Exists(
+                name => !_placement.Avoided.Contains(name) || plan.SpareCalled(name) is not null);
         return pod.PinnedTo is null && isEnough;
     }
 
     private string? WhyStuck(Budget budget)
     {
-        var covered = workloads.Where(one => one.Budget == budget).SelectMany(one => _placement.Of(one.Id)).ToList();
+        var covered = workloads.Where(one => one.Budget == budget)
+            .SelectMany(one => _placement.Of(one.Id))
+            .ToList();
         if (covered.Exists(pod => pod.Node is null))
             _placement.SchedulePending();
 

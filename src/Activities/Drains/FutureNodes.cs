@@ -10,9 +10,17 @@ internal sealed class FutureNodes(PresentCluster present, ClusterMoment moment)
     private const string Pool = "masterplan/pool";
     private const string ControlPlane = "node-role.kubernetes.io/control-plane";
 
-    /// <summary>Kubelets and agents set these again on a new machine. A label that a person has set is lost.</summary>
+    /// <summary>
+    /// Kubelets and agents set these again on a new machine. A label that a person has set is lost.
+    /// </summary>
     private static readonly string[] AgentLabels =
-        ["beta.kubernetes.io/", "node.kubernetes.io/", "feature.node.kubernetes.io/", "topology.", "nvidia.com/"];
+    [
+        "beta.kubernetes.io/",
+        "node.kubernetes.io/",
+        "feature.node.kubernetes.io/",
+        "topology.",
+        "nvidia.com/",
+    ];
 
     private static readonly string[] PassingTaints = ["node.kubernetes.io/", "node.cilium.io/"];
 
@@ -64,7 +72,8 @@ internal sealed class FutureNodes(PresentCluster present, ClusterMoment moment)
         var hasReturned = moment.Cordons.TryGetValue(live.Name(), out var isCordoned) && !isCordoned;
         var isWell = moment.IsSettled || hasReturned || moment.Labelled is not null;
         var hasForeignCordon = live.IsCordoned() && live.GetAnnotation(Cordon.Annotation) is null;
-        var taints = (live.Spec?.Taints ?? []).Where(taint => !isWell || !HasPrefix(taint.Key, PassingTaints));
+        var taints = (live.Spec?.Taints ?? [])
+            .Where(taint => !isWell || !HasPrefix(taint.Key, PassingTaints));
 
         node.Metadata.Labels = live.Metadata.Labels?.ToDictionary() ?? [];
         node.Metadata.Annotations = live.Metadata.Annotations;
@@ -102,7 +111,9 @@ internal sealed class FutureNodes(PresentCluster present, ClusterMoment moment)
         return node;
     }
 
-    /// <summary>An estimate that errs towards more room. A resource that it omits counts as plentiful.</summary>
+    /// <summary>
+    /// An estimate that errs towards more room. A resource that it omits counts as plentiful.
+    /// </summary>
     private IDictionary<string, ResourceQuantity>? AllocatableOf(string instanceType, V1NodeStatus? model)
     {
         if (present.Types.FirstOrDefault(one => one.Name == instanceType) is not { } type)

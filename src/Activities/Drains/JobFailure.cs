@@ -1,6 +1,8 @@
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-/// <summary>A Job counts an evicted pod as a failed one, unless its podFailurePolicy says otherwise.</summary>
+/// <summary>
+/// A Job counts an evicted pod as a failed one, unless its podFailurePolicy says otherwise.
+/// </summary>
 internal static class JobFailure
 {
     private const int DefaultLimit = 6;
@@ -12,7 +14,8 @@ internal static class JobFailure
     public static string? CauseOf(JsonObject? job, int evictions)
     {
         var rules = job.Fields("spec.podFailurePolicy.rules").ToList();
-        var actions = ExitCodes.Select(code => rules.Find(rule => Matches(rule, code)).String("action")).ToList();
+        var actions = ExitCodes.Select(code => rules.Find(rule => Matches(rule, code)).String("action"))
+            .ToList();
         if (actions.TrueForAll(action => action == "Ignore"))
             return null;
         if (actions.Exists(action => action is "FailJob" or "FailIndex"))

@@ -10,7 +10,9 @@ internal static class NodeFit
     private static readonly string[] Mirrors =
         ["node.kubernetes.io/unschedulable", "node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
 
-    /// <summary>Whether an extra replica is worth a try. Only the scheduler knows whether it starts.</summary>
+    /// <summary>
+    /// Whether an extra replica is worth a try. Only the scheduler knows whether it starts.
+    /// </summary>
     public static bool HasRoom(Workload workload, IEnumerable<V1Node> nodes, string drained)
     {
         var taken = NeedsOwnNode(workload.Pods[0]) ? workload.Pods.Select(pod => pod.Spec.NodeName) : [];
@@ -29,6 +31,9 @@ internal static class NodeFit
         var terms = required?.NodeSelectorTerms ?? [];
         return HasLabels(node, pod) && (terms.Count == 0 || terms.Any(term => Matches(node, term)));
     }
+
+    public static bool RunsDaemon(V1Node node, V1Pod template) =>
+        IsSelected(node, template) && !Untolerated(node, template).Any();
 
     public static bool HasLabels(V1Node node, V1Pod pod) =>
         pod.Spec.NodeSelector?.All(label => node.GetLabel(label.Key) == label.Value) != false;
@@ -80,6 +85,7 @@ internal static class NodeFit
         var labels = selector.MatchLabels ?? new Dictionary<string, string>();
         var rules = selector.MatchExpressions ?? [];
         return labels.All(label => labelOf(label.Key) == label.Value)
-            && rules.All(rule => LabelRules.Holds(labelOf(rule.Key ?? ""), rule.OperatorProperty, rule.Values ?? []));
+            && rules.All(
+                rule => LabelRules.Holds(labelOf(rule.Key ?? ""), rule.OperatorProperty, rule.Values ?? []));
     }
 }

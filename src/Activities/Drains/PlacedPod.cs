@@ -7,7 +7,13 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)
 {
     private static readonly string[] Failures =
-        ["CrashLoopBackOff", "ImagePullBackOff", "ErrImagePull", "InvalidImageName", "CreateContainerConfigError"];
+    [
+        "CrashLoopBackOff",
+        "ImagePullBackOff",
+        "ErrImagePull",
+        "InvalidImageName",
+        "CreateContainerConfigError",
+    ];
 
     public WorkloadId Owner => owner;
 
@@ -34,7 +40,8 @@ internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)
         pod.Status?.ContainerStatuses?.Any(one => Failures.Contains(one.State?.Waiting?.Reason)) == true;
 
     /// <summary>A template only names its class, which may preempt every other pod.</summary>
-    public int Priority => pod.Spec.Priority ?? (pod.Spec.PriorityClassName is { Length: > 0 } ? int.MaxValue : 0);
+    public int Priority =>
+        pod.Spec.Priority ?? (pod.Spec.PriorityClassName is { Length: > 0 } ? int.MaxValue : 0);
 
     public IList<V1PodAffinityTerm> Affinity =>
         pod.Spec.Affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
@@ -54,7 +61,9 @@ internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)
 
     /// <summary>With the sidecars.</summary>
     private IEnumerable<V1Container> Lasting =>
-        (pod.Spec.InitContainers ?? []).Where(one => one.RestartPolicy == "Always").Concat(pod.Spec.Containers ?? []);
+        (pod.Spec.InitContainers ?? [])
+            .Where(one => one.RestartPolicy == "Always")
+            .Concat(pod.Spec.Containers ?? []);
 
     /// <summary>Null if the template cannot be read. The API server reports that.</summary>
     public static V1Pod? FromTemplate(WorkloadId id, JsonNode? template)

@@ -4,7 +4,9 @@ using Masterplan.Activities.Kubernetes.Admission;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-/// <summary>Where the pods run, as a run proceeds. It stands in for the scheduler and the controllers.</summary>
+/// <summary>
+/// Where the pods run, as a run proceeds. It stands in for the scheduler and the controllers.
+/// </summary>
 internal sealed class Placement
 {
     /// <summary>A typing error in replicas must not make the plan slow.</summary>
@@ -38,7 +40,9 @@ internal sealed class Placement
 
     public List<V1Node> Nodes { get; private set; } = [];
 
-    /// <summary>Pods prefer other nodes, so that a forecast reports only the trouble that must come.</summary>
+    /// <summary>
+    /// Pods prefer other nodes, so that a forecast reports only the trouble that must come.
+    /// </summary>
     public HashSet<string> Avoided { get; set; } = [];
 
     public IEnumerable<(PlacedPod Pod, V1Node Node)> Running =>
@@ -52,10 +56,15 @@ internal sealed class Placement
 
     public JsonObject? NamespaceNamed(string name) => _namespaces.GetValueOrDefault(name);
 
+    /// <summary>A Job takes no room for good.</summary>
+    public bool HasFinished(PlacedPod pod) => _moment!.IsSettled && pod.Owner.Kind == "Job";
+
     public bool IsOffered(string resource) =>
         _present.Nodes.Any(node => node.Status?.Allocatable?.ContainsKey(resource) == true);
 
-    /// <summary>Takes the nodes of a later moment, and rolls out the workloads that have changed until then.</summary>
+    /// <summary>
+    /// Takes the nodes of a later moment, and rolls out the workloads that have changed until then.
+    /// </summary>
     public void Enter(ClusterMoment moment)
     {
         _moment = moment;
@@ -190,8 +199,7 @@ internal sealed class Placement
 
         if (id.Kind == "DaemonSet")
         {
-            var selected = Nodes.Where(node => NodeFit.IsSelected(node, template));
-            foreach (var node in selected.Where(node => !NodeFit.Untolerated(node, template).Any()))
+            foreach (var node in Nodes.Where(node => NodeFit.RunsDaemon(node, template)))
                 Add(new(id, template) { IsAgent = true, PinnedTo = node.Name() }, null);
             return;
         }
@@ -202,12 +210,15 @@ internal sealed class Placement
             var pod = new PlacedPod(id, template)
             {
                 PinnedTo = template.Spec.NodeName is { Length: > 0 } pinned ? pinned : null,
-                VolumeNodes = id.Kind == WorkloadId.Deployment ? _present.VolumeNodesOf(template) : volumes ?? [],
+                VolumeNodes = id.Kind == WorkloadId.Deployment
+                    ? _present.VolumeNodesOf(template)
+                    : volumes ?? [],
             };
 
             // The rollout precedes the cordon.
             var node = Nodes.Find(one => one.Name() == host);
-            pod.IsReady = node is not null && new PodFilter(this, pod).Check(node) is Misfit.None or Misfit.Closed;
+            pod.IsReady = node is not null
+                && new PodFilter(this, pod).Check(node) is Misfit.None or Misfit.Closed;
             Add(pod, pod.IsReady ? host : null);
         }
     }

@@ -61,7 +61,8 @@ internal sealed class PodFilter(Placement placement, PlacedPod placed)
     {
         if (!NodeFit.IsSelected(node, _pod) || (placed.PinnedTo ?? node.Name()) != node.Name())
             return Misfit.Selector;
-        if (!placed.VolumeNodes.TrueForAll(one => one.NodeSelectorTerms.Any(term => NodeFit.Matches(node, term))))
+        if (!placed.VolumeNodes.TrueForAll(
+            one => one.NodeSelectorTerms.Any(term => NodeFit.Matches(node, term))))
             return Misfit.Volume;
 
         // A pod with a nodeName passes no scheduler, so only the kubelet checks it.
@@ -71,7 +72,8 @@ internal sealed class PodFilter(Placement placement, PlacedPod placed)
         if (isScheduled && (node.IsCordoned() || !node.IsReady()))
             return Misfit.Closed;
 
-        var staying = placement.On(node.Name()).FindAll(other => other.Priority >= placed.Priority);
+        var staying = placement.On(node.Name())
+            .FindAll(other => other.Priority >= placed.Priority && !placement.HasFinished(other));
         if (placed.HostPorts.Exists(port => staying.Exists(other => other.HostPorts.Contains(port))))
             return Misfit.HostPort;
         if (placed.Requests.Keys.FirstOrDefault(resource => Lacks(node, resource, staying)) is { } lacking)
@@ -117,7 +119,9 @@ internal sealed class PodFilter(Placement placement, PlacedPod placed)
 
     /// <summary>The first pod of a group that attracts itself may go anywhere.</summary>
     private bool Attracts(V1PodAffinityTerm term, V1Node node) =>
-        Partners.Count == 0 ? IsPartner(_pod) : Partners.Exists(other => AreTogether(term.TopologyKey, node, other));
+        Partners.Count == 0
+            ? IsPartner(_pod)
+            : Partners.Exists(other => AreTogether(term.TopologyKey, node, other));
 
     private bool Selects(V1PodAffinityTerm term, V1Pod owner, V1Pod other)
     {
@@ -129,7 +133,8 @@ internal sealed class PodFilter(Placement placement, PlacedPod placed)
             return isSelected && named.DefaultIfEmpty(owner.Namespace()).Contains(space);
 
         var labels = placement.NamespaceNamed(space).Field("metadata.labels") as JsonObject;
-        return isSelected && (named.Contains(space) || NodeFit.Selects(selector, key => labels?[key]?.ToString()));
+        return isSelected
+            && (named.Contains(space) || NodeFit.Selects(selector, key => labels?[key]?.ToString()));
     }
 
     private bool Counts(V1TopologySpreadConstraint rule, V1Pod other) =>
@@ -143,7 +148,8 @@ internal sealed class PodFilter(Placement placement, PlacedPod placed)
         .Where(node => rule.NodeAffinityPolicy == "Ignore" || NodeFit.IsSelected(node, _pod))
         .Where(node => rule.NodeTaintsPolicy != "Honor" || NodeFit.IsOpen(node, _pod))
         .GroupBy(node => DomainOf(node, rule.TopologyKey)!, node => placement.On(node.Name()))
-        .ToDictionary(domain => domain.Key, domain => domain.Sum(pods => pods.Count(one => Counts(rule, one.Pod))));
+        .ToDictionary(
+            domain => domain.Key, domain => domain.Sum(pods => pods.Count(one => Counts(rule, one.Pod))));
 
     private bool IsEven(V1TopologySpreadConstraint rule, Dictionary<string, int> counts, V1Node node)
     {

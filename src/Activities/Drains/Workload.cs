@@ -26,14 +26,17 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
 
     public Budget? Budget => Budgets is [var only] ? only : null;
 
-    /// <summary>The workloads of all namespaces, with their objects as they are at this moment of a run.</summary>
+    /// <summary>
+    /// The workloads of all namespaces, with their objects as they are at this moment of a run.
+    /// </summary>
     public static async Task<IReadOnlyList<Workload>> ReadAllAsync(
         KubernetesApi api, PresentCluster present, ClusterMoment moment, CancellationToken cancellationToken)
     {
         var workloads = await ReadAsync(api, "", DrainPlan.Leaving(present.Pods), moment, cancellationToken);
         var backends = await WebhookBackend.ReadAsync(api, cancellationToken);
         var others = new Dictionary<WorkloadId, JsonObject>();
-        foreach (var (kind, path) in new[] { ("Job", "batch/v1/jobs"), ("StatefulSet", "apps/v1/statefulsets") })
+        foreach (var (kind, path)
+            in new[] { ("Job", "batch/v1/jobs"), ("StatefulSet", "apps/v1/statefulsets") })
         {
             foreach (var item in await api.ItemsAsync($"/apis/{path}", cancellationToken))
                 others[new(kind, NamespaceOf(item), NameOf(item))] = item;

@@ -33,7 +33,9 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    /// <summary>Checks the Services and Deployments that the run adds. For a new cluster, the spec's rules do that.</summary>
+    /// <summary>
+    /// Checks the Services and Deployments that the run adds. For a new cluster, the spec's rules do that.
+    /// </summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         if (scope.Preview!.Stored is null)

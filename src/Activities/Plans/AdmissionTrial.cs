@@ -23,7 +23,9 @@ internal static class AdmissionTrial
         "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding",
     ];
 
-    /// <summary>Whether the API servers have the minor version and the settings of now at this step.</summary>
+    /// <summary>
+    /// Whether the API servers have the minor version and the settings of now at this step.
+    /// </summary>
     public static bool HasSameServers(ClusterScope scope)
     {
         if (scope.Preview!.Stored?.Kubernetes is not { } now)
@@ -39,18 +41,21 @@ internal static class AdmissionTrial
     public static bool IsValid(ClusterScope scope, string space)
     {
         var moment = FutureCluster.Now(scope);
-        var near = moment.Objects.Select(change => change.Id).Where(id => id.Namespace == space || id.Namespace is "");
+        var near = moment.Objects.Select(change => change.Id)
+            .Where(id => id.Namespace == space || id.Namespace is "");
         return moment.Unknown.IsEmpty
             && moment.Find(new("Namespace", "", space)) is null
             && !near.Any(id => DecidingKinds.Contains(id.Kind))
             && HasSameServers(scope);
     }
 
-    public static async Task<TrialRefusal?> RunAsync(ClusterScope scope, KubernetesApi api, string path, JsonObject item)
+    public static async Task<TrialRefusal?> RunAsync(
+        ClusterScope scope, KubernetesApi api, string path, JsonObject item)
     {
         try
         {
-            await api.ApplyAsAsync(KubernetesApi.FieldManager, path, item, isDryRun: true, scope.CancellationToken);
+            await api.ApplyAsAsync(
+                KubernetesApi.FieldManager, path, item, isDryRun: true, scope.CancellationToken);
             return null;
         }
         catch (KubernetesException refusal) when (refusal.Answer is var (status, text))
@@ -59,7 +64,9 @@ internal static class AdmissionTrial
         }
     }
 
-    /// <summary>Webhooks and policies choose their own status, so only the API server's words identify them.</summary>
+    /// <summary>
+    /// Webhooks and policies choose their own status, so only the API server's words identify them.
+    /// </summary>
     private static RefusalCause CauseOf(HttpStatusCode status, string text)
     {
         return status switch

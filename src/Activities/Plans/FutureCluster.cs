@@ -61,7 +61,8 @@ internal sealed class FutureCluster
         return present with { Types = await scope.Cloud.InstanceTypes.ListAsync(scope.CancellationToken) };
     }
 
-    private void Add(FutureObject change) => ImmutableInterlocked.Update(ref _objects, all => all.Add(change));
+    private void Add(FutureObject change) =>
+        ImmutableInterlocked.Update(ref _objects, all => all.Add(change));
 }
 
 /// <summary>The content is null if the run deletes the object.</summary>
@@ -102,7 +103,8 @@ internal sealed record ClusterMoment(ClusterPlan Plan)
     /// <summary>The items of a list have no field kind.</summary>
     public List<JsonObject> Over(string kind, IEnumerable<JsonObject> present)
     {
-        var all = present.ToDictionary(item => FutureCluster.IdOf(item) with { Kind = kind }, JsonObject? (item) => item);
+        var all = present.ToDictionary(
+            item => FutureCluster.IdOf(item) with { Kind = kind }, JsonObject? (item) => item);
         foreach (var change in Objects.Where(change => change.Id.Kind == kind))
             all[change.Id] = change.Content;
 

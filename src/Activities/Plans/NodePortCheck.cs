@@ -1,6 +1,8 @@
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-/// <summary>The API server's dry run knows neither the range of node ports nor the run's other Services.</summary>
+/// <summary>
+/// The API server's dry run knows neither the range of node ports nor the run's other Services.
+/// </summary>
 internal static class NodePortCheck
 {
     private const string Kind = "Service";

@@ -1,6 +1,8 @@
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-/// <summary>It is not certain if an earlier step, whose changes the plan cannot see, may remove the cause.</summary>
+/// <summary>
+/// It is not certain if an earlier step, whose changes the plan cannot see, may remove the cause.
+/// </summary>
 internal sealed record Hindrance(string Text, bool IsCertain = true)
 {
     /// <summary>Only a certain one, which the run waits for, is an obstacle.</summary>
@@ -28,13 +30,14 @@ internal sealed class PodCheck(ClusterScope scope, KubernetesApi api, JsonObject
 
     private int Replicas => workload.Integer("spec.replicas") ?? 1;
 
-    public static JsonNode? TemplateOf(JsonObject? item) => (item.String("apiVersion"), item.String("kind")) switch
-    {
-        ("v1", "Pod") => item,
-        ("batch/v1", "CronJob") => item.Field("spec.jobTemplate.spec.template"),
-        ("apps/v1" or "batch/v1", _) => item.Field("spec.template"),
-        _ => null,
-    };
+    public static JsonNode? TemplateOf(JsonObject? item) =>
+        (item.String("apiVersion"), item.String("kind")) switch
+        {
+            ("v1", "Pod") => item,
+            ("batch/v1", "CronJob") => item.Field("spec.jobTemplate.spec.template"),
+            ("apps/v1" or "batch/v1", _) => item.Field("spec.template"),
+            _ => null,
+        };
 
     public async Task<Hindrance?> FindAsync()
     {
@@ -46,7 +49,8 @@ internal sealed class PodCheck(ClusterScope scope, KubernetesApi api, JsonObject
         var others = _moment.Objects.RemoveAll(change => change.Id == _id);
         placement.Enter(_moment with { Objects = others });
 
-        var first = new PlacedPod(_id, template) { PinnedTo = _template.Strings("spec.nodeName").FirstOrDefault() };
+        var first =
+            new PlacedPod(_id, template) { PinnedTo = _template.Strings("spec.nodeName").FirstOrDefault() };
         var hasRoom = placement.PlacesFor(first).Any() || placement.GrowthFor(first) is not null;
         var besideOld = hasRoom ? Misfit.None : placement.MisfitOf(first);
 
@@ -59,7 +63,8 @@ internal sealed class PodCheck(ClusterScope scope, KubernetesApi api, JsonObject
         var needs = new PodNeeds(scope, api, workload, present);
         var found = await needs.RefusalAsync(isNew: live is null)
             ?? Unscheduled(misfit, "")
-            ?? Unscheduled(KeepsOldPods() ? besideOld : Misfit.None, ", and maxUnavailable lets no old pod go first")
+            ?? Unscheduled(
+                KeepsOldPods() ? besideOld : Misfit.None, ", and maxUnavailable lets no old pod go first")
             ?? await needs.MissingAsync();
         return found is null ? null : found with { Text = $"{_id} cannot start all its pods: {found.Text}" };
     }
@@ -85,7 +90,9 @@ internal sealed class PodCheck(ClusterScope scope, KubernetesApi api, JsonObject
     {
         var strategy = workload.Field("spec.strategy");
         var most = strategy.Strings("rollingUpdate.maxUnavailable").FirstOrDefault("25%");
-        var number = int.TryParse(most.TrimEnd('%'), CultureInfo.InvariantCulture, out var parsed) ? parsed : 1;
+        var number = int.TryParse(most.TrimEnd('%'), CultureInfo.InvariantCulture, out var parsed)
+            ? parsed
+            : 1;
         var unavailable = most.EndsWith('%') ? Replicas * number / 100 : number;
 
         return _id.Kind == WorkloadId.Deployment

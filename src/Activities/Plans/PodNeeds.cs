@@ -3,7 +3,8 @@ using Masterplan.Activities.Kubernetes.Admission;
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 /// <summary>What the pods of a workload need besides a node: their admission, and other objects.</summary>
-internal sealed class PodNeeds(ClusterScope scope, KubernetesApi api, JsonObject workload, PresentCluster present)
+internal sealed class PodNeeds(
+    ClusterScope scope, KubernetesApi api, JsonObject workload, PresentCluster present)
 {
     private const string Containers = "containers|initContainers";
 
@@ -29,15 +30,20 @@ internal sealed class PodNeeds(ClusterScope scope, KubernetesApi api, JsonObject
         }
 
         var accounts = _spec.Strings("serviceAccountName").Except(["default"]);
-        if (await FindMissingAsync("ServiceAccount", _space, $"{Home}/serviceaccounts", accounts) is { } account)
+        if (await FindMissingAsync("ServiceAccount", _space, $"{Home}/serviceaccounts", accounts)
+            is { } account)
             return new(account, _moment.Knows(_space));
 
-        var classes = _spec.Strings("priorityClassName").Except(["system-node-critical", "system-cluster-critical"]);
-        var missing = await FindMissingAsync("PriorityClass", "", "/apis/scheduling.k8s.io/v1/priorityclasses", classes);
+        var classes = _spec.Strings("priorityClassName")
+            .Except(["system-node-critical", "system-cluster-critical"]);
+        var missing = await FindMissingAsync(
+            "PriorityClass", "", "/apis/scheduling.k8s.io/v1/priorityclasses", classes);
         return missing is null ? null : new(missing, _moment.Unknown.IsEmpty);
     }
 
-    /// <summary>A controller such as cert-manager may create a Secret or ConfigMap while the pod waits.</summary>
+    /// <summary>
+    /// A controller such as cert-manager may create a Secret or ConfigMap while the pod waits.
+    /// </summary>
     public async Task<Hindrance?> MissingAsync()
     {
         if (await MissingStorageAsync() is { } storage)
@@ -89,7 +95,8 @@ internal sealed class PodNeeds(ClusterScope scope, KubernetesApi api, JsonObject
         return unknown.Select(name => $"StorageClass '{name}' does not exist").FirstOrDefault();
     }
 
-    private async Task<string?> FindMissingAsync(string kind, string space, string path, IEnumerable<string> names)
+    private async Task<string?> FindMissingAsync(
+        string kind, string space, string path, IEnumerable<string> names)
     {
         foreach (var name in names.Distinct())
         {
@@ -100,9 +107,10 @@ internal sealed class PodNeeds(ClusterScope scope, KubernetesApi api, JsonObject
         return null;
     }
 
-    private async Task<JsonObject?> FindAsync(WorkloadId id, string collection) => _moment.Find(id) is { } change
-        ? change.Content
-        : await api.GetAsync($"{collection}/{Uri.EscapeDataString(id.Name)}", scope.CancellationToken);
+    private async Task<JsonObject?> FindAsync(WorkloadId id, string collection) =>
+        _moment.Find(id) is { } change
+            ? change.Content
+            : await api.GetAsync($"{collection}/{Uri.EscapeDataString(id.Name)}", scope.CancellationToken);
 
     private async Task<Hindrance?> AskAsync(bool isNew)
     {
@@ -128,7 +136,8 @@ internal sealed class PodNeeds(ClusterScope scope, KubernetesApi api, JsonObject
             return null;
 
         // A policy may treat a controller's pods differently, and old pods may release their quota.
-        var isCertain = refusal.Cause == RefusalCause.Forbidden || (refusal.Cause == RefusalCause.Quota && isNew);
+        var isCertain = refusal.Cause == RefusalCause.Forbidden
+            || (refusal.Cause == RefusalCause.Quota && isNew);
         return new(refusal.Text.Replace($"pods \"{Name}\"", "the pod", StringComparison.Ordinal), isCertain);
     }
 }

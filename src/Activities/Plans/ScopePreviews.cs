@@ -28,7 +28,10 @@ internal static class ScopePreviews
     public static async Task GateAsync(this ClusterScope scope, Func<ClusterScope, Task<Progress>> attempt)
     {
         var preview = scope.Preview!;
-        if (scope.MayFail() || !preview.Changes.IsEmpty || !preview.Unreached.IsEmpty || !preview.Obstacles.IsEmpty)
+        if (scope.MayFail()
+            || !preview.Changes.IsEmpty
+            || !preview.Unreached.IsEmpty
+            || !preview.Obstacles.IsEmpty)
             return;
 
         await scope.TryAsync(attempt);

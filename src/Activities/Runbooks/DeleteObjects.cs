@@ -50,7 +50,8 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
         foreach (var key in found.Select(one => one.Key))
         {
             FutureCluster.Of(scope)!.NoteDeleted(key.Id());
-            if (IsPod(key) && await DrainPreview.RefusalAsync(api, PodOf(key), scope.CancellationToken) is { } why)
+            if (IsPod(key)
+                && await DrainPreview.RefusalAsync(api, PodOf(key), scope.CancellationToken) is { } why)
                 new Hindrance($"{key} may not leave: {why}", scope.Preview!.Changes.IsEmpty).Report(scope);
         }
 

@@ -37,7 +37,8 @@ public sealed class WaitForCondition : ObjectSelection, IPreviewed
     /// <summary>Knows only the wait for a named workload that an earlier step applies.</summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        var applied = FutureCluster.Now(scope).Objects.FindAll(one => PodCheck.TemplateOf(one.Content) is not null);
+        var applied =
+            FutureCluster.Now(scope).Objects.FindAll(one => PodCheck.TemplateOf(one.Content) is not null);
         if (applied.Count == 0)
             return;
 
@@ -55,7 +56,8 @@ public sealed class WaitForCondition : ObjectSelection, IPreviewed
             return;
 
         var objects = new ClusterObjects(scope, api) { Hide = values.Hide };
-        await objects.Checks.CheckPodsAsync(ObjectKey.Of(awaited.Content!, space), ApplyObjects.Owner, isAwaited: true);
+        await objects.Checks.CheckPodsAsync(
+            ObjectKey.Of(awaited.Content!, space), ApplyObjects.Owner, isAwaited: true);
     }
 
     /// <summary>Null if the object meets the condition. It quotes no field, which could be a secret.</summary>

@@ -22,6 +22,7 @@ public sealed class ForecastTests
             Deployment("big", replicas: 2, container: "resources: {requests: {cpu: 2100m}}"),
             Deployment("free", replicas: 2),
             Deployment("pinned", On("worker-2")),
+            Deployment("agent", On("worker-2")).Replace("Deployment", "DaemonSet").Replace("replicas: 1,", ""),
             Job("fragile", "backoffLimit: 0, parallelism: 2", ""),
             Job("patient", $"{Ignoring}, parallelism: 2", ""));
         string[] removal = ["worker-remove", "demo", "--workers", "1"];
@@ -32,7 +33,7 @@ public sealed class ForecastTests
 
         (await InPhaseAsync(stage, "Pending")).ShouldBe("apart big pinned");
         (await InPhaseAsync(stage, "Running")).ShouldBe("apart big free free patient patient");
-        Lost(plan).ShouldBe(["apart", "big", "fragile", "pinned"]);
+        Lost(plan).ShouldBe(["apart", "big", "fragile", "pinned", "agent"]);
     }
 
     [Fact]

@@ -29,7 +29,8 @@ internal static class PodStandards
     private const string Containers = "containers|initContainers";
 
     /// <summary>Null if the pod is admitted. The namespace's object is null if it is missing.</summary>
-    public static string? Refusal(PodSecuritySpec settings, string space, JsonNode? spaceObject, JsonNode? spec)
+    public static string? Refusal(
+        PodSecuritySpec settings, string space, JsonNode? spaceObject, JsonNode? spec)
     {
         var labels = spaceObject.Fields("metadata.labels").FirstOrDefault() as JsonObject;
         var level = labels?[Label]?.ToString() ?? settings.Level;
@@ -67,9 +68,11 @@ internal static class PodStandards
         var isNonRoot = AllHave(spec, "runAsNonRoot", "true") && Only(Settings(spec, "runAsNonRoot"), "true");
 
         yield return ("restricted volume types", Only(volumeFields.Select(field => field.Key), VolumeFields));
-        yield return ("allowPrivilegeEscalation != false", AllHave(spec, "allowPrivilegeEscalation", "false"));
+        yield return (
+            "allowPrivilegeEscalation != false", AllHave(spec, "allowPrivilegeEscalation", "false"));
         yield return ("unrestricted capabilities", AllHave(spec, "capabilities.drop", "ALL"));
-        yield return ("unrestricted capabilities", Only(Settings(spec, "capabilities.add"), "NET_BIND_SERVICE"));
+        yield return (
+            "unrestricted capabilities", Only(Settings(spec, "capabilities.add"), "NET_BIND_SERVICE"));
         yield return ("runAsNonRoot != true", HasOwnUsers(spec) || isNonRoot);
         yield return ("runAsUser=0", HasOwnUsers(spec) || !Settings(spec, "runAsUser").Contains("0"));
         yield return ("seccompProfile", AllHave(spec, "seccompProfile.type", Profiles));

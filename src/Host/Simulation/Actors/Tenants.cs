@@ -59,15 +59,16 @@ internal sealed class Tenants(Scene scene)
         """));
 
     /// <summary>The Deployment has the name of the only node that it selects.</summary>
-    public bool DeployOn(string node) => scene.Workloads.Try(objects => Workloads.Create(objects, "deployments", node, $$"""
-        spec:
-          selector: {matchLabels: {app: {{node}} } }
-          template:
-            metadata: {labels: {app: {{node}} } }
+    public bool DeployOn(string node) =>
+        scene.Workloads.Try(objects => Workloads.Create(objects, "deployments", node, $$"""
             spec:
-              nodeSelector: {kubernetes.io/hostname: {{node}} }
-              containers: [{name: app, image: example.org/files}]
-        """));
+              selector: {matchLabels: {app: {{node}} } }
+              template:
+                metadata: {labels: {app: {{node}} } }
+                spec:
+                  nodeSelector: {kubernetes.io/hostname: {{node}} }
+                  containers: [{name: app, image: example.org/files}]
+            """));
 
     public bool AddLocalVolume(string node) => scene.Workloads.Try(objects => Workloads.Create(objects, "persistentvolumes", node, $$"""
         spec:

@@ -24,7 +24,8 @@ internal static class PodAdmission
         var account = pod.Text("spec", "serviceAccountName") ?? "";
         var space = cluster.Objects.Find("namespaces", "", scope);
         var refusal = PodStandards.Refusal(cluster.PodSecurity, scope, space, pod["spec"]);
-        if (account is not ("" or "default") && cluster.Objects.Find("serviceaccounts", scope, account) is null)
+        if (account is not ("" or "default")
+            && cluster.Objects.Find("serviceaccounts", scope, account) is null)
             refusal = $"error looking up service account {scope}/{account}: not found";
 
         var name = pod.Text("metadata", "generateName") ?? pod.Name();
@@ -49,7 +50,8 @@ internal static class PodAdmission
 
     private static JsonObject EventOf(JsonObject owner, ApiException refusal) => Json.Of(
         ("metadata", Json.Of(("name", $"{owner.Uid()}.{owner.Number("metadata", "generation")}"))),
-        ("involvedObject", Json.Of(("kind", owner.Text("kind")), ("name", owner.Name()), ("uid", owner.Uid()))),
+        ("involvedObject", Json.Of(
+            ("kind", owner.Text("kind")), ("name", owner.Name()), ("uid", owner.Uid()))),
         ("type", "Warning"),
         ("reason", "FailedCreate"),
         ("message", $"Error creating: {refusal.Message}"));

@@ -23,18 +23,23 @@ public sealed class JobController(ApiCluster cluster)
         var codes = pod.Items("status", "containerStatuses")
             .Select(container => container.Text("state", "terminated", "exitCode"));
         var code = codes.FirstOrDefault(one => one != "0") ?? $"{Terminated}";
-        return job.Items("spec", "podFailurePolicy", "rules").FirstOrDefault(Matches).Text("action") ?? "Count";
+        return job.Items("spec", "podFailurePolicy", "rules")
+            .FirstOrDefault(Matches)
+            .Text("action") ?? "Count";
 
         bool Matches(JsonObject rule)
         {
             if (rule["onExitCodes"] is { } exits)
                 return exits.Texts("values").Contains(code) == (exits.Text("operator") == "In");
 
-            return pod is null && rule.Items("onPodConditions").Any(one => one.Text("type") == "DisruptionTarget");
+            return pod is null
+                && rule.Items("onPodConditions").Any(one => one.Text("type") == "DisruptionTarget");
         }
     }
 
-    /// <summary>Kubernetes tracks the pods that it has not counted with a finalizer. Here, the status does.</summary>
+    /// <summary>
+    /// Kubernetes tracks the pods that it has not counted with a finalizer. Here, the status does.
+    /// </summary>
     private void Reconcile(JsonObject job)
     {
         var pods = cluster.Objects.OwnedBy("pods", job).Where(pod => !pod.IsEnding()).ToList();

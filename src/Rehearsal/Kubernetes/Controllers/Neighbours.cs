@@ -67,7 +67,8 @@ internal sealed class Neighbours(ApiCluster cluster, JsonObject pod)
     }
 
     private IEnumerable<JsonObject> Repulsions(JsonObject owner, JsonObject other) =>
-        owner.Items("spec", "affinity", "podAntiAffinity", Required).Where(term => Selects(term, owner, other));
+        owner.Items("spec", "affinity", "podAntiAffinity", Required)
+            .Where(term => Selects(term, owner, other));
 
     private bool Attracts(JsonObject term, JsonObject node)
     {

@@ -18,7 +18,8 @@ public sealed class Scheduler(ApiCluster cluster)
             && !tolerations.Exists(t => Tolerates(t, "node.kubernetes.io/unschedulable", "NoSchedule", null)))
             return false;
         return node.Items("spec", "taints").Where(t => t.Text("effect") is "NoSchedule" or "NoExecute")
-            .All(t => tolerations.Exists(o => Tolerates(o, t.Text("key"), t.Text("effect"), t.Text("value"))));
+            .All(
+                t => tolerations.Exists(o => Tolerates(o, t.Text("key"), t.Text("effect"), t.Text("value"))));
     }
 
     internal static bool Selects(JsonNode? spec, JsonObject node)
@@ -87,7 +88,8 @@ public sealed class Scheduler(ApiCluster cluster)
 
     private bool HasLocalVolumes(JsonObject pod, JsonObject node) => VolumeDriver.Claims(pod)
         .Select(claim => cluster.Objects.Find("persistentvolumeclaims", pod.Namespace(), claim))
-        .Select(claim => cluster.Objects.Find("persistentvolumes", "", claim.Text("spec", "volumeName") ?? ""))
+        .Select(
+            claim => cluster.Objects.Find("persistentvolumes", "", claim.Text("spec", "volumeName") ?? ""))
         .Where(volume => volume.At("spec", "local") is not null)
         .Select(volume => volume.Items("spec", "nodeAffinity", "required", "nodeSelectorTerms"))
         .All(terms => terms.Any(term => Matches(term, node)));
