@@ -234,7 +234,7 @@ public sealed class UpgradeReview(
         ClusterPlan plan, KubernetesApi api, UpgradeReport report, CancellationToken cancellationToken)
     {
         var raised = RaisedIn(report);
-        var unnamed = report.Workloads.FindAll(workload => workload is { StopsRun: true, IsLastBackend: false });
+        var unnamed = report.Workloads.FindAll(one => one is { StopsRun: true, IsLastBackend: false });
         foreach (var node in plan.AllNodes)
         {
             var pods = await api.PodsOnAsync(node.Name, cancellationToken);

@@ -160,7 +160,8 @@ internal static class ApplicationEvents
         if (scene.Workloads.Find("deployments", node).Number("status", "readyReplicas") == 1)
         {
             var plan = await scene.Terminal.DryRunAsync(["worker-remove", scene.Name, "--node", node]);
-            if (plan is { Unreached: [] } && plan.Workloads.All(one => one.Name != node || one.Outcome == "moves"))
+            if (plan is { Unreached: [] }
+                && plan.Workloads.All(one => one.Name != node || one.Outcome == "moves"))
                 scene.Break(Promise.Plan, $"The plan does not warn of the pod that only '{node}' can run.");
         }
 
@@ -173,7 +174,8 @@ internal static class ApplicationEvents
         var draft = new ManifestSpec { Name = "draft", Namespace = "draft", Content = RefusedPod };
         var spec = scene.Plan.Spec with { Manifests = [.. scene.Plan.Spec.Manifests, draft] };
         var file = scene.Terminal.Write(spec, "draft.yaml");
-        if (await scene.Terminal.DryRunAsync(["bootstrap", scene.Name, "--spec", file]) is { Unreached: [], NotPreviewed: [] })
+        var passed = await scene.Terminal.DryRunAsync(["bootstrap", scene.Name, "--spec", file]);
+        if (passed is { Unreached: [], NotPreviewed: [] })
             scene.Break(Promise.Plan, "A dry run passes a pod that Pod Security refuses.");
     }
 }
