@@ -63,9 +63,21 @@ internal sealed class Adoption(ClusterScope scope, ClusterObjects objects, Owner
             desired.Remove("status");
             if (string.Join(", ", Overwritten(desired, found.Live, "")) is { Length: > 0 } fields)
                 taken.Add(new($"{found.Key}", $"These fields lose their values: {fields}."));
+            if (entry.Adopt)
+                WarnOfSurplus(found, desired);
         }
 
         return taken;
+    }
+
+    /// <summary>A manifest may set only a part of an object, so an adoption removes no field.</summary>
+    private void WarnOfSurplus(FoundObject found, JsonObject desired)
+    {
+        var handover = Handover.Find(found.Live, ManifestInstaller.Manager, Handover.Installers);
+        var surplus = handover?.Surplus(desired).Where(path => path.Split('.')[0] != "metadata");
+        var fields = string.Join(", ", surplus ?? []);
+        if (fields.Length > 0 && scope.Preview is not null)
+            scope.Warn($"{found.Key} keeps these fields of its earlier installation: {fields}.");
     }
 
     /// <summary>The objects of add-ons have a refusal of their own.</summary>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Nodes.Artifacts;
 
@@ -6,7 +7,7 @@ namespace Masterplan.Activities.Applications;
 /// <summary>Runs Helm only for a change of the chart or its values. Drift is repaired from the release, so that no hook runs.</summary>
 internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects, Inventory inventory, Owners owners)
 {
-    private const string Manager = "helm";
+    private const string Manager = Handover.Helm;
 
     private readonly Helm _helm = new(scope, inventory);
 
@@ -114,12 +115,14 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         var wasDeployed = history.Exists(release => release.WasDeployed);
         foreach (var release in history.Where(release => release.IsUnfinished || !wasDeployed))
             await objects.Api.DeleteAsync(release.Path, scope.CancellationToken);
-        await ProtectDataAsync();
+        var shared = await ProtectAsync();
 
         var mustLook = owners.HasPredecessors || await MayResetReplicasAsync();
         var rendered = mustLook ? await _helm.RenderAsync(chart, values, isFirst: !wasDeployed) : [];
-        var succeeds = await PrepareAsync(rendered);
+        var succeeds = await PrepareAsync(rendered, chart.Adopt);
         await _helm.InstallAsync(chart, values, takesOwnership: chart.Adopt || succeeds);
+        if (shared.Count > 0 && await HistoryAsync() is [.., var last])
+            await ReleaseAsync(shared.Except(last.Keys).Except(last.Kept));
     }
 
     private async Task<bool> MayResetReplicasAsync()
@@ -134,21 +137,66 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
     }
 
     /// <summary>True if the chart needs objects of its predecessors, and none of anybody else.</summary>
-    private async Task<bool> PrepareAsync(List<JsonObject> rendered)
+    private async Task<bool> PrepareAsync(List<JsonObject> rendered, bool adopts)
     {
-        var others = new List<FoundObject>();
+        var others = new List<(JsonObject Item, FoundObject Found)>();
         foreach (var item in rendered)
         {
             if (await objects.FindAsync(item, inventory.Namespace) is not { Live: not null } found)
                 continue;
 
             if (!Owners.IsOwn(inventory, found))
-                others.Add(found);
+                others.Add((item, found));
             else if (KeptReplicas.Endangered(item, found, Manager) is { } replicas)
                 await KeptReplicas.HoldAsync(scope, objects, found, replicas);
         }
 
-        return others.Count > 0 && others.TrueForAll(found => owners.IsOfLeavingChart(found) || owners.IsLeftByManifest(found));
+        var succeeds = others.Count > 0
+            && others.TrueForAll(
+                one => owners.IsOfLeavingChart(one.Found) || owners.IsLeftByManifest(one.Found));
+        foreach (var (item, found) in succeeds || adopts ? others : [])
+            await InheritAsync(item, found);
+
+        return succeeds;
+    }
+
+    private async Task InheritAsync(JsonObject item, FoundObject found)
+    {
+        if (!owners.Wants(found.Key)
+            && Handover.Find(found.Live, Manager, Handover.Manifests) is { } handover)
+        {
+            await handover.TransferAsync(objects.Api, found.Path, scope.CancellationToken);
+            found = found with { Live = handover.Inherited };
+        }
+
+        if (KeptReplicas.Endangered(item, found, Manager) is { } replicas)
+            await KeptReplicas.HoldAsync(scope, objects, found, replicas);
+    }
+
+    /// <summary>
+    /// Removes the chart's fields from objects that have left it for a manifest or an add-on.
+    /// </summary>
+    private async Task ReleaseAsync(IEnumerable<ObjectKey> keys)
+    {
+        foreach (var key in keys)
+        {
+            if (await objects.FindAsync(key) is not { Live: { } live } found)
+                continue;
+            if (KeptReplicas.Endangered(null, found, Manager) is { } replicas)
+                await KeptReplicas.HoldAsync(scope, objects, found, replicas);
+            if (!found.IsOfAddOn)
+                await AnnotateAsync(found, ManifestInstaller.Annotation, inventory.Name);
+
+            var empty = new JsonObject
+            {
+                ["apiVersion"] = $"{live["apiVersion"]}",
+                ["kind"] = key.Kind,
+                ["metadata"] = new JsonObject { ["name"] = key.Name },
+            };
+            await objects.Api.ApplyAsAsync(
+                Manager, found.Path, empty, isDryRun: false, scope.CancellationToken);
+            await AnnotateAsync(found, HelmRelease.PolicyAnnotation, null);
+        }
     }
 
     private async Task BeginAsync(List<HelmRelease> history)
@@ -159,17 +207,32 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         await inventory.BeginAsync(scope, objects.Api, recent.SelectMany(release => release.Keys).Except(kept));
     }
 
-    /// <summary>An upgrade deletes the objects that left the chart, unless they have this annotation.</summary>
-    private async Task ProtectDataAsync()
+    /// <summary>
+    /// An upgrade deletes the objects that left the chart, unless they have this annotation.
+    /// Returns those without data that a manifest or an add-on has too.
+    /// </summary>
+    private async Task<List<ObjectKey>> ProtectAsync()
     {
-        foreach (var key in inventory.Objects.Where(key => key.HoldsData()))
+        var shared = new List<ObjectKey>();
+        foreach (var key in inventory.Objects)
         {
-            if (await objects.FindAsync(key) is not { Live: not null } found || found.Annotation(HelmRelease.PolicyAnnotation) == "keep")
+            if (await objects.FindAsync(key) is not { Live: not null } found)
                 continue;
-            var annotations = new JsonObject { [HelmRelease.PolicyAnnotation] = "keep" };
-            var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations } };
-            await objects.Api.PatchAsync(found.Path, patch, scope.CancellationToken);
+
+            var isShared = found.IsOfAddOn || (found.IsAppliedBy(Handover.Manifests) && owners.Wants(key));
+            if (isShared && !key.HoldsData())
+                shared.Add(key);
+            if ((isShared || key.HoldsData()) && found.Annotation(HelmRelease.PolicyAnnotation) != "keep")
+                await AnnotateAsync(found, HelmRelease.PolicyAnnotation, "keep");
         }
+
+        return shared;
+    }
+
+    private Task AnnotateAsync(FoundObject found, string name, string? value)
+    {
+        var metadata = new JsonObject { ["annotations"] = new JsonObject { [name] = value } };
+        return objects.Api.PatchAsync(found.Path, new() { ["metadata"] = metadata }, scope.CancellationToken);
     }
 
     private async Task RepairAsync(HelmRelease release)

@@ -1,10 +1,14 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
 
 namespace Masterplan.Activities.Applications;
 
 /// <summary>An object's key, its path at the API server, and its state there. Live is null if it does not exist.</summary>
 internal sealed record FoundObject(ObjectKey Key, string Path, JsonObject? Live)
 {
+    /// <summary>In a preview, this includes what the run has done to the add-ons by now.</summary>
+    public bool IsOfAddOn { get; init; }
+
     public string? Annotation(string name) => Live?["metadata"]?["annotations"]?[name]?.ToString();
 
     public bool IsAppliedBy(string manager)
@@ -60,31 +64,40 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
     }
 
     /// <summary>Applies the object if that changes it. With <paramref name="isChanged"/>, fields may have left it too.</summary>
-    public async Task ApplyAsync(JsonObject item, FoundObject found, string manager, string owner, bool isChanged)
+    public async Task ApplyAsync(
+        JsonObject item, FoundObject found, string manager, string owner, bool isChanged,
+        Handover? handover = null)
     {
         var desired = Normalized(item, found.Key);
-        KeptReplicas.Carry(desired, found, manager);
+        KeptReplicas.Carry(desired, found with { Live = handover?.Inherited ?? found.Live }, manager);
         List<string>? fields = null;
         var result = desired;
         if (found.Live is { } live)
         {
             if (live["metadata"]!["deletionTimestamp"] is not null && scope.Preview is null)
                 throw new NotYetException($"{found.Key} is still being deleted");
-            if (!isChanged && ObjectDrift.IsAsDesired(desired, live))
+            if (!isChanged && handover is null && ObjectDrift.IsAsDesired(desired, live))
                 return;
             // Only the server knows its defaults, and that 0.5 and 500m are the same.
-            result = await TryUpdateAsync(desired, found, manager);
+            result = await TryUpdateAsync(desired, found, handover?.TrialManager ?? manager);
             fields = [.. Differences(Comparable(result), Comparable(live), "")];
-            if (fields.Count == 0)
+            if (fields.Count == 0 && handover is null)
                 return;
         }
 
         if (scope.Preview is not null)
             await Checks.CheckAsync(result, found, owner);
+        if (scope.Preview is not null && found.Key is { Group: "networking.k8s.io", Kind: "Ingress" })
+            IgnoredAnnotations.PreviewChange(scope, result, found.Live);
 
         var verb = isChanged && fields is not null ? Verbs.Update : Verbs.Apply;
-        await scope.ChangeAsync([ObjectKey.Of(item, "").ChangeBy(verb, owner) with { Fields = fields }],
-            () => api.ApplyAsAsync(manager, found.Path, desired, isDryRun: false, scope.CancellationToken));
+        var change = ObjectKey.Of(item, "").ChangeBy(verb, owner) with { Fields = fields };
+        await scope.ChangeAsync([change], async () =>
+        {
+            if (handover is not null)
+                await handover.TransferAsync(api, found.Path, scope.CancellationToken);
+            await api.ApplyAsAsync(manager, found.Path, desired, isDryRun: false, scope.CancellationToken);
+        });
         if (found.Key.IsDefinition())
             _discovered.Clear();
     }
@@ -169,7 +182,18 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
         var isNamespaced = resource["namespaced"]!.GetValue<bool>();
         var space = isNamespaced ? $"/namespaces/{Uri.EscapeDataString(key.Namespace)}" : "";
         var path = $"{root}{space}/{resource["name"]}/{Uri.EscapeDataString(key.Name)}";
-        return new(isNamespaced ? key : key with { Namespace = "" }, path, await api.GetAsync(path, scope.CancellationToken));
+        var live = await api.GetAsync(path, scope.CancellationToken);
+        return new(isNamespaced ? key : key with { Namespace = "" }, path, live)
+        {
+            IsOfAddOn = IsOfAddOn(Uri.UnescapeDataString(path), live),
+        };
+    }
+
+    private bool IsOfAddOn(string path, JsonObject? live)
+    {
+        var planned = scope.Preview?.Changes.Select(change => change.Data).LastOrDefault(change =>
+            change is { Kind: Subjects.ApiPath, Verb: Verbs.Apply or Verbs.Delete } && change.Name == path);
+        return planned is null ? AddOnInstaller.IsOurs(live) : planned.Verb == Verbs.Apply;
     }
 
     private async Task<JsonObject?> DiscoverAsync(string path) => _discovered.TryGetValue(path, out var known)

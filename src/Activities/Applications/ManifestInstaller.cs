@@ -9,7 +9,12 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
     public const string Annotation = "masterplan/manifest";
 
     /// <summary>Not the manager of add-ons, whose removal takes that manager's objects.</summary>
-    public const string Manager = "masterplan-manifests";
+    public const string Manager = Handover.Manifests;
+
+    /// <summary>
+    /// Makes the manifest a manager of a chart's object, even if they agree in every field.
+    /// </summary>
+    private const string Shared = "masterplan/shared";
 
     /// <summary>Returns the keys of the objects.</summary>
     public async Task<List<ObjectKey>> SyncAsync(ApplicationSpec entry, IReadOnlyList<JsonObject> items, string digest)
@@ -25,7 +30,7 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
             keys.Add(ObjectKey.Of(item, entry.Namespace));
             if (await objects.FindAsync(item, entry.Namespace) is not { } found)
                 await objects.ApplyUnservedAsync(item, entry.Namespace, inventory.Title);
-            else if (found.Live is null ? isChanged || !found.Key.IsJob() : !inventory.IsOnce)
+            else if (IsMissing(found) ? isChanged || !found.Key.IsJob() : !inventory.IsOnce)
                 await ApplyAsync(item, found, isChanged);
         }
 
@@ -33,21 +38,20 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
         return keys;
     }
 
+    private static bool IsMissing(FoundObject found) => found is { Live: null, IsOfAddOn: false };
+
     private Task ApplyAsync(JsonObject item, FoundObject found, bool isChanged)
     {
-        var isOfAddOn = found.IsAppliedBy(KubernetesApi.FieldManager);
-        // In a preview, an add-on that is switched off still exists.
-        if (isOfAddOn && !found.Key.IsNamespace() && !IsRemovedFirst(found))
+        if (found.IsOfAddOn && !found.Key.IsNamespace())
             throw new ApplicationFailedException($"{found.Key} belongs to an add-on. Switch that off, or leave the object out.", false);
         var creator = found.Live is null || owners.IsOfLeavingChart(found) ? inventory.Name : found.Annotation(Annotation);
         var desired = creator is null ? item : ClusterObjects.Marked(item, "annotations", Annotation, creator);
-        return objects.ApplyAsync(desired, found, Manager, inventory.Title, isChanged);
-    }
+        if (owners.IsOfStayingChart(found) && (isChanged || found.Annotation(Shared) is not null))
+            desired = ClusterObjects.Marked(desired, "annotations", Shared, "true");
 
-    private bool IsRemovedFirst(FoundObject found)
-    {
-        var deletion = Change.Of(Verbs.Delete, Subjects.ApiPath, Uri.UnescapeDataString(found.Path));
-        return scope.Preview?.Changes.Contains(deletion) == true;
+        var handover =
+            Handover.Find(found.Live, Manager, owners.IsOfLeavingChart(found) ? [Handover.Helm] : []);
+        return objects.ApplyAsync(desired, found, Manager, inventory.Title, isChanged, handover);
     }
 
     /// <summary>An earlier entry may have brought the namespace, with its labels.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Activities.Kubernetes;
-
 namespace Masterplan.Activities.Applications;
 
 /// <summary>Knows which objects the spec wants, and which belong to entries that have left it.</summary>
@@ -32,7 +30,7 @@ internal sealed class Owners(List<ApplicationSpec> entries, IReadOnlyList<Invent
     {
         var otherCharts = entries.Where(entry => entry is ChartSpec && !inventory.IsOf(entry));
         return Wants(found.Key)
-            || found.IsAppliedBy(KubernetesApi.FieldManager)
+            || found.IsOfAddOn
             || otherCharts.Any(chart => IsOfRelease(found, chart.Name, chart.Namespace));
     }
 

@@ -168,7 +168,7 @@ internal static class ProbePods
         }
         catch (KubernetesException refusal)
         {
-            var reason = refusal.Message.Split(": ", 2)[^1];
+            var reason = refusal.Answer?.Text ?? refusal.Message;
             if (!refusal.IsTransient)
                 return path.Skipped(reason);
 

@@ -5,6 +5,10 @@ namespace Masterplan.Activities.Kubernetes.AddOns;
 /// <summary>Applies the objects of a wanted add-on, and deletes those of an add-on that is switched off.</summary>
 internal static class AddOnInstaller
 {
+    /// <summary>The API server's words for a field that cannot change.</summary>
+    private static readonly string[] OfFixedFields =
+        ["immutable", "cannot change", "may not change", "may not be changed", "are forbidden"];
+
     private static readonly (string Group, string Kind)[] KindsOfUsers =
     [
         ("/api/v1", "secrets"), ("/api/v1", "configmaps"), ("/api/v1", "persistentvolumeclaims"), ("/api/v1", "services"),
@@ -34,8 +38,9 @@ internal static class AddOnInstaller
                 return Progress.NotYet("The API servers do not serve the new kinds of objects yet");
             var path = ObjectPath.Of(expected);
             var live = await api.GetAsync(path, scope.CancellationToken);
-            TunedFields.Keep(expected, live);
-            if (ObjectDrift.IsAsDesired(expected, live))
+            var handover = HandoverOf(expected, live);
+            TunedFields.Keep(expected, handover?.Inherited ?? live);
+            if (handover is null && ObjectDrift.IsAsDesired(expected, live))
                 continue;
             if (await addOn.PrepareAsync(scope, api, $"{expected["kind"]}") is { } waiting)
             {
@@ -46,13 +51,63 @@ internal static class AddOnInstaller
             var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
             if (live is not null && !IsOurs(live) && scope.Preview is { Stored: { } stored } preview && !addOn.IsWanted(stored))
                 preview.Losses.Enqueue($"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
-            await scope.ChangeAsync([Change.Of(Verbs.Apply, Subjects.ApiPath, path) with { Fields = fields }],
-                () => api.ApplyAsync(path, expected, scope.CancellationToken));
+            if (handover is not null)
+            {
+                await CheckAsync(scope, api, handover, expected);
+                fields!.AddRange(handover.Surplus(expected));
+            }
+
+            var change = Change.Of(Verbs.Apply, Subjects.ApiPath, path) with { Fields = fields };
+            await scope.ChangeAsync([change], async () =>
+            {
+                if (handover is not null)
+                    await handover.TransferAsync(api, path, scope.CancellationToken);
+                await api.ApplyAsync(path, expected, scope.CancellationToken);
+            });
             hasNewKinds |= isKind;
             FutureCluster.Of(scope)?.NoteApplied(expected, isOfAddOn: true);
         }
 
         return progress;
+    }
+
+    /// <summary>
+    /// What people add to an add-on's object stays, and so does their own correct copy of it.
+    /// </summary>
+    private static Handover? HandoverOf(JsonObject expected, JsonObject? live)
+    {
+        const string Successor = KubernetesApi.FieldManager;
+        if (IsOurs(live))
+            return Handover.Find(live, Successor, Handover.Manifests);
+
+        return ObjectDrift.IsAsDesired(expected, live)
+            ? Handover.Find(live, Successor, Handover.Manifests, Handover.Helm)
+            : Handover.Find(live, Successor, Handover.Installers);
+    }
+
+    /// <summary>
+    /// The predecessor's object may have another selector, for example, which nobody can change.
+    /// </summary>
+    private static async Task CheckAsync(
+        ClusterScope scope, KubernetesApi api, Handover handover, JsonObject expected)
+    {
+        try
+        {
+            var (manager, path) = (handover.TrialManager, ObjectPath.Of(expected));
+            await api.ApplyAsAsync(manager, path, expected, isDryRun: true, scope.CancellationToken);
+        }
+        catch (KubernetesException refusal) when (refusal.Answer is var (_, reason))
+        {
+            // Any other refusal may be due to a field or port that the run removes first.
+            if (!OfFixedFields.Any(reason.Contains))
+                return;
+
+            var advice =
+                "First apply a spec that has neither the add-on nor that object, or delete the object.";
+            throw new KubernetesException(
+                $"An add-on cannot take over {ManifestText.Title(expected)}: {reason}. {advice}",
+                isTransient: false);
+        }
     }
 
     /// <summary>An add-on that Masterplan did not install stays.</summary>

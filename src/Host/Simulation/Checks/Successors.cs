@@ -9,6 +9,7 @@ namespace Masterplan.Host.Simulation.Checks;
 internal sealed class Successors(Scene scene)
 {
     public const string Chart = "simulated-chart";
+    public const string Notes = "simulated-notes";
     public const string Scaled = "simulated-scaled";
     public const string ForeignRecord = $"sh.helm.release.v1.{Tenants.Release}.v1";
 
@@ -34,6 +35,8 @@ internal sealed class Successors(Scene scene)
             scene.Break(Promise.Successor, "A chart has lost its objects while it moved.");
         _hadChart = hasChart;
 
+        if (objects.Find("configmaps", "default", Notes).At("data") is JsonObject { Count: > 1 })
+            scene.Break(Promise.Successor, "A ConfigMap has kept a field of the chart that it has left.");
         if (objects.Find("deployments", "default", Scaled).Number("spec", "replicas") < 3)
             scene.Break(Promise.Successor, "A Deployment has lost replicas before its autoscaler took over.");
         if (objects.Find("secrets", Workloads.Space, $"sh.helm.release.v1.{Tenants.Release}.v2") is not null)

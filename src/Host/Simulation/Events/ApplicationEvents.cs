@@ -57,9 +57,9 @@ internal static class ApplicationEvents
     private static ChartSpec Chart(string name, string space) =>
         new() { Name = name, Namespace = space, Repository = "https://charts.example.org", Version = "1.0.0" };
 
-    private static Task<TypedCommand> ApplyAsync(Scene scene, ApplicationSpec entry)
+    private static Task<TypedCommand> ApplyAsync(Scene scene, ApplicationSpec entry, ClusterSpec? spec = null)
     {
-        var spec = scene.Plan.Spec;
+        spec ??= scene.Plan.Spec;
 
         // A user's spec may leave no room for these pods.
         var canStart = scene.Plan.Workers.Any(worker => worker.Pool.Taints.Count == 0);
@@ -81,7 +81,22 @@ internal static class ApplicationEvents
             - {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: {{Successors.Chart}} } }
             """);
 
-        var typed = await ApplyAsync(scene, Chart(Successors.Chart, space) with { Values = new(values!.AsObject()) });
+        // These notes pass from the first chart to a manifest.
+        var notes = Yaml.Parse($$"""
+            apiVersion: v1
+            kind: ConfigMap
+            metadata: {name: {{Successors.Notes}}, namespace: default}
+            data: { {{space}}: here}
+            """)!;
+        if (!isInstalled)
+            values!["extraObjects"]!.AsArray().Add(notes);
+
+        var chart = Chart(Successors.Chart, space) with { Values = new(values!.AsObject()) };
+        var manifests = scene.Plan.Spec.Manifests.Where(one => one.Name != Successors.Notes).ToList();
+        if (isInstalled)
+            manifests.Add(new() { Name = Successors.Notes, Content = notes.ToJsonString() });
+
+        var typed = await ApplyAsync(scene, chart, scene.Plan.Spec with { Manifests = [.. manifests] });
         return $"A person puts a chart into the namespace '{space}', and runs {typed}.";
     }
 

@@ -67,6 +67,10 @@ public static partial class Checks
             case "services" when type.Group.Length == 0 && value.Text("spec", "type") is { } kind
                 && kind is not ("ClusterIP" or "NodePort" or "LoadBalancer" or "ExternalName"):
                 throw ApiException.Invalid(type.Kind, value.Name(), "spec.type", $"Unsupported value: \"{kind}\"");
+            case "apiservices"
+                when value.Flag("spec", "insecureSkipTLSVerify") && value.Text("spec", "caBundle") is [_, ..]:
+                throw ApiException.Invalid(type.Kind, value.Name(), "spec.insecureSkipTLSVerify",
+                    "Invalid value: true: may not be true if caBundle is present");
             case "customresourcedefinitions" when value.Name() != $"{value.Text("spec", "names", "plural")}.{value.Text("spec", "group")}":
                 throw ApiException.Invalid(type.Kind, value.Name(), "metadata.name",
                     $"Invalid value: \"{value.Name()}\": must be spec.names.plural+\".\"+spec.group");
