@@ -112,25 +112,28 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
 
     private async Task<int> ApplyAsync(ApplyPlanRequest request)
     {
-        // Only the host knows whether this request replaces a suspended apply.
         var active = await FindActiveAsync();
-        if (active is not (null or { Definition: WorkflowIds.Apply, Status: RunLine.Suspended }))
-        {
-            var code = await AwaitAsync(active);
-            if (code != ExitCodes.Success)
-                return code;
-            active = null;
-        }
+        var isApply = active?.Definition == Apply.Id;
+        int? awaited = null;
+        if (active is not null && !(isApply && active.Status == RunLine.Suspended))
+            awaited = await FollowAsync(active);
+        if (awaited is { } code and not ExitCodes.Success && !(isApply && code == ExitCodes.Suspended))
+            return NotApplied(code, "That run may have another spec. Repeat this command after its end.");
 
+        // Only the host knows whether this request replaces a suspended apply.
         ApplyPlan plan;
         try
         {
             plan = await PlanAsync(request with { Save = Asks, StartsNext = true });
         }
-        catch (CommandException refusal) when (active is not null && refusal.ExitCode == ExitCodes.RunUnderWay)
+        catch (CommandException refusal) when (
+            isApply && awaited != ExitCodes.Success && refusal.ExitCode == ExitCodes.RunUnderWay)
         {
-            var code = await AwaitAsync(active);
-            return code == ExitCodes.Success ? await ApplyAsync(request) : code;
+            var stopped = awaited ?? await FollowAsync(active!);
+            if (stopped == ExitCodes.Success)
+                return await ApplyAsync(request);
+
+            return NotApplied(stopped, "Continue that run. If it is suspended, a corrected file replaces it.");
         }
 
         return await ExecuteAsync(request, plan);
@@ -161,18 +164,13 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
         return runs.FirstOrDefault(run => !run.IsOver && Awaited.Contains(run.Definition));
     }
 
-    private async Task<int> AwaitAsync(RunLine active)
-    {
-        var session = new RunSession(host, parsed) { HasSuccessor = true };
-        var code = await session.FollowAsync(active.Id, resumed: true, token);
-        if (code == ExitCodes.Success)
-            return code;
+    private Task<int> FollowAsync(RunLine active) =>
+        new RunSession(host, parsed) { HasSuccessor = true }.FollowAsync(active.Id, resumed: true, token);
 
-        var advice = active.Definition == Apply.Id
-            ? "An apply of a different spec replaces that run while it is suspended."
-            : "That run may have another spec. Repeat this command after it has ended.";
-        await Console.Error.WriteLineAsync($"masterplan: the spec is not fully applied. {advice}");
-        return code;
+    private static int NotApplied(int exitCode, string advice)
+    {
+        Console.Error.WriteLine($"masterplan: the spec is not fully applied. {advice}");
+        return exitCode;
     }
 
     private async Task<string> StartAsync(ApplyPlanRequest request)

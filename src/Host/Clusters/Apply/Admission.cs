@@ -28,7 +28,8 @@ internal sealed record Admission(
 
         var acceptsAll = request.Reviewed is null && scope.Input.Flag(ApplyOperation.AcceptLosses);
         var losses = acceptsAll ? null : request.Reviewed?.Losses ?? [];
-        var admission = new Admission(scope.IsAdmin, plan.IsUnchanged ? [] : plan.Runs, plan.Plan.Changes, losses);
+        var runs = plan.IsUnchanged ? [] : plan.Runs;
+        var admission = new Admission(scope.IsAdmin, runs, [.. PlanFolding.Changes(plan.Plan)], losses);
         List<ConfigurationFault> faults =
         [
             .. plan.Plan.Obstacles.Select(obstacle => new ConfigurationFault("spec", obstacle)),

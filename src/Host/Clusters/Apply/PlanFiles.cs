@@ -21,11 +21,10 @@ internal sealed class PlanFiles(IDataProtector protector)
         AllowDuplicateProperties = false,
     };
 
-    public static ConfigurationException Refusal(string problem, params IEnumerable<string> details)
+    public static ConfigurationException Refusal(string problem, string details = "")
     {
-        var messages = details.Prepend($"{problem} Make a new one with `apply --dry-run --out FILE`.");
-        var faults = messages.Select(message => new ConfigurationFault(ApplyOperation.Plan.Path, message));
-        return new("The saved plan", [.. faults]);
+        var message = $"{problem} Make a new one with `apply --dry-run --out FILE`.{details}";
+        return new("The apply", ApplyOperation.Plan.Path, message);
     }
 
     public string Write(ReviewedPlan plan, IEnumerable<string> lines)

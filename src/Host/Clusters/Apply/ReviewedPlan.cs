@@ -27,13 +27,19 @@ internal sealed record ReviewedPlan(
         if (ClusterCreatedAt is not null && ClusterCreatedAt != now.ClusterCreatedAt)
             throw PlanFiles.Refusal("It was made for another cluster of this name.");
 
-        List<string> beyond = [.. now.Plan.Losses.Except(Losses), .. WorkOf(now).Except(Work)];
+        var newChanges = now.Plan with { Changes = [.. now.Plan.Changes.Except(Work)] };
+        List<string> beyond =
+        [
+            .. now.Plan.Losses.Except(Losses),
+            .. PlanFolding.Changes(newChanges),
+            .. WorkOf(now).Except(Work).Except(now.Plan.Changes),
+        ];
         if (beyond.Count == 0)
             return;
 
-        var named = beyond.Take(MostNamed).Select(one => $"Not in the plan: {Printable.Line(one)}");
-        var count = Plural.Of(beyond.Count, "difference");
-        throw PlanFiles.Refusal($"It is outdated, with {count} from today's plan.", named);
+        var named = beyond.Take(MostNamed).Select(one => $"\n- {Printable.Line(one)}");
+        var more = beyond.Count > MostNamed ? $"\n- and {beyond.Count - MostNamed} more" : "";
+        throw PlanFiles.Refusal("It is outdated.", $" It lacks:{string.Concat(named)}{more}");
     }
 
     private static List<string> WorkOf(ApplyPlan plan)

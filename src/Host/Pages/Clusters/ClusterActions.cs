@@ -23,7 +23,9 @@ internal sealed class ClusterActions(ActiveRuns active, OwnWorkflows own)
         var operations =
             from operation in Operation.All
             let path = ClusterPath.Below(cluster.Cluster, operation.Page)
-            select new ActionLink(GroupOf(operation), operation.Label, path, work?.Obstacle(operation.Id) is null, operation.NeedsAdmin);
+            let obstacle = work?.Obstacle(operation.Id)
+            let replaces = operation.Id == WorkflowIds.Apply && obstacle is { Workflow: WorkflowIds.Apply, Pace: RunPace.Halted }
+            select new ActionLink(GroupOf(operation), operation.Label, path, obstacle is null || replaces, operation.NeedsAdmin);
         var workflows =
             from workflow in await own.ListAsync(cluster.Cluster, cancellationToken)
             let path = ClusterPath.Below(cluster.Cluster, $"workflows/{Uri.EscapeDataString(workflow.Id)}")

@@ -86,7 +86,8 @@ internal static class OperationPages
             if (view.Fields.FirstOrDefault(field => field.Kind == FieldKind.Spec) is not { } spec)
                 return Show(view);
             var choices = await context.Service<SpecChoices>().ReadAsync(context.RequestAborted);
-            return Show(view with { Spec = new(spec.Value, cluster.ReadSpec().LastKnown, choices) });
+            var upgrades = operation.Id == WorkflowIds.Apply;
+            return Show(view with { Spec = new(spec.Value, cluster.ReadSpec().LastKnown, choices, upgrades) });
         }
         catch (ConfigurationException broken)
         {

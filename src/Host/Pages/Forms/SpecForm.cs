@@ -53,9 +53,15 @@ internal sealed partial class SpecForm
 
     private readonly IReadOnlyDictionary<string, IReadOnlyList<SpecChoice>> _choices;
     private readonly bool _exists;
+    private readonly bool _upgrades;
 
-    public SpecForm(string yaml, ClusterSpec? current, IReadOnlyDictionary<string, IReadOnlyList<SpecChoice>> choices)
+    public SpecForm(
+        string yaml,
+        ClusterSpec? current,
+        IReadOnlyDictionary<string, IReadOnlyList<SpecChoice>> choices,
+        bool upgrades = false)
     {
+        _upgrades = upgrades;
         (Yaml, Written, _choices, _exists) = (yaml, WrittenSpec.Read(yaml), choices, current is not null);
         var all = Controls(current ?? new ClusterSpec(), Written, "").Where(control => control.Path != "name").ToList();
         var sections = all.Where(control => !Basics.Contains(control.Path)).ToLookup(control => control.Path.Split('.')[0]);
@@ -118,9 +124,10 @@ internal sealed partial class SpecForm
         var name = path.Split('.')[^1];
         var description = property.GetCustomAttribute<DescriptionAttribute>()?.Description ?? "";
         var rule = _exists && section is not WorkerPoolSpec ? property.GetCustomAttribute<OnChangeAttribute>() : null;
-        var isLocked = rule?.Effect is ChangeEffect.Fixed or ChangeEffect.NeedsUpgrade;
+        var isLocked = rule?.Effect is ChangeEffect.Fixed || (rule?.Effect is ChangeEffect.NeedsUpgrade && !_upgrades);
         var effect = rule?.Effect switch
         {
+            ChangeEffect.NeedsUpgrade when _upgrades => "A change upgrades the cluster.",
             ChangeEffect.Fixed or ChangeEffect.NeedsUpgrade => rule.EffectText,
             ChangeEffect.ReplacesNodes => "A change replaces the nodes.",
             _ => "",
