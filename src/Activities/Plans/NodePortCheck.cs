@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes.AddOns;
+
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 /// <summary>
@@ -19,6 +21,11 @@ internal static class NodePortCheck
 
         var moment = FutureCluster.Now(scope);
         var services = await api.ItemsAsync("/api/v1/services", scope.CancellationToken);
+
+        // The ingress controllers hand their ports over to each other.
+        if (moment.Find(own) is { IsOfAddOn: true })
+            services = [.. services.Where(service => !AddOnInstaller.IsOurs(service))];
+
         var taken =
             from other in moment.Over(Kind, services)
             let id = FutureCluster.IdOf(other) with { Kind = Kind }
