@@ -92,13 +92,13 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
         if (facts.LacksKubeProxy)
             return Try(Because(fault, "kube-proxy does not run there."), Bootstrap);
 
-        // The kubelet starts it again, and it then writes all its rules.
+        // The kubelet starts it again. It keeps an empty chain of an endpoint, which a reboot removes.
         var restartProxy = On(node, "pkill -KILL -x kube-proxy");
         return fault.Part switch
         {
             Api => Try(fault, RestartNetwork(node), Bootstrap),
             Ingress => Try(fault, Bootstrap, On(node, "pkill -KILL -x haproxy"), restartProxy),
-            _ => Try(fault, restartProxy, Bootstrap),
+            _ => Try(fault, restartProxy, Bootstrap, Reboot(node)),
         };
     }
 
