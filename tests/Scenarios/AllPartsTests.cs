@@ -5,7 +5,7 @@ namespace Masterplan.Scenarios;
 /// <summary>One cluster with all optional parts of the spec, whose workflows are killed at random instants.</summary>
 public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
 {
-    private const string Nothing = "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false, loadBalancers: false }";
+    private const string Nothing = "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false, loadBalancers: false, trafficProbe: false }";
     private readonly Stage _stage = new();
 
     [Fact]

@@ -71,6 +71,19 @@ public sealed class SavedPlanTests
         await stage.SucceedAsync($"apply demo --plan {plan}");
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Consent_covers_a_replica_that_an_earlier_operation_has_moved()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await stage.DeployAsync("web", 2, "volumes: [{name: tmp, emptyDir: {}}]", budget: "maxUnavailable: 2");
+        var plan = await SaveAsync(stage, stage.Spec(1, 1, Bare + "kubernetes: {version: v1.36.6}"));
+        (await File.ReadAllTextAsync(plan, Token)).ShouldContain("emptyDir");
+
+        await stage.SucceedAsync($"apply demo --plan {plan}");
+    }
+
     private static async Task<string> SaveAsync(Stage stage, string spec)
     {
         var plan = stage.Write("");

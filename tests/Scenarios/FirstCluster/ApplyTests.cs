@@ -40,6 +40,18 @@ public sealed class ApplyTests
         (await ApplyAsPlannedAsync(stage, stage.Spec(1, 0))).ShouldBe(["worker-remove", "cluster-bootstrap"]);
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task The_default_add_ons_let_a_file_shrink_to_one_worker_and_upgrade()
+    {
+        await using var stage = new Stage();
+        await stage.SucceedAsync($"apply demo --spec {stage.Spec(1, 2, "")}");
+
+        await stage.SucceedAsync($"apply demo --yes --spec {stage.Spec(1, 1, "kubernetes: {version: v1.36.6}")}");
+
+        await stage.ShouldHaveVersionsAsync("v1.36.6", "v1.36.6");
+    }
+
     [Theory]
     [InlineData("zone: de-fra-1", "zone")]
     [InlineData("kubernetes: {version: v1.38.0}", "minor")]
