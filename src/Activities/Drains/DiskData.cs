@@ -41,7 +41,7 @@ internal static class DiskData
         return $"PersistentVolume '{volume.Name()}'{owner} loses its data, which is on the disk of '{node}'.";
     }
 
-    private static IEnumerable<string> LossesOf(V1Pod pod)
+    public static IEnumerable<string> LossesOf(V1Pod pod)
     {
         var isSystemAgent = pod.Namespace() == "kube-system" && DrainPlan.Leaving([pod]).Count == 0;
         if (isSystemAgent)

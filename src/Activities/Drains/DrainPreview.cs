@@ -33,6 +33,8 @@ internal sealed class DrainPreview
             await CordonAsync(scope, api, node ?? new() { Metadata = new() { Name = name } });
 
         var pods = await api.PodsOnAsync(name, scope.CancellationToken);
+        foreach (var pod in pods)
+            scope.Preview!.Part<LossIdentities>().Note(pod);
         foreach (var loss in DrainPlan.Losses(pods))
             scope.Preview!.Losses.Enqueue(loss);
 

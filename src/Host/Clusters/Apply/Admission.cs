@@ -6,7 +6,7 @@ namespace Masterplan.Host.Clusters.Apply;
 /// <param name="IsAdmin">Whether the caller was an admin.</param>
 /// <param name="Runs">The parts, in their order.</param>
 /// <param name="Changes">The changes of the spec, for the audit log.</param>
-/// <param name="Losses">The accepted losses. Null accepts all.</param>
+/// <param name="Losses">The identities of the accepted losses. Null accepts all.</param>
 internal sealed record Admission(
     bool IsAdmin,
     IReadOnlyList<ApplyRun> Runs,
@@ -47,8 +47,7 @@ internal sealed record Admission(
 
     public List<ConfigurationFault> Unaccepted(ApplyPlan plan) =>
     [
-        .. from loss in plan.Plan.Losses
-           where Losses?.Contains(loss) == false
+        .. from loss in Losses is null ? [] : plan.LossesBeyond(Losses)
            select new ConfigurationFault(ApplyOperation.AcceptLosses.Path, $"This loss was not accepted: {loss}"),
     ];
 }

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Records.Claims;
 
@@ -17,6 +18,11 @@ internal sealed record ApplyPlan(IReadOnlyList<ApplyRun> Runs, BootstrapPreview 
 
     [JsonIgnore]
     public DateTimeOffset? ClusterCreatedAt { get; init; }
+
+    internal LossIdentities Identities { get; init; } = new();
+
+    public IEnumerable<string> LossesBeyond(IReadOnlyList<string> accepted) =>
+        Plan.Losses.ExceptBy(accepted, Identities.Of);
 }
 
 /// <summary>The inputs are the body of <c>POST /workflows/WORKFLOW</c>.</summary>
@@ -25,6 +31,8 @@ internal sealed record ApplyRun(string Workflow, string Title, Dictionary<string
 /// <summary>Checks every run before the first one starts, so that a bad file removes nothing.</summary>
 internal sealed class ApplyPlanner(OperationScope scope, string spec)
 {
+    private LossIdentities _identities = new();
+
     private string Subject => $"The spec of cluster '{scope.Cluster}'";
 
     private CancellationToken Token => scope.CancellationToken;
@@ -50,6 +58,7 @@ internal sealed class ApplyPlanner(OperationScope scope, string spec)
         var known = await scope.FindAsync();
         return new(steps.ConvertAll(step => new ApplyRun(step.Operation.Id, step.Title, step.Input.ToRequest())), plan)
         {
+            Identities = _identities,
             Replaces = replaced?.Run,
             ClusterCreatedAt = known?.CreatedAt,
             IsUnchanged = known is not null && await IsUnchangedAsync(plan, known, last.Input),
@@ -149,6 +158,7 @@ internal sealed class ApplyPlanner(OperationScope scope, string spec)
         var before = isOneRun ? after : await scope.PlanAsync();
         var footprint = isOneRun ? steps[0].Operation.Footprint : Footprint.Routine;
         var preview = await Preview.OfAsync(scope.Services, before, footprint, Token);
+        _identities = preview.Part<LossIdentities>();
         var walk = preview.Part<ApplyWalk>();
         walk.Left = new(steps);
 

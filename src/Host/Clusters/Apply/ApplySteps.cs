@@ -31,14 +31,18 @@ internal static class ApplySteps
 
         if (wanted.Kubernetes.Version is var version && version != current.Kubernetes.Version)
         {
+            // With two replicas on the last worker, the budget of NGINX would refuse that worker's drain.
+            var hasShrunk = surplus.Count > leaving.Count;
+            if (hasShrunk && current.AddOns.Runs(IngressRules.Nginx) && UntaintedWorkers(current) == 1)
+                yield return Bootstrap("Scale the add-ons down", current);
+
             current = current with { Kubernetes = current.Kubernetes with { Version = version } };
             yield return Step<UpgradeOperation>(UpgradeOperation.Version, version, $"Upgrade to {version}", current);
         }
 
         if (leaving.Count > 0)
         {
-            var both = WithBoth(current, wanted, leaving);
-            yield return Step<BootstrapOperation>(BootstrapOperation.Spec, SpecWriter.Write(both), "Add the new workers", both);
+            yield return Bootstrap("Add the new workers", WithBoth(current, wanted, leaving));
             yield return Removal(leaving, wanted);
         }
 
@@ -57,6 +61,12 @@ internal static class ApplySteps
         var spec = shrinking.Contains(ClusterPlan.PoolName(null)) ? wanted with { Workers = current.Workers } : wanted;
         return WithWorkers(spec, pools, [.. before.Workers, .. new ClusterPlan(wanted).Workers]);
     }
+
+    private static int UntaintedWorkers(ClusterSpec spec) =>
+        new ClusterPlan(spec).Workers.Count(node => node.Pool.Taints.Count == 0);
+
+    private static ApplyStep Bootstrap(string title, ClusterSpec spec) =>
+        Step<BootstrapOperation>(BootstrapOperation.Spec, SpecWriter.Write(spec), title, spec);
 
     private static ApplyStep Removal(List<string> nodes, ClusterSpec after) =>
         Step<WorkerRemoveOperation>(WorkerRemoveOperation.Nodes, string.Join(',', nodes), "Remove " + string.Join(", ", nodes), after);

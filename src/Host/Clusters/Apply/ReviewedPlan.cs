@@ -17,7 +17,8 @@ internal sealed record ReviewedPlan(
     public static ReviewedPlan Of(string spec, ApplyPlan plan)
     {
         var preview = plan.Plan;
-        return new(preview.Cluster, preview.Cloud, plan.ClusterCreatedAt, spec, preview.Losses, WorkOf(plan));
+        var losses = preview.Losses.Select(plan.Identities.Of).ToList();
+        return new(preview.Cluster, preview.Cloud, plan.ClusterCreatedAt, spec, losses, WorkOf(plan));
     }
 
     public void Check(ApplyPlan now)
@@ -30,7 +31,7 @@ internal sealed record ReviewedPlan(
         var newChanges = now.Plan with { Changes = [.. now.Plan.Changes.Except(Work)] };
         List<string> beyond =
         [
-            .. now.Plan.Losses.Except(Losses),
+            .. now.LossesBeyond(Losses),
             .. PlanFolding.Changes(newChanges),
             .. WorkOf(now).Except(Work).Except(now.Plan.Changes),
         ];
