@@ -1,6 +1,5 @@
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 

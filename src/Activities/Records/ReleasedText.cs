@@ -89,32 +89,32 @@ internal static partial class ReleasedText
 
     private static ChangeData OnNode(ChangeKind kind, string? node, string text) =>
         (kind, text.Split(' ')) switch
-    {
-        (ChangeKind.Restart, ["reboot"]) => new(Verbs.Reboot, Subjects.Machine, node ?? "", node),
-        (ChangeKind.Restart, ["static", "pod", var pod]) => new(Verbs.Restart, Subjects.StaticPod, pod, node),
-        (ChangeKind.Restart, [var unit, "stopped"]) => new(Verbs.Stop, Subjects.Unit, unit, node),
-        (ChangeKind.Restart, _) => new(Verbs.Restart, Subjects.Unit, text, node),
-        (_, [.. var path, "removed"]) => new(Verbs.Remove, Subjects.File, string.Join(' ', path), node),
-        (_, [['/', ..], ..]) => new(Verbs.Write, Subjects.File, text, node),
-        _ => new(Verbs.Write, Subjects.Other, text, node),
-    };
+        {
+            (ChangeKind.Restart, ["reboot"]) => new(Verbs.Reboot, Subjects.Machine, node ?? "", node),
+            (ChangeKind.Restart, ["static", "pod", var pod]) => new(Verbs.Restart, Subjects.StaticPod, pod, node),
+            (ChangeKind.Restart, [var unit, "stopped"]) => new(Verbs.Stop, Subjects.Unit, unit, node),
+            (ChangeKind.Restart, _) => new(Verbs.Restart, Subjects.Unit, text, node),
+            (_, [.. var path, "removed"]) => new(Verbs.Remove, Subjects.File, string.Join(' ', path), node),
+            (_, [['/', ..], ..]) => new(Verbs.Write, Subjects.File, text, node),
+            _ => new(Verbs.Write, Subjects.Other, text, node),
+        };
 
     private static (string Kind, string Name) SubjectOf(string verb, string text) =>
         (verb, text.Split(' ')) switch
-    {
-        (_, [['/', ..]]) => (Subjects.ApiPath, text),
-        (Verbs.Cordon or Verbs.Uncordon, ["node", var name]) => (Subjects.Node, Bare(name)),
-        (Verbs.Create or Verbs.Delete or Verbs.Stop, ["instance", var name]) =>
-            (Subjects.Instance, Bare(name)),
-        (Verbs.Detach, ["volume", var name]) => (Subjects.Volume, Bare(name)),
-        (Verbs.Create, ["security", "group", var name]) => (Subjects.SecurityGroup, Bare(name)),
-        (Verbs.Create, ["anti-affinity", "group", var name]) => (Subjects.AntiAffinityGroup, Bare(name)),
-        (Verbs.Create, ["IAM", "role", var name]) => (Subjects.IamRole, Bare(name)),
-        (Verbs.Create, [[>= 'A' and <= 'Z', ..] kind, [not '\'', ..] name]) => (kind, name),
-        (Verbs.Reserve, ["the", "elastic", "IP"]) => (Subjects.ElasticIp, Subjects.OfApi),
-        (Verbs.Reserve, [_, "elastic", "IP", .., var owner]) => (Subjects.ElasticIp, Bare(owner)),
-        _ => (Subjects.Other, text),
-    };
+        {
+            (_, [['/', ..]]) => (Subjects.ApiPath, text),
+            (Verbs.Cordon or Verbs.Uncordon, ["node", var name]) => (Subjects.Node, Bare(name)),
+            (Verbs.Create or Verbs.Delete or Verbs.Stop, ["instance", var name]) =>
+                (Subjects.Instance, Bare(name)),
+            (Verbs.Detach, ["volume", var name]) => (Subjects.Volume, Bare(name)),
+            (Verbs.Create, ["security", "group", var name]) => (Subjects.SecurityGroup, Bare(name)),
+            (Verbs.Create, ["anti-affinity", "group", var name]) => (Subjects.AntiAffinityGroup, Bare(name)),
+            (Verbs.Create, ["IAM", "role", var name]) => (Subjects.IamRole, Bare(name)),
+            (Verbs.Create, [[>= 'A' and <= 'Z', ..] kind, [not '\'', ..] name]) => (kind, name),
+            (Verbs.Reserve, ["the", "elastic", "IP"]) => (Subjects.ElasticIp, Subjects.OfApi),
+            (Verbs.Reserve, [_, "elastic", "IP", .., var owner]) => (Subjects.ElasticIp, Bare(owner)),
+            _ => (Subjects.Other, text),
+        };
 
     private static string Bare(string quoted) => quoted.Trim('\'');
 

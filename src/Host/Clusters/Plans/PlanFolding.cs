@@ -45,11 +45,11 @@ internal static partial class PlanFolding
 
     private static string HeadingOf(FieldChange change) =>
         FieldOfItem().Match(change.Path).Groups["item"] switch
-    {
-        { Success: true } item when change.From is null => $"{item}: added",
-        { Success: true } item when change.To is null => $"{item}: removed",
-        _ => $"{change}",
-    };
+        {
+            { Success: true } item when change.From is null => $"{item}: added",
+            { Success: true } item when change.To is null => $"{item}: removed",
+            _ => $"{change}",
+        };
 
     /// <summary>Null for an empty field, and for the name, which the heading has.</summary>
     private static string? FieldOf(FieldChange change)

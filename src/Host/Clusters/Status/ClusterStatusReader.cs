@@ -43,6 +43,7 @@ internal sealed class ClusterStatusReader(
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         var status = await DescribeAsync(plan, look, cancellationToken);
+        status = status with { Apply = UnappliedSpec.Find(claims, cluster) };
         var observer = new ClusterObserver(new(services, "", plan, cancellationToken));
         var snapshot = status.HasUnreadableSecret ? look.Snapshot : await observer.TakeAsync(SnapshotParts.Records, look.Snapshot);
 
@@ -88,7 +89,6 @@ internal sealed class ClusterStatusReader(
             Backup = await BackupAsync(plan, row, cancellationToken),
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
             Runs = await runs.LinesAsync(cluster, cancellationToken),
-            Apply = UnappliedSpec.Find(claims, cluster),
             Approvals = await approvals.ListAsync(cluster, isOpenOnly: true, cancellationToken),
             Patches = isReadable ? await PatchesAsync(cluster, plan, row.Version, cancellationToken) : null,
             Upgrade = isReadable ? await UpgradeAsync(row, cancellationToken) : null,
