@@ -115,8 +115,9 @@ internal sealed class DrainPreview
             await scope.ListAsync(ExtraReplicas.Adding(workload), ExtraReplicas.Removing(workload));
 
         var leaving = _leaving.Values.SelectMany(pods => pods).ToLookup(WorkloadId.Of);
+        var operated = found.Where(one => one.HasOperator).Select(one => one.Id).ToHashSet();
         foreach (var workload in workloads)
-            await ReportAsync(scope, api, workload, leaving[workload.Id]);
+            await ReportAsync(scope, api, workload, leaving[workload.Id], operated.Contains(workload.Id));
 
         await ReportDaemonSetsAsync(scope, api, present);
         return workloads;
@@ -159,7 +160,7 @@ internal sealed class DrainPreview
     }
 
     private async Task ReportAsync(
-        ClusterScope scope, KubernetesApi api, WorkloadForecast workload, IEnumerable<V1Pod> pods)
+        ClusterScope scope, KubernetesApi api, WorkloadForecast workload, IEnumerable<V1Pod> pods, bool hasOperator)
     {
         var (preview, moment) = (scope.Preview!, _drains[^1].Moment);
         var mayChange = moment.Unknown.Contains(workload.Namespace);
@@ -176,7 +177,7 @@ internal sealed class DrainPreview
         if (workload.StopsRun && findings.Count == 0)
             findings.Add($"{workload}");
 
-        var stops = workload.StopsRun && !mayChange && !_mayAllFail;
+        var stops = workload.StopsRun && !mayChange && !hasOperator && !_mayAllFail;
         findings.ForEach((stops ? preview.Obstacles : preview.Warnings).Enqueue);
     }
 

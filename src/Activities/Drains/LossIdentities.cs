@@ -9,8 +9,13 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 internal sealed class LossIdentities
 {
     private readonly ConcurrentDictionary<string, string> _byLoss = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, DateTime?> _scratch = new(StringComparer.Ordinal);
 
     public string Of(string loss) => _byLoss.GetValueOrDefault(loss, loss);
+
+    /// <summary>Whether it is only the temporary data of a replica that was created since then.</summary>
+    public bool IsScratchSince(string loss, DateTimeOffset time) =>
+        _scratch.GetValueOrDefault(loss)?.ToUniversalTime() >= time.UtcDateTime;
 
     public void Note(V1Pod pod)
     {
@@ -22,7 +27,7 @@ internal sealed class LossIdentities
         {
             Metadata = new()
             {
-                Name = workload.Kind == "StatefulSet" ? pod.Name() : $"{workload}",
+                Name = LastingName(workload, pod),
                 NamespaceProperty = pod.Namespace(),
                 OwnerReferences = pod.Metadata.OwnerReferences,
             },
@@ -33,5 +38,15 @@ internal sealed class LossIdentities
         var ofDisk = DiskData.LossesOf(pod).Zip(DiskData.LossesOf(anyReplica));
         foreach (var (loss, identity) in ofDrain.Concat(ofDisk))
             _byLoss[loss] = identity;
+        foreach (var loss in DrainPlan.Losses([pod]))
+            _scratch[loss] = pod.Metadata.CreationTimestamp;
     }
+
+    /// <summary>A CronJob names its Jobs after itself and the minute of their schedule.</summary>
+    private static string LastingName(WorkloadId workload, V1Pod pod) => workload.Kind switch
+    {
+        "StatefulSet" => pod.Name(),
+        "Job" => workload.Name.TrimEnd([.. "0123456789"]),
+        _ => $"{workload}",
+    };
 }

@@ -24,6 +24,11 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
 
     public int Replicas => Deployment.Integer("spec.replicas") ?? Pods.Count;
 
+    /// <summary>An operator may move its pods, or relax their budget, once their node is cordoned.</summary>
+    public bool HasOperator =>
+        Id.Kind is not ("Deployment" or "StatefulSet" or "ReplicaSet" or "ReplicationController" or "Job" or "Pod")
+        || Budgets.Any(budget => budget.HasOwner);
+
     public Budget? Budget => Budgets is [var only] ? only : null;
 
     /// <summary>
@@ -162,6 +167,8 @@ internal sealed record WorkloadId(string Kind, string Namespace, string Name)
 internal sealed class Budget(JsonObject budget)
 {
     public const string Kind = "PodDisruptionBudget";
+
+    public bool HasOwner => budget.Fields("metadata.ownerReferences").Any();
 
     public string Name => Workload.NameOf(budget);
 

@@ -26,7 +26,7 @@ internal sealed class PodNeeds(
         {
             var remedy = "Change the pod, or add the namespace to kubernetes.podSecurity.exemptNamespaces";
             var isKnown = exists || (space is null ? _moment.Unknown.IsEmpty : _moment.Knows(_space));
-            return new($"its template {refusal}. {remedy}", isKnown);
+            return new($"its template {refusal}. {remedy}", isKnown && !await MayBeMutatedAsync());
         }
 
         var accounts = _spec.Strings("serviceAccountName").Except(["default"]);
@@ -47,7 +47,7 @@ internal sealed class PodNeeds(
     public async Task<Hindrance?> MissingAsync()
     {
         if (await MissingStorageAsync() is { } storage)
-            return new(storage, _moment.Unknown.IsEmpty);
+            return new(storage, _moment.Unknown.IsEmpty && !_moment.Objects.Exists(MayBeOperator));
         if (!_moment.Knows(_space))
             return null;
 
@@ -55,6 +55,22 @@ internal sealed class PodNeeds(
         var missing = await FindMissingAsync("ConfigMap", _space, $"{Home}/configmaps", maps)
             ?? await FindMissingAsync("Secret", _space, $"{Home}/secrets", Required("secret"));
         return missing is null ? null : new(missing, IsCertain: false);
+    }
+
+    /// <summary>A storage operator may create its StorageClass when it starts.</summary>
+    private bool MayBeOperator(FutureObject other) =>
+        !other.IsOfAddOn
+        && other.Id != FutureCluster.IdOf(workload)
+        && PodCheck.TemplateOf(other.Content).Strings("spec.serviceAccountName").Any();
+
+    /// <summary>A webhook may add the security context that the template lacks.</summary>
+    private async Task<bool> MayBeMutatedAsync()
+    {
+        const string Path = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations";
+        var live = await api.ItemsAsync(Path, scope.CancellationToken);
+        return _moment.Over("MutatingWebhookConfiguration", live)
+            .SelectMany(configuration => configuration.Strings("webhooks.rules.resources"))
+            .Any(resource => resource is "pods" or "*" or "*/*");
     }
 
     private bool IsOwn(JsonObject space) => Workload.NameOf(space) == _space;

@@ -1,5 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
+using Masterplan.Scenarios.Plan;
 using Masterplan.Scenarios.WorstDay;
 using static Masterplan.Scenarios.FirstCluster.ApplyTests;
 
@@ -82,6 +83,22 @@ public sealed class SavedPlanTests
         (await File.ReadAllTextAsync(plan, Token)).ShouldContain("emptyDir");
 
         await stage.SucceedAsync($"apply demo --plan {plan}");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Neither_a_new_job_nor_the_replicas_of_the_file_outdate_its_plan()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var web = Pods.Deployment("web", "volumes: [{name: tmp, emptyDir: {}}]", replicas: 4);
+        var more = $"workerPools: [{{name: new, count: 1}}]\nmanifests: [{Applications.Manifest("web", "", web)}]";
+        var plan = await SaveAsync(stage, stage.Spec(1, 0, Bare + more));
+        await Pods.StartAsync(stage, Pods.Job("report", "backoffLimit: 6", ""));
+
+        var run = (await stage.SucceedAsync($"apply demo --plan {plan}")).Run;
+
+        (await stage.ChangesAsync(run)).ShouldContain(change => change.Contains("Evicting pod 'default/web-"));
     }
 
     private static async Task<string> SaveAsync(Stage stage, string spec)

@@ -101,6 +101,36 @@ public sealed class ForecastTests
             .Split(' ').ShouldBeSubsetOf(evicting);
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task What_an_operator_or_a_webhook_may_solve_is_only_a_warning()
+    {
+        const string Owner = "{apiVersion: db.example.org/v1, kind: Cluster, name: db, uid: u1, controller: true}";
+        const string Operated = $$"""
+            {apiVersion: v1, kind: Pod, metadata: {name: db-1, labels: {app: db}, ownerReferences: [{{Owner}}]},
+             spec: {nodeName: demo-worker-2, containers: [{name: app, image: app}]} }
+            """;
+        const string Webhook = """
+            {apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: fix},
+             webhooks: [{name: fix.example.org, failurePolicy: Ignore, sideEffects: None, admissionReviewVersions: [v1],
+              clientConfig: {service: {name: fix, namespace: default}},
+              rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]}]}
+            """;
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await StartAsync(stage, Operated, Budget("db", "minAvailable: 1"));
+        var manifest = Manifest(
+            "all", "", Webhook,
+            Deployment("driver", "serviceAccountName: default"),
+            Deployment("store", "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"),
+            Deployment("host", "hostPID: true"));
+
+        var plan = await stage.RunAsync("apply", "demo", "--dry-run", "--spec", Spec(stage, $"manifests: [{manifest}]"));
+
+        var warnings = string.Join('\n', plan.ShouldSucceed().Part("warnings"));
+        "default/db default/store default/host".Split(' ').ShouldAllBe(name => warnings.Contains(name), warnings);
+    }
+
     private static IEnumerable<string> Lost(Ended plan) => plan.Part("losses")
         .Where(loss => loss.Contains("'default/", StringComparison.Ordinal))
         .Select(loss => loss.Split('\'', '/')[2]);

@@ -25,6 +25,7 @@ internal sealed class ApplyCourse(
         var scope = new OperationScope(services, RunInput.Of(apply), cancellationToken)
         {
             IsAdmin = admission.IsAdmin,
+            Began = apply.CreatedAt,
         };
 
         if (await parts.FirstUndoneAsync(run, [.. admission.Runs.Take(index)], cancellationToken) is { } undone)
@@ -105,6 +106,10 @@ internal sealed class ApplyCourse(
             return;
 
         var rest = await new ApplyPlanner(scope, scope.Input.Text(ApplyOperation.Spec)).PlanAsync();
+
+        // The earlier parts may have put new replicas on nodes that leave.
+        var losses = rest.Plan.Losses.Where(loss => !rest.Identities.IsScratchSince(loss, scope.Began));
+        rest = rest with { Plan = rest.Plan with { Losses = [.. losses] } };
         if (admission.Unaccepted(rest) is not [_, ..] faults)
             return;
         if (rest.Plan.Unreached is [var silent, ..])

@@ -45,16 +45,16 @@ internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances i
         await runtime.CancelAsync(instance.RootInstanceId, cancellationToken);
     }
 
-    /// <summary>A person's own bootstrap completes a half-applied spec, or replaces it.</summary>
+    /// <summary>A bootstrap with a file replaces a half-applied spec.</summary>
     public async Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
         if (instance is not { DefinitionId: WorkflowIds.Bootstrap, ParentInstanceId: null, CorrelationId: { } cluster })
             return;
-        if (UnappliedSpec.Find(claims, cluster) is not { } unapplied)
+        if (UnappliedSpec.Find(claims, cluster) is null)
             return;
 
         var input = RunInput.Of(await instances.GetAsync(instance.Id, cancellationToken));
-        if (unapplied.Left.Count == 1 || !SpecText.IsBlank(input.Text(BootstrapOperation.Spec)))
+        if (!SpecText.IsBlank(input.Text(BootstrapOperation.Spec)))
             UnappliedSpec.Forget(claims, cluster);
     }
 

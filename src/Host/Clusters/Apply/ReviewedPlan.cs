@@ -48,7 +48,7 @@ internal sealed record ReviewedPlan(
         var preview = plan.Plan;
         var troubled =
             from workload in preview.Workloads
-            where workload.Outcome != WorkloadForecast.Moves
+            where workload.Outcome != WorkloadForecast.Moves && workload.Kind != "Job"
             select $"{workload.Kind} '{workload.Namespace}/{workload.Name}': {workload.Outcome}";
         return
         [
@@ -60,7 +60,7 @@ internal sealed record ReviewedPlan(
         ];
     }
 
-    /// <summary>Pods come and go, so drains count by their nodes, and by their effects on workloads.</summary>
+    /// <summary>Pods and Jobs come and go, so drains count by their nodes, and by their effects on workloads.</summary>
     private static IEnumerable<string> WorkOf(PlannedStep step)
     {
         if (step.Data is { DependsOnTheMoment: true } or { FreesVolumes: true })

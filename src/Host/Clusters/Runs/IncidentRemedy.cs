@@ -74,15 +74,17 @@ internal static class IncidentRemedy
     private const string Downloads = "Check that the nodes and this host reach the registries, or the mirror of the spec. "
         + $"`masterplan artifacts list {Name}` shows what they must serve.";
 
+    private const string ApplyAgain = "If `apply` started the run, repeat it with the corrected file instead.";
+
     private static readonly Advice Spec = new(
         "Correct the listed values. If they are in the spec, cancel this run and apply a corrected one "
-        + $"with `masterplan bootstrap {Name} --spec FILE`.",
+        + $"with `masterplan bootstrap {Name} --spec FILE`. {ApplyAgain}",
         CorrectSpec);
 
     private static readonly Advice Applications = new(
         "Repair what the message names; `kubectl describe` shows why a pod does not start or an object "
         + $"does not end. If the manifest or chart is wrong, cancel this run and run `masterplan bootstrap {Name} --spec FILE`. "
-        + "If it needs a port or volume of an object that has left the spec, first apply a spec that has neither.",
+        + $"{ApplyAgain} If it needs a port or volume of an object that has left the spec, first apply a spec that has neither.",
         CorrectSpec);
 
     private static readonly Advice MissingMachine = new(
@@ -195,6 +197,7 @@ internal static class IncidentRemedy
     private static readonly Dictionary<string, Advice> OfFolders = new(StringComparer.Ordinal)
     {
         ["Applications"] = Applications,
+        ["Apply"] = new($"`masterplan status {Name}` shows the other run, or the part that does not answer.", BringBack),
         ["Approvals"] = "Check that Masterplan's database answers. `masterplan approvals` lists the open approvals.",
         ["Cloud"] = Cloud,
         ["Drills"] = new(
