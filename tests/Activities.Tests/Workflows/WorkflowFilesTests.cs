@@ -72,9 +72,9 @@ public sealed class WorkflowFilesTests
         foreach (var step in steps.Where(step => (string?)step["type"] == "Elsa.ExecuteWorkflow"))
         {
             var child = JsonNode.Parse(Read($"{step["workflowDefinitionId"]!["expression"]!["value"]}.json"))!;
-            // An operation with its cluster as the correlation id has its own locks.
-            var isOperation = step["correlationId"] is not null;
-            child["inputs"]!.AsArray().Any(input => (string?)input!["name"] == "Run").ShouldBe(!isOperation);
+            // Only an operation, which has a webhook, runs with its own correlation id and locks.
+            var needed = step["correlationId"] is null ? "Run" : "Webhook";
+            child["inputs"]!.AsArray().Select(input => (string?)input!["name"]).ShouldContain(needed);
             ((bool)step["waitForCompletion"]!["expression"]!["value"]!).ShouldBeTrue();
         }
     }

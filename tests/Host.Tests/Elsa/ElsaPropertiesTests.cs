@@ -17,6 +17,7 @@ public sealed class ElsaPropertiesTests
         Elsa.Fault code category faultType message
         Elsa.FlowDecision condition
         Elsa.FlowJoin mode
+        Elsa.FlowSwitch cases mode
         Elsa.Flowchart
         Elsa.ForEach items currentValue
         Elsa.HttpEndpoint path supportedMethods authorize policy requestTimeout requestSizeLimit fileSizeLimit allowedFileExtensions blockedFileExtensions allowedMimeTypes exposeRequestTooLargeOutcome exposeFileTooLargeOutcome exposeInvalidFileExtensionOutcome exposeInvalidFileMimeTypeOutcome parsedContent files file routeData queryStringData headers result

@@ -174,7 +174,7 @@ internal static class ApplicationEvents
     {
         if (scene.Workloads.Find("deployments", node).Number("status", "readyReplicas") == 1)
         {
-            var plan = await scene.Terminal.DryRunAsync(["worker-remove", scene.Name, "--node", node]);
+            var plan = await scene.Terminal.DryRunAsync([WorkflowIds.WorkerRemove, scene.Name, "--node", node]);
             if (plan is { Unreached: [] }
                 && plan.Workloads.All(one => one.Name != node || one.Outcome == "moves"))
                 scene.Break(Promise.Plan, $"The plan does not warn of the pod that only '{node}' can run.");

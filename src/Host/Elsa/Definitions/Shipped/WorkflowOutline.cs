@@ -88,7 +88,9 @@ internal sealed class WorkflowOutline
         JsonObject child when DefinitionNodes.IsActivity(child) => $"step {child["id"]}",
         JsonObject input when input.ContainsKey("expression") => Expression(input["expression"] as JsonObject),
         JsonObject output when output.ContainsKey("memoryReference") => Output(output["memoryReference"] as JsonObject),
-        JsonObject members => string.Join(", ", members.Select(member => $"{member.Key}: {Setting(member.Value)}")),
+        JsonObject members => string.Join(", ", members
+            .OrderBy(member => member.Key, StringComparer.Ordinal)
+            .Select(member => $"{member.Key}: {Setting(member.Value)}")),
         JsonArray items => string.Join("; ", items.Select(Setting)),
         _ => value?.ToString() ?? "",
     };
