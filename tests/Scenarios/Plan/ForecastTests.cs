@@ -114,13 +114,13 @@ public sealed class ForecastTests
             {apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: fix},
              webhooks: [{name: fix.example.org, failurePolicy: Ignore, sideEffects: None, admissionReviewVersions: [v1],
               clientConfig: {service: {name: fix, namespace: default}},
-              rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]}]}
+              rules: [{apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [pods]}]}]}
             """;
         await using var stage = new Stage();
         await stage.BootstrapAsync(workers: 2);
         await StartAsync(stage, Operated, Budget("db", "minAvailable: 1"));
         var manifest = Manifest(
-            "all", "", Webhook,
+            "all", "", Webhook.ReplaceLineEndings(""),
             Deployment("driver", "serviceAccountName: default"),
             Deployment("store", "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"),
             Deployment("host", "hostPID: true"));
