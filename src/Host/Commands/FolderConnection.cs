@@ -145,6 +145,8 @@ internal sealed class FolderConnection(
             };
             _own = await MasterplanHost.CreateAsync(setup, cancellationToken);
             await _own.StartAsync(cancellationToken);
+            if (isHeld && command.Split(' ') is ["apply", ..] && VirtualProcess.Running is null)
+                _ = Task.Run(() => Warmup.RunQueriesAsync(_own.Services, cancellationToken), cancellationToken);
             if (isHeld)
                 File.SetUnixFileMode(taken.Socket, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             _hold = isHeld ? taken : null;

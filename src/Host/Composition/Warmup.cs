@@ -17,6 +17,22 @@ internal static class Warmup
         _ = context.Clusters.AsNoTracking().OrderBy(row => row.Name).ToQueryString();
     }
 
+    /// <summary>Runs while an apply plans. It makes the queries of a run's start and end for an old run.</summary>
+    public static async Task RunQueriesAsync(IServiceProvider services, CancellationToken token)
+    {
+        var instances = services.GetRequiredService<IWorkflowInstances>();
+        var ended = new InstanceFilter { DefinitionId = WorkflowIds.Apply, Status = WorkflowStatus.Finished, Take = 1 };
+        if ((await instances.ListAsync(ended, token)).Items is not [var run])
+            return;
+
+        await services.GetRequiredService<IDefinitionCatalog>().ListAsync(new() { Ids = [run.DefinitionVersionId] }, token);
+        await services.GetRequiredService<IWorkflowDefinitions>().FindByVersionIdAsync(run.DefinitionVersionId, token);
+        await services.GetRequiredService<IWorkflowRuntime>().WaitAsync(run.Id, token);
+
+        var summary = await services.GetRequiredService<RunSummaries>().ReadAsync(run.Id, token);
+        _ = JsonSerializer.Serialize(summary, JsonSerializerOptions.Web);
+    }
+
     public static void FirstRequest(IEndpointRouteBuilder routes)
     {
         _ = routes.DataSources.SelectMany(source => source.Endpoints).Count();

@@ -21,7 +21,8 @@ internal sealed class UnclaimedChanges(
 
     public async Task UndoAsync(WorkflowInstance ending, string cluster, CancellationToken cancellationToken)
     {
-        if (!IsOwedBy(ending.DefinitionId))
+        // Each part of an apply has done it.
+        if (!IsOwedBy(ending.DefinitionId) || ending.DefinitionId == WorkflowIds.Apply)
             return;
 
         ControlPlaneClaim.Release(claims, cluster, ending.Id);
