@@ -80,7 +80,7 @@ public sealed class CommandLineTests
 
         patched["changes"].ShouldNotBe("0");
         patched["next"].ShouldContain(Meeting.Patch);
-        (await stage.RunAsync("plan", "demo", "--spec", stage.Spec(workers: 0))).ShouldExitWith(2).Errors.ShouldContain("--dry-run");
+        (await stage.RunAsync("plan", "demo", "--spec", stage.Spec(workers: 0))).ShouldSucceed().Summary["losses"].ShouldContain("demo-worker-1");
         var service = "{apiVersion: v1, kind: Service, metadata: {name: shell, namespace: default}, spec: {type: LoadBalancer, selector: {a: b}, ports: [{port: 22}]}}";
         (await stage.KubectlAsync("apply", "-f", stage.Write($"---\n{service}"))).ShouldSucceed();
         (await stage.RunAsync("plan", "demo")).ShouldSucceed().Texts("warnings").ShouldContain(text => text.Contains("'default/shell' gets no address"));

@@ -1,5 +1,6 @@
 using System.CommandLine.Completions;
 using System.CommandLine.Parsing;
+using Masterplan.Rehearsal.Faults;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;
@@ -126,9 +127,23 @@ internal static class CommonOptions
         {
             null => null,
             "none" or "" => [],
-            var names => names.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
+            var names => KnownFaults(names),
         },
     };
+
+    private static string[] KnownFaults(string text)
+    {
+        var names = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        try
+        {
+            _ = new FaultPlan(names, 0);
+            return names;
+        }
+        catch (ArgumentException unknown)
+        {
+            throw new CommandException(unknown.Message, ExitCodes.BadInput);
+        }
+    }
 }
 
 internal static class Output
