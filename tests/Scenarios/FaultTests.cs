@@ -11,7 +11,7 @@ public sealed class FaultTests(ITestOutputHelper output)
     /// <summary>Faults of nodes and API servers; an upgrade asks little else.</summary>
     private static readonly string[] OfNodes = [FaultNames.ConnectionReset, FaultNames.EtcdPortBusy, FaultNames.SlowApiServer, FaultNames.PdbBlocks];
 
-    public static TheoryData<string, int> Alone => [.. FaultNames.All.Except([FaultNames.Quota, FaultNames.EtcdFull, FaultNames.NarrowPolicy, FaultNames.ClockSkew, FaultNames.WrongAddress, .. FirstBootTests.Faults]).Select((name, index) => (name, 11 + index))];
+    public static TheoryData<string, int> Alone => [.. FaultNames.All.Except([FaultNames.Quota, FaultNames.EtcdFull, FaultNames.NarrowPolicy, FaultNames.ClockSkew, FaultNames.WrongAddress, FaultNames.LostRoutes, FaultNames.DnsTypo, .. FirstBootTests.Faults]).Select((name, index) => (name, 11 + index))];
 
     public static TheoryData<string, int> Pairs =>
     [
@@ -31,6 +31,23 @@ public sealed class FaultTests(ITestOutputHelper output)
         await ReachAsync(stage, "bootstrap", "demo", "--spec", stage.Spec(1, 2, Spec), "--faults", faults, "--seed", $"{seed}");
         if (faults.Split(',').Intersect(OfNodes).Any())
             await ReachAsync(stage, "upgrade", "demo", "--to", "v1.37.1", "--faults", faults, "--seed", $"{seed}");
+    }
+
+    /// <summary>The damage of these faults outlasts them.</summary>
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(FaultNames.LostRoutes, "ssh demo demo-worker-2 -- sudo systemctl restart flanneld")]
+    [InlineData(FaultNames.DnsTypo, "bootstrap demo")]
+    public async Task Plan_is_reached_after_the_remedy_for(string fault, string remedy)
+    {
+        await using var stage = new Stage();
+        var ended = await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, Spec), "--faults", fault);
+        ended.ShouldExitWith(3).Incidents.ShouldHaveSingleItem().ShouldContain(remedy);
+
+        (await stage.RunAsync("runs", "cancel", ended.Run, "--faults", "none")).ShouldSucceed();
+        (await stage.RunPlainAsync(remedy.Split(' '))).ShouldSucceed();
+
+        await ReachAsync(stage, "bootstrap", "demo");
     }
 
     [Fact]
