@@ -1,9 +1,11 @@
 using Masterplan.Exoscale.AntiAffinityGroups;
 using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.ElasticIps;
+using Masterplan.Exoscale.Http;
 using Masterplan.Exoscale.Iam;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.InstanceTypes;
+using Masterplan.Exoscale.Operations;
 using Masterplan.Exoscale.PrivateNetworks;
 using Masterplan.Exoscale.Quotas;
 using Masterplan.Exoscale.SecurityGroups;

@@ -1,3 +1,5 @@
+using Masterplan.Exoscale.Http;
+
 namespace Masterplan.Exoscale;
 
 public sealed record ExoscaleOptions

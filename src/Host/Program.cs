@@ -1,4 +1,5 @@
 using Masterplan.Host.Commands;
+using Masterplan.Host.Setup;
 
 var root = RootCommandFactory.Create();
 HintWriter.Install(root, args);

@@ -1,4 +1,9 @@
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Machines;
 using Masterplan.Rehearsal.Nodes;
+using Masterplan.Rehearsal.Processes;
 using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Rehearsal;

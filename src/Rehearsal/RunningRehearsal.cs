@@ -1,6 +1,13 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Cloud.Resources;
+using Masterplan.Rehearsal.Cloud.State;
 using Masterplan.Rehearsal.ElasticIps;
+using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Formats;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Machines;
+using Masterplan.Rehearsal.Processes;
 using Masterplan.Rehearsal.Virtual;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;

@@ -3,6 +3,7 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Tests;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Tests;
 
@@ -74,7 +75,7 @@ public sealed partial class DocumentedPolicyTests
     public void The_documented_policy_allows_exactly_what_the_program_calls()
     {
         var operations = Operations.Split('\n').Select(line => line.Split(' ')).ToDictionary(pair => pair[0], pair => pair[1]);
-        var called = new[] { typeof(Activities.Steps.DurableActivity).Assembly, typeof(Setup.DataFolder).Assembly }.SelectMany(Calls);
+        var called = new[] { typeof(Activities.Steps.DurableActivity).Assembly, typeof(DataFolder).Assembly }.SelectMany(Calls);
         var allowed = Expressions().Matches(File.ReadAllText(Repository.PathOf("docs", "exoscale.md"))).SelectMany(match => match.Groups[1].Value.Split(", ")).Select(name => name.Trim('\''));
         allowed.ShouldBe(called.Select(method => operations.GetValueOrDefault(method, method)).Distinct(), ignoreOrder: true);
     }

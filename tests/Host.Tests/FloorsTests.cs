@@ -1,5 +1,6 @@
 using ArchUnitNET.Loader;
 using Masterplan.Activities.Tests;
+using Masterplan.Host.Setup;
 using static ArchUnitNET.Fluent.ArchRuleDefinition;
 
 namespace Masterplan.Host.Tests;
@@ -7,7 +8,7 @@ namespace Masterplan.Host.Tests;
 public sealed class FloorsTests
 {
     private static readonly ArchUnitNET.Domain.Architecture Architecture = new ArchLoader()
-        .LoadAssemblies(typeof(Runtime.Authoring.Activity).Assembly, typeof(Activities.Steps.DurableActivity).Assembly, typeof(Setup.DataFolder).Assembly)
+        .LoadAssemblies(typeof(Runtime.Authoring.Activity).Assembly, typeof(Activities.Steps.DurableActivity).Assembly, typeof(DataFolder).Assembly)
         .Build();
 
     [Theory]

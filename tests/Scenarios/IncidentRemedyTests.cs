@@ -1,6 +1,6 @@
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Incidents;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Runtime.Authoring.State;
 

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Applications;
 
 [Activity("Masterplan", "Kubernetes", "Installs the spec's own manifests and Helm charts in their order, and removes those that left it.",

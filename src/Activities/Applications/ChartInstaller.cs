@@ -1,6 +1,8 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Applications;
 

@@ -1,5 +1,8 @@
+using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Applications;
 
@@ -193,7 +196,7 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
     {
         var planned = scope.Preview?.Changes.Select(change => change.Data).LastOrDefault(change =>
             change is { Kind: Subjects.ApiPath, Verb: Verbs.Apply or Verbs.Delete } && change.Name == path);
-        return planned is null ? AddOnInstaller.IsOurs(live) : planned.Verb == Verbs.Apply;
+        return planned is null ? live.IsAppliedByUs() : planned.Verb == Verbs.Apply;
     }
 
     private async Task<JsonObject?> DiscoverAsync(string path) => _discovered.TryGetValue(path, out var known)

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Applications;
 

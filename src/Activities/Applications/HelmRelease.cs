@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Applications;
 

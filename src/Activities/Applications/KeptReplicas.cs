@@ -1,4 +1,5 @@
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Drains;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Applications;
 

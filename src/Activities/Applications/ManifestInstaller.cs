@@ -1,5 +1,7 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Applications;
 

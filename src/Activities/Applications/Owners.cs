@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Applications;
 
 /// <summary>Knows which objects the spec wants, and which belong to entries that have left it.</summary>

@@ -1,4 +1,6 @@
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Applications;
 

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Activities.Applications;
 
 /// <summary>

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Approvals;
 
 /// <summary>A question to a person about one plan for one state of a cluster.</summary>

@@ -1,6 +1,10 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Plans;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Approvals;
 

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Masterplan.Activities.Etcd.Backups;

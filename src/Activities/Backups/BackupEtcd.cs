@@ -1,3 +1,10 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Etcd.Backups;
 
 [Activity("Masterplan", "etcd",

@@ -1,4 +1,7 @@
-namespace Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Backups;
 
 /// <summary>Describes a backup's copy in a bucket. Every later format keeps the member <see cref="Format"/>.</summary>
 internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Parts, ClusterRecords Records)

@@ -3,6 +3,9 @@ using System.Text.RegularExpressions;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Etcd.Backups;

@@ -1,6 +1,8 @@
 using Amazon.Runtime;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 /// <summary>Refuses web pages. The SDK would take one for an empty list, or for the confirmation of an upload.</summary>
 internal sealed class BucketConnection(BucketAddress address) : HttpClientFactory, IDisposable

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Backups;
 
 /// <summary>Everything that another Masterplan needs to take over a cluster, with the secrets in plain text.</summary>
 internal sealed record ClusterRecords(

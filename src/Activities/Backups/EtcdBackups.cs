@@ -1,5 +1,8 @@
 using System.IO.Compression;
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Etcd.Backups;
 

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Etcd.Backups;
 
 [Activity("Masterplan", "etcd",

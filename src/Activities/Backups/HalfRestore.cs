@@ -1,4 +1,9 @@
-namespace Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Backups;
 
 /// <summary>A restore that ended during its swap leaves members with the data of two clusters, which can never form one.</summary>
 internal static class HalfRestore

@@ -3,7 +3,7 @@ using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups;
 
 /// <summary>Names what a restore repeats or undoes, beyond the loss of later objects.</summary>
 internal sealed class RepeatedWork(KubernetesApi api, CancellationToken cancellationToken)

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes;
 
 [Activity("Masterplan", "Nodes",

@@ -1,4 +1,7 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Exoscale.BlockStorage;
 
 namespace Masterplan.Activities.Cloud;

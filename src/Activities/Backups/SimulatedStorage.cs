@@ -1,4 +1,7 @@
-namespace Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Backups;
 
 /// <summary>A folder in the place of Exoscale's object storage, for rehearsals without a key.</summary>
 internal sealed class SimulatedStorage(string folder)

@@ -1,4 +1,10 @@
-namespace Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Backups;
 
 /// <summary>A snapshot on the disk of a master.</summary>
 internal sealed record SnapshotFile(EtcdCluster Etcd, string Master, string Path, long Revision, long Keys)

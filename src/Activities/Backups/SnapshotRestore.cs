@@ -1,6 +1,10 @@
 using System.Buffers;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 /// <summary>The way from a backup to etcd's data. Restores and drills share it, so that a drill proves the restore.</summary>
 internal static class SnapshotRestore

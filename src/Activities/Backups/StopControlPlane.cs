@@ -1,4 +1,8 @@
 using System.ComponentModel;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Etcd.Backups;
 

@@ -1,4 +1,11 @@
-namespace Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Backups;
 
 /// <summary>For each etcd cluster, the newest data that any master has. It needs no quorum.</summary>
 internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFile> newest)

@@ -1,3 +1,10 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Etcd.Backups;
 
 // A member with data asks its peers for their hashes before it answers them (etcd, InitialCorruptCheck).

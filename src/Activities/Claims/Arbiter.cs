@@ -1,4 +1,7 @@
-namespace Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Claims;
 
 /// <summary>
 /// Decides whether a run may start, and whether a step may take something down.

@@ -1,10 +1,12 @@
-namespace Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Claims;
 
 /// <summary>A run has begun to take masters out of the control plane. It keeps their list until it ends.</summary>
 internal sealed record ControlPlaneClaim(string Run)
 {
-    public static void Take(ClusterScope scope) =>
-        scope.Service<ClaimBook>().Save(KeyOf(scope.Cluster), new ControlPlaneClaim(scope.Run));
+    public static void Take(ClaimBook claims, string cluster, string run) =>
+        claims.Save(KeyOf(cluster), new ControlPlaneClaim(run));
 
     public static string? FindRun(ClaimBook claims, string cluster) =>
         claims.Find<ControlPlaneClaim>(KeyOf(cluster))?.Run;

@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Claims;
 
 /// <summary>A run has a node out of service. The claim is stored before the cordon.</summary>
 internal sealed record DrainClaim(string Node, string Run, DateTimeOffset Since)

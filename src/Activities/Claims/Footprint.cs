@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records.Claims;
+namespace Masterplan.Activities.Claims;
 
 /// <summary>What the runs of a workflow claim. It names no other workflow.</summary>
 internal sealed record Footprint(Reach Reach)

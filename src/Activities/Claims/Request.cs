@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Claims;
 
 /// <summary>A question to the arbiter.</summary>
 internal abstract record Request

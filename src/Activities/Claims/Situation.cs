@@ -1,4 +1,7 @@
-namespace Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Claims;
 
 /// <summary>All that the arbiter sees of one cluster. The runs are the unfinished ones, oldest first.</summary>
 internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Numerics;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.PrivateNetworks;
 
 namespace Masterplan.Activities.Cloud;

@@ -1,4 +1,9 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Cloud;

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
 using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Cloud;

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Iam;
 using Masterplan.Exoscale.Instances;

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Exoscale;
 using Masterplan.Exoscale.BlockStorage;
 
 namespace Masterplan.Activities.Cloud;

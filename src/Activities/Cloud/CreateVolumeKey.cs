@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Creates the API key with which the cluster manages its volumes, "

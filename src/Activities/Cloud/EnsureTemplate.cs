@@ -1,4 +1,8 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.FirstContact;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Exoscale;
 using Masterplan.Exoscale.Templates;
 
 namespace Masterplan.Activities.Cloud;

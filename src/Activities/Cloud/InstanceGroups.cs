@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Cloud;

@@ -1,4 +1,9 @@
 using System.Net;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.SecurityGroups;
 
 namespace Masterplan.Activities.Cloud;

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.AntiAffinityGroups;
 using Masterplan.Exoscale.SecurityGroups;
 using Masterplan.Exoscale.Templates;

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud", "Registers the cluster's public SSH key with the cloud.", DisplayName = "Register SSH key")]

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Cloud;

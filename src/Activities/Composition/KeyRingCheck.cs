@@ -1,5 +1,6 @@
 using System.Xml;
 using System.Xml.Linq;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Composition;
 

@@ -1,7 +1,10 @@
 using k8s;
 using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Drains;
 
 /// <summary>The data that survives a drain, but not the deletion of the node's machine.</summary>
 internal static class DiskData

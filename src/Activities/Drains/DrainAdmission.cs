@@ -1,7 +1,12 @@
 using k8s.Models;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Drains;
 
 /// <summary>Every drain claims its node here, so that no workflow drains more nodes than allowed.</summary>
 internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1Node node)

@@ -1,42 +1,10 @@
-using System.Text.Json.Serialization;
 using k8s.Models;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
-
-/// <summary>What drains do to a workload. The outcome is moves, interrupted or blocks.</summary>
-public sealed record WorkloadForecast(string Kind, string Namespace, string Name, string Outcome, string Reason)
-{
-    public const string Moves = "moves";
-    public const string Interrupted = "interrupted";
-    public const string Blocks = "blocks";
-
-    /// <summary>Whether it gets an extra replica before a pod is evicted.</summary>
-    public bool ExtraReplica { get; init; }
-
-    /// <summary>It moves, and is interrupted if its replicas start slowly.</summary>
-    public bool MayHaveGap { get; init; }
-
-    /// <summary>Masterplan itself refuses the eviction, so a dry run of it shows nothing.</summary>
-    internal bool IsLastBackend { get; init; }
-
-    /// <summary>It blocks, and waiting does not help.</summary>
-    internal bool StopsRun { get; init; }
-
-    /// <summary>What does not return after the run.</summary>
-    internal string? Loss { get; init; }
-
-    [JsonIgnore]
-    internal WorkloadId Id => new(Kind, Namespace, Name);
-
-    public override string ToString() => Outcome switch
-    {
-        Moves when MayHaveGap => $"{Id} moves, perhaps with a gap: {Reason}.",
-        Moves => $"{Id} moves without a gap: {Reason}.",
-        Interrupted => $"{Id} is interrupted: {Reason}.",
-        _ => $"{Id} blocks the drain: {Reason}.",
-    };
-}
+namespace Masterplan.Activities.Drains;
 
 /// <summary>Decides for the forecast and for the drain itself. So many of the drained nodes are cordoned at once.</summary>
 internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string> drained, int atOnce = 1)
@@ -110,6 +78,12 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
         return AutoscalerExemption(workload) ?? OptOutOf(workload);
     }
 
+    /// <summary>The forecast has the causes.</summary>
+    public static IEnumerable<string> WebhookObstacles(IEnumerable<WorkloadForecast> forecasts) =>
+        from forecast in forecasts
+        where forecast.IsLastBackend
+        select $"{forecast.Id} cannot move without stopping its webhook. {WebhookBackend.Remedy}.";
+
     private WorkloadForecast Of(Workload workload, Fate fate)
     {
         var forecast = DuringDrains(workload, fate);
@@ -136,7 +110,7 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
             return $"has no running pod after the run, because {why}";
 
         // The replicas of an add-on follow the number of workers.
-        if (AddOnInstaller.IsOurs(workload.Controller))
+        if (workload.Controller.IsAppliedByUs())
             return null;
 
         return $"lacks {fate.Stranded.Count} of its pods after the run, because {why}";

@@ -1,7 +1,12 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Drains;
 
 /// <summary>The drains of a previewed run. What they do to a workload is known only when all are listed.</summary>
 internal sealed class DrainPreview
@@ -147,7 +152,7 @@ internal sealed class DrainPreview
         var end = FutureCluster.Now(scope).Settled();
         var nodes = new FutureNodes(present, end).List();
         var sets = end.Over(Kind, await api.ItemsAsync("/apis/apps/v1/daemonsets", scope.CancellationToken));
-        foreach (var set in sets.Where(set => !AddOnInstaller.IsOurs(set)))
+        foreach (var set in sets.Where(set => !set.IsAppliedByUs()))
         {
             var id = FutureCluster.IdOf(set) with { Kind = Kind };
             if (PlacedPod.FromTemplate(id, set.Field("spec.template")) is not { } template)
@@ -167,7 +172,7 @@ internal sealed class DrainPreview
         if (workload.Loss is { } loss)
             preview.Losses.Enqueue(mayChange ? $"{loss} A changed chart may prevent that." : loss);
 
-        var findings = WebhookBackend.Obstacles([workload]).ToList();
+        var findings = DrainForecast.WebhookObstacles([workload]).ToList();
         foreach (var pod in workload.ExtraReplica || moment.Changes(Budget.Kind) ? [] : pods)
         {
             if (await RefusalAsync(api, pod, scope.CancellationToken) is { } refusal)

@@ -1,6 +1,8 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Drains;
 
 /// <summary>The extra replica of a Deployment, for the drain of one node.</summary>
 internal sealed record ExtraReplica(WorkloadId Workload, string Run, string Node, IReadOnlyList<RaisedField> Fields)

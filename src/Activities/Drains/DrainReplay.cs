@@ -1,6 +1,8 @@
 using k8s.Models;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Drains;
 
 /// <summary>The drain of a node. Without a node, new NoExecute taints evict the pods.</summary>
 internal sealed record PlannedDrain(string? Node, ClusterMoment Moment);

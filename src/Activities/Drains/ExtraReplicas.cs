@@ -1,6 +1,12 @@
 using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Drains;
 
 /// <summary>One attempt of one drain: holds back a Deployment's pods until another replica serves, and adds one if there is none.</summary>
 internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Node node)
@@ -321,6 +327,3 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
             .Any(endpoint => pods.Exists(pod => pod.Name() == $"{endpoint?["targetRef"]?["name"]}"));
     }
 }
-
-public sealed class ReplicasResetException(string message)
-    : MasterplanException(message, isTransient: false, exitCode: 7);

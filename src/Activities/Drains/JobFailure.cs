@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes;
+
+namespace Masterplan.Activities.Drains;
 
 /// <summary>
 /// A Job counts an evicted pod as a failed one, unless its podFailurePolicy says otherwise.

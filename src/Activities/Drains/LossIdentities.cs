@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using k8s.Models;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Drains;
 
 /// <summary>
 /// A replica gets another name and node with each drain. Consent to its loss also covers its successor.

@@ -1,4 +1,8 @@
 using k8s.Models;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 

@@ -1,4 +1,7 @@
-namespace Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Workloads;
+
+namespace Masterplan.Activities.Drains;
 
 /// <summary>A number in an object's spec that a drain raises, with the entries of managedFields that owned it before.</summary>
 internal sealed record RaisedField(string Path, string Uid, string Name, int From, int To, JsonArray Owners)

@@ -1,5 +1,8 @@
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Lifecycle.Settings;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Drills;
 

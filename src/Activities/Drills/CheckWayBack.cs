@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the current and an older API server read a fresh snapshot. Fails, naming the objects and "

@@ -1,5 +1,12 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Drills;
 

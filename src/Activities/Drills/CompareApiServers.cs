@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+
 namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the current and a new API server read a fresh snapshot, and create its objects in a dry run. "

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Drills;
 
 /// <summary>Only the master reaches the copy's network, so curl asks there. One call carries many requests over one connection.</summary>

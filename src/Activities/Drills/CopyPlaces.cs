@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Drills;
 
 /// <summary>Finds the master for a copy, and remembers it until the copy is removed. Workers must not get the cluster's Secrets.</summary>

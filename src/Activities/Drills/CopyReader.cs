@@ -1,4 +1,5 @@
 using Masterplan.Activities.Applications;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Drills;
 

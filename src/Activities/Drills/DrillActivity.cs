@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Drills;
 
 /// <summary>Adds to the report of its run. A fault goes into the report too: a suspended drill would prevent a restore.</summary>

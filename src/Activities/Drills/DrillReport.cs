@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Drills;
 
 /// <summary>The result of a drill or a dress rehearsal.</summary>

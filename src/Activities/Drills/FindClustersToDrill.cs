@@ -1,4 +1,6 @@
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Drills;
 

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+
 namespace Masterplan.Activities.Drills;
 
 /// <summary>

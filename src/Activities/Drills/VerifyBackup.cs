@@ -1,4 +1,8 @@
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Drills;
 

@@ -1,3 +1,9 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Etcd;
 
 // An API server compacts with a write, which a full etcd refuses. This step needs neither an API server nor a snapshot.

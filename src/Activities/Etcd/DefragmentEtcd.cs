@@ -1,3 +1,9 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Etcd;
 
 [Activity("Masterplan", "etcd", "Returns unused space of both etcd clusters to the "

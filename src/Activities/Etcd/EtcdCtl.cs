@@ -1,4 +1,8 @@
 using System.Text.Encodings.Web;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Etcd;
 

@@ -1,5 +1,7 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Gates;
 

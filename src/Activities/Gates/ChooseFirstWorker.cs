@@ -1,3 +1,9 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Gates;
 
 [Activity("Masterplan", "Health",
@@ -31,7 +37,7 @@ public sealed class ChooseFirstWorker : ClusterActivity, IPreviewed
         if (await Baseline.FindAsync(scope) is not { } baseline)
             return null;
 
-        var built = await Lifecycle.NodeSurvey.BuiltAsync(scope);
+        var built = await NodeSurvey.BuiltAsync(scope);
         var sound = built
             .Where(node => node.Role == NodeRole.Worker)
             .ExceptBy(baseline.Problems.Where(problem => problem.IsFalse).Select(problem => problem.Node), node => node.Name);

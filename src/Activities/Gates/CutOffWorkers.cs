@@ -1,6 +1,8 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Gates;
 

@@ -1,5 +1,7 @@
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Gates;
 

@@ -1,4 +1,7 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Health;
 

@@ -1,6 +1,8 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Admission;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Health;
 
@@ -35,7 +37,7 @@ internal static class ClusterObjects
             await foreach (var workload in api.PagesAsync(path, scope.CancellationToken))
             {
                 var pods = WorkloadPods.Of(kind, workload);
-                if (pods.LacksPods && AddOnInstaller.IsOurs(workload))
+                if (pods.LacksPods && workload.IsAppliedByUs())
                     pods = pods with { Unready = await UnreadyPodsAsync(scope, api, workload) };
 
                 workloads.Add(pods);
@@ -46,7 +48,7 @@ internal static class ClusterObjects
     }
 
     public static Task<IReadOnlyList<(string Name, string Text)>> DeadWebhooksAsync(ClusterScope scope, KubernetesApi api) =>
-        UpgradeFindings.WebhooksAsync(api, scope.CancellationToken);
+        WebhookConfiguration.FindUnservedAsync(api, scope.CancellationToken);
 
     public static async Task<IReadOnlyList<(string Name, string Text)>> DeadApiServicesAsync(
         ClusterScope scope, KubernetesApi api)

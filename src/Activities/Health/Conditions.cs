@@ -1,5 +1,7 @@
 using System.Reflection;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Health;
 

@@ -1,5 +1,9 @@
 using System.Collections.Immutable;
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health;
 

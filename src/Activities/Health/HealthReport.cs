@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Health;
 
 /// <summary>The key names the part, as in node/prod-worker-1, and is the same in every look.</summary>

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+
 namespace Masterplan.Activities.Health;
 
 /// <summary>A part of a snapshot: its value, or a sentence that says why it is unknown.</summary>

@@ -1,6 +1,8 @@
 using System.Net.Http.Headers;
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health;
 

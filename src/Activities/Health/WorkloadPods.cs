@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Health;
 
 /// <summary>The pods of a Deployment, StatefulSet or DaemonSet.</summary>

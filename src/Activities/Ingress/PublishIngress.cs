@@ -1,5 +1,9 @@
+using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 

@@ -28,4 +28,21 @@ internal static class ObjectFields
 
     public static int? Integer(this JsonNode? root, string path) =>
         int.TryParse(root.String(path), CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    /// <summary>Objects without fields have no manager, so add-ons label theirs.</summary>
+    public static bool IsAppliedByUs(this JsonObject? live) =>
+        (live?["metadata"]?["managedFields"] as JsonArray ?? [])
+            .Any(entry => entry?["manager"]?.ToString() == KubernetesApi.FieldManager && entry["operation"]?.ToString() == "Apply");
+
+    public static string Described(string kind, JsonObject item)
+    {
+        var metadata = item["metadata"]!;
+        var space = (string?)metadata["namespace"];
+        var owner = (string?)metadata["annotations"]?["meta.helm.sh/release-name"]
+            ?? (string?)metadata["labels"]?["app.kubernetes.io/managed-by"];
+
+        var prefix = space is null ? "" : $"{space}/";
+        var described = $"{kind[..^1]} '{prefix}{metadata["name"]}'";
+        return owner is null ? described : $"{described} (of {owner})";
+    }
 }

@@ -1,6 +1,11 @@
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Masters;
 
 /// <summary>Writes that are on their way to a stopping leader time out, so another member leads first.</summary>
 internal static class EtcdLeadership

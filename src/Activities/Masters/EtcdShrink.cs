@@ -1,4 +1,10 @@
-namespace Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Masters;
 
 /// <summary>The next change of an etcd cluster from which masters leave. No change may cost the quorum.</summary>
 internal abstract record EtcdShrink

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Etcd;
 
 /// <summary>etcd accepts no new member while another one is dead, so lost masters come back together.</summary>

@@ -1,4 +1,10 @@
-namespace Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Masters;
 
 /// <summary>A healthy etcd does not prove that another API server can take over.</summary>
 internal static class LastApiServer

@@ -1,7 +1,11 @@
 using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Masters;
 
 /// <summary>
 /// The one way to replace the static pods of a node in service: in turn, and never at the cost of the last API server.

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Specs;
 
 /// <summary>The masters with the highest numbers leave.</summary>

@@ -1,6 +1,10 @@
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Masters;
 
 /// <summary>Protects the quorums in workflows that do not wait for etcd themselves.</summary>
 internal static class NeededMaster

@@ -1,5 +1,11 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 
@@ -19,7 +25,7 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
             return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
 
         var lowered = await LoweredAsync(scope, masters);
-        ControlPlaneClaim.Take(scope);
+        ControlPlaneClaim.Take(scope.Service<ClaimBook>(), scope.Cluster, scope.Run);
 
         await using var node = await scope.OpenAsync(masters.Staying[0]);
         foreach (var cluster in EtcdCluster.All)

@@ -1,5 +1,11 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 
@@ -19,7 +25,7 @@ public sealed class StopApiServer : NodeActivity, IPreviewed, IDisruptsNode
         if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
             return needed;
 
-        ControlPlaneClaim.Take(scope);
+        ControlPlaneClaim.Take(scope.Service<ClaimBook>(), scope.Cluster, scope.Run);
         var api = scope.Service<IKubernetesClients>().At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort);
         try
         {

@@ -1,5 +1,11 @@
-using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 

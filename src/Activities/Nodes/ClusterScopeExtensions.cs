@@ -1,3 +1,10 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes;
 
 public static class ClusterScopeExtensions

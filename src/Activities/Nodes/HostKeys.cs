@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Nodes;
 

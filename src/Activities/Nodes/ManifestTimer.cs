@@ -1,3 +1,6 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>

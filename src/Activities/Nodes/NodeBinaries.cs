@@ -1,4 +1,7 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Nodes;
 
@@ -43,6 +46,30 @@ internal static class NodeBinaries
         }
     }
 
+    public static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
+    {
+        // Pinning downloads the file.
+        var checksum = "";
+        if (scope.Preview is null)
+            checksum = await scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, url, scope.CancellationToken);
+
+        return new(NodeArtifacts.Download(scope.Plan.Spec, url), checksum, path) { Login = scope.MirrorLogin() };
+    }
+
+    public static async Task FetchAsync(ClusterScope scope, INode node, NodeArtifact artifact)
+    {
+        // A preview knows no checksum, and trusts an earlier download.
+        if (scope.Preview is not null)
+        {
+            var test = await node.RunAsync(new("test", "-e", artifact.Path), scope.CancellationToken);
+            if (test.Succeeded)
+                return;
+        }
+
+        var download = Change.Of(Verbs.Write, Subjects.File, artifact.Path, node.Name);
+        await scope.ChangeAsync([download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
+    }
+
     /// <summary>Returns the unit that runs the binary, if any.</summary>
     private static async Task<string?> InstallAsync(ClusterScope scope, INode node, MachineChange change)
     {
@@ -72,7 +99,7 @@ internal static class NodeBinaries
 
     private static async Task FetchAsync(ClusterScope scope, INode node, string url)
     {
-        var artifact = await PrepareNodes.ArtifactAsync(scope, url, NodeArtifacts.Path(url));
+        var artifact = await ArtifactAsync(scope, url, NodeArtifacts.Path(url));
         await scope.ChangeAsync([Change.Of(Verbs.Write, Subjects.File, artifact.Path, node.Name)],
             () => (Task)node.FetchAsync(artifact, scope.CancellationToken));
     }

@@ -1,4 +1,6 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Nodes;
 

@@ -1,6 +1,10 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Nodes;
 
 /// <summary>Nodes that are away, each with the reason, and nodes that wait for a reboot.</summary>
 internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IReadOnlyCollection<string> NeedReboot)
@@ -32,7 +36,7 @@ internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IRea
             try
             {
                 await using var node = await scope.OpenAsync(planned.Name);
-                var flags = await node.InspectAsync([RebootNode.Flag], cancellationToken);
+                var flags = await node.InspectAsync([NodePaths.RebootRequired], cancellationToken);
                 if (flags.Count > 0)
                     needReboot.Add(planned.Name);
             }

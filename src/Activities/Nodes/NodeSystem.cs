@@ -1,3 +1,9 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.FirstContact;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes;
 
 internal static class NodeSystem

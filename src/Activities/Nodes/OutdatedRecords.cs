@@ -1,3 +1,9 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>Records from a backup may be older than the cluster. Applied as they are, they would destroy keys or downgrade nodes.</summary>

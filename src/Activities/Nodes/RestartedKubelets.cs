@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>A Node stays Ready for up to a minute after its kubelet has stopped, so only the machine knows.</summary>

@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Nodes;
 
 /// <summary>The nodes that a step leaves out with a warning. The goal of its run does not apply to them.</summary>
 internal static class SkippedNodes

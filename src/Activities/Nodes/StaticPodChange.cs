@@ -1,3 +1,7 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>A new process must never find the old one on its port, so a new manifest is written only when the old pod is gone.</summary>

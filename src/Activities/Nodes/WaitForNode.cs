@@ -1,5 +1,10 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.FirstContact;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes;
 
@@ -78,7 +83,7 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
     private static async Task<string> DownloadAsync(ClusterScope scope, INode node)
     {
         foreach (var url in NodeArtifacts.Urls(scope.Plan.Spec, await scope.VersionAsync(node.Name), scope.Plan.Node(node.Name).Role))
-            await PrepareNodes.FetchAsync(scope, node, await PrepareNodes.ArtifactAsync(scope, url, NodeArtifacts.Path(url)));
+            await NodeBinaries.FetchAsync(scope, node, await NodeBinaries.ArtifactAsync(scope, url, NodeArtifacts.Path(url)));
         // The unit of a machine that an earlier release launched does not create the folder.
         await node.MustRunAsync(scope.CancellationToken, "mkdir", "-p", NodePaths.CniBinaries);
         await node.MustRunAsync(scope.CancellationToken, "systemctl", "start", NodeArtifacts.UnpackUnit);

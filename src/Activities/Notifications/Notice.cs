@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Notifications;
 
 /// <summary>The content of a notification.</summary>

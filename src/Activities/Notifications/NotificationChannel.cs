@@ -1,5 +1,7 @@
 using System.Net.Mail;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Notifications;
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Notifications;

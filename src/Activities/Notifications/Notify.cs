@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Notifications;
 
 [Activity("Masterplan", "Notifications", "Sends a message to every channel. It does not wait for a channel that is down.",

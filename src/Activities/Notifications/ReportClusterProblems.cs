@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Notifications;
 
 [Activity("Masterplan", "Notifications",

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Notifications;
 
 [Activity("Masterplan", "Notifications", "Reports workflows with a suspended or failed run, and those that work again.",

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Notifications;
 
 [Activity("Masterplan", "Notifications", "Sends the stored notifications. Those that a channel does not take stay for the next run.",

@@ -1,6 +1,11 @@
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Lifecycle.Planning;
+namespace Masterplan.Activities.Plans;
 
 /// <summary>Turns a preview whose walk has ended into a plan.</summary>
 internal sealed class PreviewResult(Preview preview)

@@ -1,4 +1,9 @@
-namespace Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+
+namespace Masterplan.Activities.Plans;
 
 /// <summary>
 /// Previews the single steps of a workflow, and sorts their faults into obstacles and parts that were not reached.

@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Records;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Reboots;
 
 /// <summary>The first node that waits for a reboot, and when a window first found it. The node is null if none waits.</summary>
 internal sealed record AwaitedReboot(string? Node, DateTimeOffset Since)

@@ -1,4 +1,8 @@
-namespace Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Reboots;
 
 /// <summary>Keeps nodes from rebooting into a version of Flatcar that another node has not survived.</summary>
 internal static class FailedUpdates

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Reboots;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",

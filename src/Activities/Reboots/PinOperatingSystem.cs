@@ -1,4 +1,8 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.Ignition;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes;
 
@@ -7,12 +11,6 @@ namespace Masterplan.Activities.Nodes;
     DisplayName = "Pin operating system")]
 public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChanges
 {
-    internal const string Path = "/etc/flatcar/update.conf";
-
-    /// <summary>flatcar-update moves the server to the last line.</summary>
-    internal static string Configuration(bool isPinned) =>
-        isPinned ? "REBOOT_STRATEGY=off\n# Pinned by the cluster's spec.\nSERVER=disabled\n" : "REBOOT_STRATEGY=off\n";
-
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         // A restore must not wait for Flatcar's server.
@@ -41,10 +39,11 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
     private static async Task ConfigureAsync(ClusterScope scope, INode node)
     {
         var wanted = scope.Plan.Spec.OperatingSystem.Pinned;
-        var found = (await node.InspectAsync([Path], scope.CancellationToken)).GetValueOrDefault(Path);
-        var isPinned = found?.Sha256 == TextFile.Readable(Path, Configuration(isPinned: true)).Fact.Sha256;
+        var files = await node.InspectAsync([NodePaths.UpdateConfig], scope.CancellationToken);
+        var found = files.GetValueOrDefault(NodePaths.UpdateConfig);
+        var isPinned = found?.Sha256 == ConfigOf(isPinned: true).Fact.Sha256;
         if (isPinned != wanted)
-            await scope.UploadAsync(node, [TextFile.Readable(Path, Configuration(wanted))]);
+            await scope.UploadAsync(node, [ConfigOf(wanted)]);
     }
 
     private static async Task InstallAsync(ClusterScope scope, INode node)
@@ -84,4 +83,7 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
 
     private static string? ValueOf(string lines, string key) =>
         lines.Split('\n').Select(line => line.Split('=', 2)).FirstOrDefault(pair => pair[0] == key)?[^1].Trim('"');
+
+    private static NodeFile ConfigOf(bool isPinned) =>
+        TextFile.Readable(NodePaths.UpdateConfig, IgnitionConfig.UpdateConfig(isPinned));
 }

@@ -1,4 +1,7 @@
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Etcd;
 

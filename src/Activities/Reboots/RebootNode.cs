@@ -1,5 +1,13 @@
+using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Reboots;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Lifecycle;
 
@@ -8,8 +16,7 @@ namespace Masterplan.Activities.Lifecycle;
     DisplayName = "Reboot node")]
 public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
 {
-    /// <summary>update-engine creates it when a new version waits for a reboot. It is in memory, so a boot clears it.</summary>
-    public const string Flag = "/run/reboot-required";
+    public const string Flag = NodePaths.RebootRequired;
 
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
     private const string BootBefore = "BootBefore";

@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Records;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Reboots;
 
 /// <summary>The last reboot into a version of Flatcar. The version is empty if the node did not name it.</summary>
 internal sealed record UpdateTrial(string Version, string Node, string Run, string? Instance)

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Records.Claims;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
 namespace Masterplan.Activities.Records;

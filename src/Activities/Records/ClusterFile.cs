@@ -1,6 +1,7 @@
 using DbUp;
 using DbUp.Helpers;
 using DbUp.Sqlite.Helpers;
+using Masterplan.Activities.Steps;
 using Microsoft.Data.Sqlite;
 
 namespace Masterplan.Activities.Records;

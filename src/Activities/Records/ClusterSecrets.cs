@@ -1,4 +1,6 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Org.BouncyCastle.Crypto.Generators;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Crypto.Utilities;

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Records;
 
 /// <summary>Starts operations for workflows, as the HTTP API does for people. An Elsa server has none.</summary>

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Records;
 
 internal enum MachineChange
@@ -60,45 +62,9 @@ internal static class MachineChanges
         }
     }
 
-    public static async Task<IReadOnlyList<MachineChange>> DueAsync(this ClusterScope scope, string node)
-    {
-        var folder = $"{FolderOf(scope.Cluster)}{node}/";
-        var rows = await scope.Service<IDbContextFactory<ClusterDatabase>>().UseAsync(
-            async database => await RecordQueries.Of(database).Documents(database, folder).ToListAsync(scope.CancellationToken),
-            scope.CancellationToken);
-        if (rows.Count == 0 && scope.Preview is null)
-            return [];
-        if (await scope.FindInstanceAsync(node) is not { ResourceId: { } id } || scope.Preview?.IsAssumed(id) == true)
-            return [];
-        return [.. Enum.GetValues<MachineChange>().Where(change => scope.Preview?.Due.Contains((node, change)) == true
-            || rows.Exists(row => row.Name == NameOf(scope.Cluster, node, change) && row.Json == JsonSerializer.Serialize(id)))];
-    }
-
-    /// <summary>A machine that waits for its replacement still has its earlier type.</summary>
-    public static async Task<string> InstanceTypeAsync(this ClusterScope scope, PlannedNode node, string instanceId)
-    {
-        if (!(await scope.DueAsync(node.Name)).Contains(MachineChange.Replacement))
-            return node.Pool.FullInstanceType();
-        var name = TypeNameOf(scope.Cluster, node.Name, instanceId);
-        var built = await scope.Service<IDbContextFactory<ClusterDatabase>>().UseAsync(
-            database => database.Documents.AsNoTracking().FirstOrDefaultAsync(row => row.Name == name, scope.CancellationToken),
-            scope.CancellationToken);
-        return built is null
-            ? (await scope.Registry.PlanAsync(scope.Cluster, scope.CancellationToken)).Node(node.Name).Pool.FullInstanceType()
-            : JsonSerializer.Deserialize<string>(built.Json)!;
-    }
-
-    public static Task DoneAsync(this ClusterScope scope, string node, MachineChange change)
-    {
-        var name = NameOf(scope.Cluster, node, change);
-        return scope.Preview is not null ? Task.CompletedTask : scope.Service<IDbContextFactory<ClusterDatabase>>().UseAsync(
-            database => database.Documents.Where(row => row.Name == name).ExecuteDeleteAsync(scope.CancellationToken),
-            scope.CancellationToken);
-    }
-
     public static string FolderOf(string cluster) => $"clusters/{cluster}/due/";
 
-    private static string TypeNameOf(string cluster, string node, string instanceId) => $"{FolderOf(cluster)}{node}/type-of-{instanceId}";
+    public static string TypeNameOf(string cluster, string node, string instanceId) => $"{FolderOf(cluster)}{node}/type-of-{instanceId}";
 
-    private static string NameOf(string cluster, string node, MachineChange change) => $"{FolderOf(cluster)}{node}/{change}";
+    public static string NameOf(string cluster, string node, MachineChange change) => $"{FolderOf(cluster)}{node}/{change}";
 }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Masterplan.Activities.Records.Claims;
 using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Masterplan.Activities.Records;

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Records;
 
 /// <summary>Rows are written before a resource is requested, so that an interrupted request is found again by its name.</summary>
@@ -88,20 +90,4 @@ public static class LedgerAddresses
         return [.. nodes.Where(node => addresses.ContainsKey(node.Name))
             .Select(node => KeyValuePair.Create(node.Name, addresses[node.Name]))];
     }
-}
-
-public static class ResourceKinds
-{
-    public const string Template = "template";
-    public const string SshKey = "ssh-key";
-    public const string SecurityGroup = "security-group";
-    public const string AntiAffinityGroup = "anti-affinity-group";
-    public const string ElasticIp = "elastic-ip";
-    public const string Instance = "instance";
-    public const string IamRole = "iam-role";
-    public const string ApiKey = "api-key";
-
-    /// <summary>The ledger does not list volumes: they belong to the users of the cluster.</summary>
-    public const string Volume = "volume";
-    public const string VolumeSnapshot = "volume-snapshot";
 }

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Masterplan.Activities.Records;

@@ -28,4 +28,5 @@ public static class WorkflowIds
     public const string WorkerRemove = "worker-remove";
     public const string WorkerRepair = "worker-repair";
     public const string WorkerReplace = "worker-replace";
+    internal const string Webhook = "webhook";
 }

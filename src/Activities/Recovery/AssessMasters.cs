@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Recovery;
 
 [Activity("Masterplan", "Recovery", "Checks whether a master is stopped, silent, deleted or without its data. Changes nothing.",

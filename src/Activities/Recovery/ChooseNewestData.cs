@@ -1,5 +1,10 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Recovery;
 

@@ -1,7 +1,11 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Recovery;

@@ -1,4 +1,6 @@
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Recovery;

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair", "Cancels repairs that have suspended, so that they block no other run. They count as failed.",

@@ -1,9 +1,12 @@
 using k8s.Models;
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Repair;
 

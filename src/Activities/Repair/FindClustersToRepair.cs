@@ -1,8 +1,11 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Repair;
 

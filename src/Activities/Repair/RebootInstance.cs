@@ -1,6 +1,8 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Repair;

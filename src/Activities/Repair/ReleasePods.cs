@@ -1,6 +1,10 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Repair;

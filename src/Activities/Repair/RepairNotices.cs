@@ -1,4 +1,5 @@
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Repair;
 

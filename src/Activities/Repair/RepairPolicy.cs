@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Repair;
 
 /// <summary>Decides which worker is repaired at this moment, and how far its repair may go.</summary>

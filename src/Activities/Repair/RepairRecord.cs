@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Activities.Repair;
 
 /// <summary>What the checks and repairs of one cluster remember. All times are those of the checks.</summary>

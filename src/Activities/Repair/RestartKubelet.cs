@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair", "Restarts the kubelet of a worker that is not Ready, and containerd if it has stopped.",

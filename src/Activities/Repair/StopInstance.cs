@@ -1,4 +1,7 @@
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Repair;

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair", "Waits until a worker is Ready again. It changes nothing on the node.",

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Nodes;
+
 namespace Masterplan.Activities.Rotation;
 
 /// <summary>The last request with one credential. The certificate is its SHA-256, and the pod is a uid. Either may be empty.</summary>

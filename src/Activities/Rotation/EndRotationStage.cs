@@ -1,5 +1,8 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Rotation;
 

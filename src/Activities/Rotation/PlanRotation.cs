@@ -1,3 +1,8 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Rotation;
 
 [Activity("Masterplan", "Certificates", "Lists the stages that a rotation of all keys has to pass now.", DisplayName = "Plan rotation")]

@@ -1,6 +1,11 @@
+using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Rotation;
 

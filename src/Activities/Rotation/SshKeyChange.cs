@@ -1,4 +1,9 @@
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Rotation;

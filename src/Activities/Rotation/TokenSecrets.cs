@@ -1,5 +1,7 @@
 using System.Buffers.Text;
+using Masterplan.Activities.Keys;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Pki;
 
 namespace Masterplan.Activities.Rotation;
 

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Rotation;
 
 [Activity("Masterplan", "Nodes", "Waits until a node runs the static pods of its current files.", DisplayName = "Wait for static pods")]

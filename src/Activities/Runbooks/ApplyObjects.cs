@@ -1,5 +1,9 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Runbooks;
 

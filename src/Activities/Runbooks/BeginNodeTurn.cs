@@ -1,5 +1,8 @@
 using System.ComponentModel;
-using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Runbooks;
 

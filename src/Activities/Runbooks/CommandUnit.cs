@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Ssh;
 
 namespace Masterplan.Activities.Runbooks;

@@ -1,8 +1,12 @@
 using k8s.Models;
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Runbooks;
 

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Runbooks;
 
 [Activity("Masterplan", "Actions", "Selects nodes by role, pool, label, name or age.",

@@ -2,6 +2,9 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Runbooks;
 

@@ -1,5 +1,7 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Runbooks;
 

@@ -1,4 +1,8 @@
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Runbooks;
 

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Runbooks;
 
 /// <summary>A user's command or Job has failed, or its outcome is unknown. A retry runs it again.</summary>

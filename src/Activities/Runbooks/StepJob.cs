@@ -1,6 +1,7 @@
 using k8s.Models;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Runbooks;
 

@@ -1,5 +1,10 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Settings;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Lifecycle.Settings;
 

@@ -1,7 +1,10 @@
-using Masterplan.Activities.Kubernetes;
 using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Lifecycle.Settings;
+namespace Masterplan.Activities.Settings;
 
 /// <summary>Why a node is not healthy yet. The source is the unit or static pod whose log may explain it.</summary>
 internal sealed record Symptom(string Text, string Source = "", bool HasCrashed = false);

@@ -1,6 +1,10 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Settings;
 
 /// <summary>
 /// Lets the programs of a version read the user's settings on a node, and end before they start anything. That finds unknown flags,

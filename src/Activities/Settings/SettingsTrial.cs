@@ -1,6 +1,13 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Settings;
+namespace Masterplan.Activities.Settings;
 
 /// <summary>
 /// How far the new settings of one node have come. It counts looks instead of time, so neither a host that was down nor a slow one

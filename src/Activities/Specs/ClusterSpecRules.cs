@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Specs;
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Net;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Specs;
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Specs;
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Specs;
 

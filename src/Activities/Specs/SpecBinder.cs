@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Specs;
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Steps;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

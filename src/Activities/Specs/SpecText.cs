@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Specs;
 

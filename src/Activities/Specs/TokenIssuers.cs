@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Specs;
 

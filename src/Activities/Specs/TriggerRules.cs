@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Cronos;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Specs;
 

@@ -1,3 +1,5 @@
+using Masterplan.Exoscale;
+
 namespace Masterplan.Activities.Steps;
 
 /// <summary>Why a step has failed. Incidents store these values, so none may change.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json.Serialization;
+using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Steps;
 

@@ -1,9 +1,10 @@
 using System.Data.Common;
 using System.Net;
 using System.Net.Sockets;
+using k8s.Autorest;
+using Masterplan.Exoscale;
 using Microsoft.Data.Sqlite;
 using Npgsql;
-using k8s.Autorest;
 
 namespace Masterplan.Activities.Steps;
 

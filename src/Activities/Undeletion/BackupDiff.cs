@@ -1,6 +1,7 @@
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Undeletion;
 

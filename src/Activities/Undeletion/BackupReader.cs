@@ -1,5 +1,8 @@
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Undeletion;
 

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Undeletion;
 

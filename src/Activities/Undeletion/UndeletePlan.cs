@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
 using Masterplan.Exoscale.BlockStorage;
 
 namespace Masterplan.Activities.Undeletion;

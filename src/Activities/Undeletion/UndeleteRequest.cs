@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Undeletion;
 

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Records that the control plane is about to get a version, and to emulate the cluster's minor "

@@ -1,7 +1,12 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Lifecycle.Settings;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Settings;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Upgrades;
 

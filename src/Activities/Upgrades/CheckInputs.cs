@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Activities.Upgrades;

@@ -1,4 +1,8 @@
-namespace Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Upgrades;
 
 /// <summary>An unfinished upgrade owns these flags. With other values, the older version may not start again.</summary>
 internal static class EmulationFlags

@@ -1,5 +1,10 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Upgrades;
 

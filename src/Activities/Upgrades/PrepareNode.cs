@@ -1,4 +1,7 @@
 using System.ComponentModel;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes;
 

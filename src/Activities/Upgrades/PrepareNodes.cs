@@ -1,4 +1,9 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes;
 
@@ -33,30 +38,16 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
             }
 
             if (await scope.VersionAsync(node.Name) != version)
-                await FetchAsync(scope, node, kubelet);
+                await NodeBinaries.FetchAsync(scope, node, kubelet);
             return null;
         });
-    }
-
-    internal static async Task FetchAsync(ClusterScope scope, INode node, NodeArtifact artifact)
-    {
-        // A preview knows no checksum, and trusts an earlier download.
-        if (scope.Preview is not null)
-        {
-            var test = await node.RunAsync(new("test", "-e", artifact.Path), scope.CancellationToken);
-            if (test.Succeeded)
-                return;
-        }
-
-        var download = Change.Of(Verbs.Write, Subjects.File, artifact.Path, node.Name);
-        await scope.ChangeAsync([download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
     }
 
     /// <summary>A missing or damaged download is repeated before it replaces the working kubelet.</summary>
     internal static async Task InstallKubeletAsync(ClusterScope scope, INode node, KubernetesVersion version)
     {
         var prepared = await KubeletAsync(scope, version);
-        await FetchAsync(scope, node, prepared);
+        await NodeBinaries.FetchAsync(scope, node, prepared);
 
         var installed = $"{NodePaths.Binaries}/kubelet";
         await scope.ChangeAsync(
@@ -65,17 +56,7 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
     }
 
     private static Task<NodeArtifact> KubeletAsync(ClusterScope scope, KubernetesVersion version) =>
-        ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), KubeletPath(version));
+        NodeBinaries.ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), KubeletPath(version));
 
     internal static string KubeletPath(KubernetesVersion version) => $"{NodePaths.Downloads}/kubelet-{version}";
-
-    internal static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
-    {
-        // Pinning downloads the file.
-        var checksum = "";
-        if (scope.Preview is null)
-            checksum = await scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, url, scope.CancellationToken);
-
-        return new(NodeArtifacts.Download(scope.Plan.Spec, url), checksum, path) { Login = scope.MirrorLogin() };
-    }
 }

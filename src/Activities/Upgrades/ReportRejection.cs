@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Suspends the run of a soak whose completion was rejected. A retry or a skip lets it continue.",

@@ -1,4 +1,6 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Upgrades;
 

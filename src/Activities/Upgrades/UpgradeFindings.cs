@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Kubernetes.Admission;
 
 namespace Masterplan.Activities.Kubernetes;
 
@@ -26,7 +27,7 @@ public static class UpgradeFindings
         foreach (var server in all)
             findings.AddRange(await RemovedApisAsync(server, minor, cancellationToken));
 
-        var webhooks = await WebhooksAsync(api, cancellationToken);
+        var webhooks = await WebhookConfiguration.FindUnservedAsync(api, cancellationToken);
         var budgets = await BudgetsAsync(api, solved, cancellationToken);
         return [.. findings.Distinct(), .. webhooks.Select(webhook => webhook.Text), .. budgets];
     }
@@ -56,57 +57,6 @@ public static class UpgradeFindings
         Label.Matches(line.Groups[1].Value)
             .ToDictionary(label => label.Groups[1].Value, label => label.Groups[2].Value);
 
-    internal static async Task<IReadOnlyList<(string Name, string Text)>> WebhooksAsync(
-        KubernetesApi api, CancellationToken cancellationToken)
-    {
-        var findings = new List<(string, string)>();
-        foreach (var kind in new[] { "validatingwebhookconfigurations", "mutatingwebhookconfigurations" })
-        {
-            var path = $"/apis/admissionregistration.k8s.io/v1/{kind}";
-            foreach (var configuration in await api.ItemsAsync(path, cancellationToken))
-                findings.AddRange(await UnservedWebhooksAsync(api, kind, configuration, cancellationToken));
-        }
-
-        return findings;
-    }
-
-    private static async Task<List<(string Name, string Text)>> UnservedWebhooksAsync(
-        KubernetesApi api, string kind, JsonObject configuration, CancellationToken cancellationToken)
-    {
-        var findings = new List<(string, string)>();
-        var webhooks = (configuration["webhooks"] as JsonArray ?? []).OfType<JsonObject>();
-        foreach (var webhook in webhooks.Where(webhook => (string?)webhook["failurePolicy"] != "Ignore"))
-        {
-            if (webhook["clientConfig"]?["service"] is not { } target)
-                continue;
-
-            var space = $"{target["namespace"]}";
-            var service = $"{target["name"]}";
-            if (await HasEndpointAsync(api, space, service, cancellationToken))
-                continue;
-
-            var name = $"{webhook["name"]}";
-            var cause = $"its service '{space}/{service}' has no endpoint";
-            var text = $"The webhook '{name}' refuses every request that it should check, because {cause}. "
-                + $"Repair the service, or delete {Described(kind, configuration)}.";
-            findings.Add((name, text));
-        }
-
-        return findings;
-    }
-
-    internal static async Task<bool> HasEndpointAsync(
-        KubernetesApi api, string space, string name, CancellationToken cancellationToken)
-    {
-        var path = $"/apis/discovery.k8s.io/v1/namespaces/{space}/endpointslices"
-            + $"?labelSelector=kubernetes.io%2Fservice-name%3D{name}";
-        var slices = await api.ItemsAsync(path, cancellationToken);
-
-        return slices
-            .SelectMany(slice => slice["endpoints"] as JsonArray ?? [])
-            .Any(endpoint => endpoint?["conditions"]?["ready"]?.GetValue<bool>() != false);
-    }
-
     private static async Task<IEnumerable<string>> BudgetsAsync(
         KubernetesApi api, HashSet<string> solved, CancellationToken cancellationToken) =>
         from budget in await api.ItemsAsync("/apis/policy/v1/poddisruptionbudgets", cancellationToken)
@@ -114,19 +64,7 @@ public static class UpgradeFindings
         let status = budget["status"]
         let expected = (int?)status?["expectedPods"] ?? 0
         where expected > 0 && ((int?)status?["desiredHealthy"] ?? 0) >= expected
-        let subject = Described("poddisruptionbudgets", budget)
+        let subject = ObjectFields.Described("poddisruptionbudgets", budget)
         select $"{subject} never allows an eviction: it demands all of its {expected} pods. "
             + "Add a replica, or relax the budget.";
-
-    private static string Described(string kind, JsonObject item)
-    {
-        var metadata = item["metadata"]!;
-        var space = (string?)metadata["namespace"];
-        var owner = (string?)metadata["annotations"]?["meta.helm.sh/release-name"]
-            ?? (string?)metadata["labels"]?["app.kubernetes.io/managed-by"];
-
-        var prefix = space is null ? "" : $"{space}/";
-        var described = $"{kind[..^1]} '{prefix}{metadata["name"]}'";
-        return owner is null ? described : $"{described} (of {owner})";
-    }
 }

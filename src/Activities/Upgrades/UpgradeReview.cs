@@ -1,10 +1,17 @@
 using System.Collections.Concurrent;
+using k8s.Models;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle.Spares;
-using k8s.Models;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Lifecycle;
 
@@ -220,7 +227,7 @@ public sealed class UpgradeReview(
 
         report.Workloads.AddRange(DrainForecast.OfUpgrade(plan, present, workloads, spares.Workers));
         report.Losses.AddRange(report.Workloads.Select(workload => workload.Loss).OfType<string>());
-        report.Obstacles.AddRange(WebhookBackend.Obstacles(report.Workloads));
+        report.Obstacles.AddRange(DrainForecast.WebhookObstacles(report.Workloads));
 
         var raised = RaisedIn(report);
         var solved = workloads.Where(workload => workload.Budget is not null && raised.Contains(workload.Id));

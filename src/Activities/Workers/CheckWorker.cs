@@ -1,3 +1,8 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters", "Fails if the node is not a worker of the cluster.",

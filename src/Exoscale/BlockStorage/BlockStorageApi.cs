@@ -1,3 +1,6 @@
+using Masterplan.Exoscale.Http;
+using Masterplan.Exoscale.Operations;
+
 namespace Masterplan.Exoscale.BlockStorage;
 
 public sealed class BlockStorageApi(ExoscaleRequests requests)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Exoscale.Http;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.ExceptionServices;
 using System.Text.Json;
+using Masterplan.Exoscale.Operations;
 using RestSharp;
 
 namespace Masterplan.Exoscale.Http;

@@ -1,3 +1,6 @@
+using Masterplan.Exoscale.Http;
+using Masterplan.Exoscale.Operations;
+
 namespace Masterplan.Exoscale.Iam;
 
 public sealed class IamApi(ExoscaleRequests requests)

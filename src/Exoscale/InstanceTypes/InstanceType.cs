@@ -1,3 +1,5 @@
+using Masterplan.Exoscale.Http;
+
 namespace Masterplan.Exoscale.InstanceTypes;
 
 public sealed record InstanceType

@@ -1,4 +1,6 @@
 using Masterplan.Exoscale.ElasticIps;
+using Masterplan.Exoscale.Http;
+using Masterplan.Exoscale.Operations;
 using Masterplan.Exoscale.SshKeys;
 
 namespace Masterplan.Exoscale.Instances;

@@ -1,3 +1,5 @@
+using Masterplan.Exoscale.Http;
+
 namespace Masterplan.Exoscale.Operations;
 
 /// <summary>Waits in memory until an operation has ended. Durable steps use bookmarks and <see cref="OperationPolling"/> instead.</summary>

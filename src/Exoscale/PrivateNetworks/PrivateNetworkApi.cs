@@ -1,3 +1,6 @@
+using Masterplan.Exoscale.Http;
+using Masterplan.Exoscale.Operations;
+
 namespace Masterplan.Exoscale.PrivateNetworks;
 
 public sealed record PrivateNetwork(Guid Id, string Name)

@@ -1,3 +1,5 @@
+using Masterplan.Exoscale.Http;
+
 namespace Masterplan.Exoscale.Quotas;
 
 /// <summary>A limit of -1 means unlimited.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Exoscale.Http;
+using Masterplan.Exoscale.Operations;
+
 namespace Masterplan.Exoscale.SecurityGroups;
 
 internal sealed class SecurityGroupApi(ExoscaleRequests requests) : ISecurityGroupApi

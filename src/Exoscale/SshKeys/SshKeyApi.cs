@@ -1,3 +1,6 @@
+using Masterplan.Exoscale.Http;
+using Masterplan.Exoscale.Operations;
+
 namespace Masterplan.Exoscale.SshKeys;
 
 public sealed class SshKeyApi(ExoscaleRequests requests)

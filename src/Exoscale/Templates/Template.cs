@@ -1,3 +1,6 @@
+using Masterplan.Exoscale.Http;
+using Masterplan.Exoscale.Operations;
+
 namespace Masterplan.Exoscale.Templates;
 
 /// <summary>Names are not unique. Public templates get new ids with each refresh. Private ones may have no default user.</summary>

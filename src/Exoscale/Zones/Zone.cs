@@ -1,3 +1,5 @@
+using Masterplan.Exoscale.Http;
+
 namespace Masterplan.Exoscale.Zones;
 
 /// <summary>The endpoint includes <c>/v2</c>, without a trailing slash.</summary>

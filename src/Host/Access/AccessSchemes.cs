@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text.Encodings.Web;
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.BearerToken;

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Options;

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Host.Access;

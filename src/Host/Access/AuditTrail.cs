@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Store;
 using Microsoft.AspNetCore.Authorization;
 
 namespace Masterplan.Host.Access;

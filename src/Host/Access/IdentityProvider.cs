@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.IdentityModel.Tokens;

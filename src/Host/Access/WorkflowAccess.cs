@@ -1,4 +1,9 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Access;
 

@@ -1,5 +1,8 @@
 using System.ComponentModel;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Elsa.Requests;
 
 namespace Masterplan.Host.Api;
 

@@ -1,3 +1,7 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Definitions;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.OpenApi;
 

@@ -1,5 +1,12 @@
 using System.ComponentModel;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Api;
 

@@ -1,5 +1,7 @@
 using System.ComponentModel;
 using Masterplan.Activities.Approvals;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Approvals;
 
 namespace Masterplan.Host.Api;
 

@@ -1,3 +1,5 @@
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Host.Setup;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace Masterplan.Host.Api;

@@ -1,7 +1,27 @@
 using System.ComponentModel;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Activities.Undeletion;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Clusters.Upgrades;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Host.Api;
 

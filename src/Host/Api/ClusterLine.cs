@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Runs;
+
 namespace Masterplan.Host.Api;
 
 /// <summary>A cluster with the run under way.</summary>

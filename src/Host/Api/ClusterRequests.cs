@@ -1,3 +1,13 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Api;
 
 /// <summary>Checks input before the run starts, so that bad input starts none. A repeated request gets the same answer. With

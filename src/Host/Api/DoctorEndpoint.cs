@@ -1,5 +1,11 @@
 using System.ComponentModel;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Bootstrap;
 using Masterplan.Host.Clusters.Doctor;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
 
 namespace Masterplan.Host.Api;
 

@@ -1,4 +1,9 @@
 using System.ComponentModel;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Elsa.Requests;
 
 namespace Masterplan.Host.Api;
 

@@ -1,3 +1,6 @@
+using Masterplan.Host.Access;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Host.Api;
 
 internal sealed class EventStream(HttpResponse response)

@@ -1,5 +1,10 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Access;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.AspNetCore.Routing.Template;

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Api;
 
 /// <summary>

@@ -1,3 +1,8 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Elsa.Requests;
 using Microsoft.OpenApi;
 
 namespace Masterplan.Host.Api;

@@ -1,7 +1,14 @@
 using System.ComponentModel;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Nodes;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Clusters.Support;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Host.Api;
 

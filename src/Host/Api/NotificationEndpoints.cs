@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using Masterplan.Activities.Notifications;
+using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Api;
 

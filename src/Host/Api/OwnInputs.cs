@@ -1,3 +1,8 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Api;
 
 /// <summary>Turns texts into the inputs that a user's own workflow declares.</summary>

@@ -1,4 +1,14 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Host.Api;
 

@@ -1,4 +1,11 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Host.Api;
 

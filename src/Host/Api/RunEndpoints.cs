@@ -1,3 +1,13 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Api;
 
 internal static class RunEndpoints

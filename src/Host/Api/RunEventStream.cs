@@ -1,3 +1,11 @@
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Api;
 
 internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances instances, IWorkflowRuntime runtime, IRunEvents events,

@@ -1,4 +1,8 @@
 using System.ComponentModel;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Masterplan.Host.Api;

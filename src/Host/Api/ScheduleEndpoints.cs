@@ -1,3 +1,5 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
 
 namespace Masterplan.Host.Api;

@@ -1,4 +1,8 @@
 using System.ComponentModel;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Access;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Api;
 

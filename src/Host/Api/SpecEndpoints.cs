@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Host.Api;
 

@@ -1,5 +1,17 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Clusters.Triggers;
 using Masterplan.Runtime.Activities.Scheduling;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Api;
 

@@ -1,3 +1,8 @@
+using Masterplan.Host.Access;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Host.Api;
 
 /// <summary>A request to a user's workflow, with the conventions of well-known senders.</summary>

@@ -1,4 +1,8 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Api;
 

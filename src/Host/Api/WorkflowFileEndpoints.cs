@@ -1,4 +1,7 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Files;
+using Masterplan.Host.Elsa.Requests;
 
 namespace Masterplan.Host.Api;
 

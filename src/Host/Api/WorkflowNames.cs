@@ -1,4 +1,9 @@
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Api;
 

@@ -1,5 +1,14 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Elsa.Requests;
 using Masterplan.Host.Elsa.Runs;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Api;
 

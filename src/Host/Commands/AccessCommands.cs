@@ -1,4 +1,9 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
 using Masterplan.Host.Exports;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Host.Commands;
 

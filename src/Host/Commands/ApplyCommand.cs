@@ -1,5 +1,12 @@
 using System.CommandLine.Parsing;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

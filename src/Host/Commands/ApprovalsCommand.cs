@@ -1,3 +1,7 @@
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 internal static class ApprovalsCommand

@@ -1,4 +1,9 @@
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Undeletion;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,3 +1,8 @@
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 internal static class CertificatesCommand

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 internal static class ClusterStatusText

@@ -1,6 +1,9 @@
 using System.CommandLine.Completions;
 using System.CommandLine.Parsing;
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Processes;
+using Masterplan.Runtime.Json;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

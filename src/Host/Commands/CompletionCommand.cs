@@ -1,3 +1,7 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 internal static class CompletionCommand

@@ -1,3 +1,9 @@
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>Asks in a terminal before a run destroys something, costs money or changes the version.</summary>

@@ -1,3 +1,8 @@
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>Prints the plan of an operation, and starts no run.</summary>

@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>The commented spec that <c>init</c> writes.</summary>

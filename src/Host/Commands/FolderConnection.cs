@@ -1,5 +1,14 @@
 using System.Net.Sockets;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Composition;
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Commands;
 

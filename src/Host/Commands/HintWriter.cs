@@ -1,4 +1,5 @@
 using Masterplan.Host.Commands.Help;
+using Masterplan.Host.Setup;
 
 
 namespace Masterplan.Host.Commands;

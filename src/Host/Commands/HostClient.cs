@@ -1,6 +1,13 @@
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Runtime.ExceptionServices;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
+using Masterplan.Host.Setup;
+using Masterplan.Rehearsal.Processes;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Commands;
 

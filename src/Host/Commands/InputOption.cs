@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,3 +1,5 @@
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 internal static class KubeconfigCommand

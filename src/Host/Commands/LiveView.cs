@@ -1,4 +1,7 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring.State;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

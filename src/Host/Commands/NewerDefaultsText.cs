@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Host.Commands;
 
 internal static class NewerDefaultsText

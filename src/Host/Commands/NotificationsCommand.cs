@@ -1,5 +1,8 @@
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
 using Masterplan.Host.Exports;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Nodes;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

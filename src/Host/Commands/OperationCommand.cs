@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Commands;
 

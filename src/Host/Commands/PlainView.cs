@@ -1,3 +1,7 @@
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>For logs. It prints a line when a step ends, an attempt fails, or a wait has become long.</summary>

@@ -1,5 +1,10 @@
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

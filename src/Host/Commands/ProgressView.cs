@@ -1,4 +1,7 @@
 using System.Text.Encodings.Web;
+using Masterplan.Host.Clusters.Incidents;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring.State;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

@@ -1,5 +1,8 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Processes;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>Starts one of the user's own workflows, and follows its run.</summary>

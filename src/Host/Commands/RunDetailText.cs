@@ -1,3 +1,9 @@
+using Masterplan.Host.Clusters.Incidents;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Host.Commands;
 
 internal static class RunDetailText
@@ -25,7 +31,7 @@ internal static class RunDetailText
         {
             if (detail.Open.All(incident => incident.Message != blocked))
                 Console.WriteLine(blocked);
-            Console.WriteLine(RunDetail.CancelAdvice(detail.Root ?? run.Id));
+            Console.WriteLine(RunSummary.CancelAdvice(detail.Root ?? run.Id));
         }
         else if (detail.Open.Any())
             Console.WriteLine($"{IncidentRemedy.Of(detail.Open, run.Cluster)} {IncidentRemedy.Closing(detail.Open)} {run.Id}");

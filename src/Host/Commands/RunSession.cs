@@ -1,5 +1,10 @@
 using System.Net.ServerSentEvents;
 using System.Threading.Channels;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,4 +1,8 @@
 using System.CommandLine.Completions;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,4 +1,8 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

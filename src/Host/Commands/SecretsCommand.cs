@@ -1,4 +1,6 @@
+using Masterplan.Host.Api;
 using Masterplan.Host.Exports;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Composition;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 internal static class ServeCommand

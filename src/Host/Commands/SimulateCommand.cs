@@ -1,4 +1,7 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Elsa.Definitions.Files;
+using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation;
 using Masterplan.Rehearsal.Virtual;
 

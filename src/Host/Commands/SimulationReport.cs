@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Events;
 

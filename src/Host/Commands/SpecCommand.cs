@@ -1,3 +1,9 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 /// <summary>Prints a cluster's spec, and reads the spec files of other commands.</summary>

@@ -1,4 +1,7 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Nodes;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,4 +1,9 @@
 using System.CommandLine.Completions;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Host.Commands;
 
 internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeProvider clock, DateTimeOffset? hostNow = null)

@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Commands.Help;
 
 namespace Masterplan.Host.Commands;

@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,3 +1,7 @@
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Commands;
 
 internal static class UpgradeCheckCommand

@@ -1,4 +1,6 @@
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Elsa.Definitions.Files;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,5 +1,7 @@
 using System.CommandLine.Completions;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Setup;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

@@ -1,7 +1,16 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Composition;
 

@@ -1,4 +1,7 @@
 using System.Diagnostics.Metrics;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Composition;
 

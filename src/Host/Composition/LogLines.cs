@@ -1,3 +1,4 @@
+using Masterplan.Host.Setup;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
 

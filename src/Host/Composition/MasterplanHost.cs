@@ -1,5 +1,7 @@
+using Masterplan.Activities.Composition;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Formats;
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.Hosting.Server;

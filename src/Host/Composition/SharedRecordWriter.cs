@@ -1,4 +1,6 @@
 using System.Runtime.ExceptionServices;
+using Masterplan.Activities.Records;
+using Masterplan.Runtime.Store;
 using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Host.Composition;

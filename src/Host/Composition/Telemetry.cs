@@ -1,4 +1,6 @@
 using System.Collections;
+using Masterplan.Host.Access;
+using Masterplan.Host.Setup;
 using Microsoft.Extensions.Configuration;
 using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;

@@ -1,4 +1,7 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Composition;
 

@@ -1,4 +1,10 @@
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
 using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Host.Composition;

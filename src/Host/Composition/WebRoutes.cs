@@ -1,11 +1,19 @@
+using Masterplan.Activities.Composition;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Autoscaling;
 using Masterplan.Host.Clusters.LoadBalancers;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Elsa;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Hub;
+using Masterplan.Host.Elsa.Requests;
 using Masterplan.Host.Elsa.Runs;
 using Masterplan.Host.Pages;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.FileProviders;
 

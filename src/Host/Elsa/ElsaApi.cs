@@ -1,5 +1,8 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Descriptors;
 using Masterplan.Host.Elsa.Instances;
+using Masterplan.Host.Elsa.Requests;
 using Masterplan.Host.Elsa.Runs;
 
 namespace Masterplan.Host.Elsa;

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Host.Exports;
 
 internal sealed class DataExport(DataPlace place, TimeProvider clock)

@@ -1,4 +1,9 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
+using Masterplan.Host.Composition;
 using Masterplan.Host.Formats;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Hosting.Copies;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.AspNetCore.DataProtection;
 

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Exports;
 

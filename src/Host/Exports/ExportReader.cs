@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using Masterplan.Activities.Records;
+using Masterplan.Runtime.Hosting.Copies;
 
 namespace Masterplan.Host.Exports;
 

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Masterplan.Runtime.Hosting.Copies;
 
 namespace Masterplan.Host.Exports;
 

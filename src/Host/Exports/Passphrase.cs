@@ -1,3 +1,6 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Exports;
 
 /// <summary>Not an argument, because other users of the machine can read those.</summary>

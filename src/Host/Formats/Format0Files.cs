@@ -1,4 +1,8 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Host.Access;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Hosting.Copies;
+using Masterplan.Runtime.Json;
 using Microsoft.Data.Sqlite;
 
 namespace Masterplan.Host.Formats;

@@ -1,3 +1,6 @@
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Hosting.Copies;
+
 namespace Masterplan.Host.Formats;
 
 /// <summary>Imports the files of format 0 into the data folder's database, once.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Runtime.Hosting.Copies;
 
 namespace Masterplan.Host.Formats;
 

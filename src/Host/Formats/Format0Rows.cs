@@ -1,4 +1,9 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Access;
+using Masterplan.Runtime.Hosting.Copies;
+using Masterplan.Runtime.Json;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Masterplan.Host.Formats;

@@ -1,3 +1,8 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Hosting.Copies;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Masterplan.Host.Formats;

@@ -1,4 +1,10 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Messaging;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
+using Masterplan.Runtime.Store;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Masterplan.Host.Pages;

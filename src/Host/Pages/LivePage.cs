@@ -1,3 +1,9 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+
 namespace Masterplan.Host.Pages;
 
 /// <summary>Reads its view again after events that matter, and sends the sections that differ. The view is null once its subject is

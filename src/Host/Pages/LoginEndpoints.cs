@@ -1,3 +1,4 @@
+using Masterplan.Host.Access;
 using Microsoft.AspNetCore.Authentication;
 
 namespace Masterplan.Host.Pages;

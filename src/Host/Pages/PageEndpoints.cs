@@ -1,9 +1,14 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Pages.Approvals;
 using Masterplan.Host.Pages.Clusters;
 using Masterplan.Host.Pages.Forms;
 using Masterplan.Host.Pages.Nodes;
 using Masterplan.Host.Pages.Runs;
 using Masterplan.Host.Pages.Schedules;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Pages;
 

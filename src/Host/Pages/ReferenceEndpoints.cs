@@ -1,3 +1,5 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
 using Microsoft.AspNetCore.OpenApi;
 
 namespace Masterplan.Host.Pages;

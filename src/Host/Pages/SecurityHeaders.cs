@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
 using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Masterplan.Host.Pages;

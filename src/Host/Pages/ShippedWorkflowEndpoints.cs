@@ -1,4 +1,7 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Pages;
 

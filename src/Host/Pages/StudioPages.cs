@@ -1,3 +1,4 @@
+using Masterplan.Host.Access;
 using Microsoft.AspNetCore.StaticFiles;
 using Microsoft.Net.Http.Headers;
 

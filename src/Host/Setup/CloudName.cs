@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Host.Setup;
 
 /// <summary>A cloud is "rehearsal" or "exoscale", as in the option --cloud. Null means that it is not known.</summary>

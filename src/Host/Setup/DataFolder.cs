@@ -1,3 +1,4 @@
+using Masterplan.Activities.Steps;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Setup;

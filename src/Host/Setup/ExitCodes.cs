@@ -1,3 +1,9 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Host.Setup;
 
 /// <summary>docs/reference/exit-codes.md lists them.</summary>

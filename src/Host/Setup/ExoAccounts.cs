@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Masterplan.Activities.Steps;
 using Tomlyn;
 using Tomlyn.Model;
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Host.Setup;
 

@@ -1,4 +1,8 @@
+using Masterplan.Activities.Composition;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Steps;
 using Masterplan.Rehearsal.Nodes.Client;
+using Masterplan.Rehearsal.Processes;
 
 namespace Masterplan.Host.Setup;
 

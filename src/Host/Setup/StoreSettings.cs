@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Json;
 using Microsoft.Extensions.Configuration;
 
 namespace Masterplan.Host.Setup;

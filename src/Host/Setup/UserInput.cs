@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Host.Setup;
 
 /// <summary>Reads the files and streams that users hand in, up to a limit. A pipe has no length, and may never end.</summary>

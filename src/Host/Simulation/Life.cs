@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Virtual;
 

@@ -1,8 +1,11 @@
 using Masterplan.Activities.Apply;
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Simulation.Events;
+using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Host.Simulation;
 

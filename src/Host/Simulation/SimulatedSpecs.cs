@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Simulation.Actors;
 
 namespace Masterplan.Host.Simulation;

@@ -1,4 +1,6 @@
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Simulation;
 

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Latencies;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Rehearsal.ElasticIps;

@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Rehearsal.ElasticIps;
 

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+
 namespace Masterplan.Rehearsal.Formats;
 
 /// <summary>Converts the journal of the simulated cloud. The original stays beside it.</summary>

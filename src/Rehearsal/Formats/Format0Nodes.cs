@@ -1,4 +1,6 @@
+using Masterplan.Rehearsal.Cloud.State;
 using Masterplan.Rehearsal.Nodes.Disks;
+using Masterplan.Rehearsal.Nodes.Etcd;
 
 namespace Masterplan.Rehearsal.Formats;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.State;
 
 namespace Masterplan.Rehearsal.Formats;
 

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Cloud.State;
+
 namespace Masterplan.Rehearsal.Latencies;
 
 public sealed class LatencyLog : IDisposable

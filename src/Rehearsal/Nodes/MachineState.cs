@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Cloud.State;
+
 namespace Masterplan.Rehearsal.Nodes;
 
 /// <summary>Survives a kill of the process.</summary>

@@ -1,6 +1,12 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Machines;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Disks;
 using Masterplan.Rehearsal.Nodes.Pods;
+using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsal.Nodes.Units;
 

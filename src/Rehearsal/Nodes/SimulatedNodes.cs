@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Machines;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Microsoft.AspNetCore.Routing;

@@ -1,3 +1,8 @@
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Nodes.Etcd;
+using Masterplan.Rehearsal.Nodes.Processes;
+
 namespace Masterplan.Rehearsal.Nodes;
 
 public sealed class World

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Latencies;
+
 namespace Masterplan.Rehearsal.Processes;
 
 /// <summary>The body of <c>POST /rehearsal/faults</c>. Without a seed, the current one stays.</summary>

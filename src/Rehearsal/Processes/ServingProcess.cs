@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using Masterplan.Rehearsal.Cloud.State;
 
 namespace Masterplan.Rehearsal.Processes;
 

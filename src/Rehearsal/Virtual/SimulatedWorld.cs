@@ -3,7 +3,13 @@ using System.Security.Cryptography.X509Certificates;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Rehearsal.Cloud.Resources;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Http;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes;
+using Masterplan.Rehearsal.Nodes.Etcd;
+using Masterplan.Rehearsal.Processes;
 
 namespace Masterplan.Rehearsal.Virtual;
 

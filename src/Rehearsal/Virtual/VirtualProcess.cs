@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>A part of this process that lives on a virtual clock and a network in memory, and that can be killed.</summary>

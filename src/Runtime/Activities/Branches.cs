@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Activities;
 
 [Activity("Elsa", "Branching", "Evaluate a Boolean condition to determine which activity to execute next.")]

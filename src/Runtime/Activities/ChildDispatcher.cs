@@ -1,3 +1,9 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Activities;
 
 /// <summary>The ids of dispatched runs derive from the activity execution, so that repeating the step creates no duplicates.</summary>

@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Activities;
 
 [Activity("Elsa", "Composition", "Signals the current composite activity to complete itself as a whole.")]

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Runtime.Activities;
 
 /// <summary>A join runs once per round. Paths that are not taken do not delay it.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Activities;
 
 [Activity("Elsa", "Looping", "Iterate over a sequence of steps between a start and an end number.")]

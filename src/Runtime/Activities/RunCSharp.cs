@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Definitions.Expressions;
+
 namespace Masterplan.Runtime.Activities;
 
 [Activity("Elsa", "Scripting", "Evaluate one C# expression with the workflow's variables and input.", DisplayName = "Run C#")]

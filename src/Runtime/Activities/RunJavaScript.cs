@@ -1,3 +1,8 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Definitions.Expressions;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Activities;
 
 /// <summary>The outcome is Done, unless the script calls <c>setOutcome</c> or <c>setOutcomes</c>.</summary>

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring;
+
 namespace Masterplan.Runtime.Activities;
 
 [Activity("Elsa", "Workflows", "Execute a set of activities in sequence.")]

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Runtime.Activities;
 
 [Activity("Elsa", "Primitives", "Assign a value to a workflow variable.")]

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring;
+
 namespace Masterplan.Runtime.Activities;
 
 public abstract class WorkflowDispatch : Activity

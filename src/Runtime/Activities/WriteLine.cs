@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring;
+
 namespace Masterplan.Runtime.Activities;
 
 [Activity("Elsa", "Console", "Write a line of text to the console.")]

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Authoring;
 

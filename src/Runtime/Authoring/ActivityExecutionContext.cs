@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Runtime.Authoring;
 
 /// <summary>

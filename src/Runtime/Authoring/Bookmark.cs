@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Authoring;
 
 /// <summary>A point at which a run waits. It is found by name and hash, or becomes due at a time.</summary>

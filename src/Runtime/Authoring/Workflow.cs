@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Authoring;
 
 [Activity("Elsa", "Workflows", "A workflow.")]

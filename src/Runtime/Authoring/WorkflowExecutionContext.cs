@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Authoring;
 
 public sealed partial class WorkflowExecutionContext

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Definitions;
 
 internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope scope)

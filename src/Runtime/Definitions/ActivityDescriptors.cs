@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Runtime.Definitions;
 

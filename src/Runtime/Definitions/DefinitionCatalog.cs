@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Definitions;
 
 internal sealed partial class DefinitionCatalog(RuntimeStore store) : IDefinitionCatalog

@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Definitions;
 
 /// <summary>A document keeps all its members. Only those that identify the version are set.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions.Expressions;
+
 namespace Masterplan.Runtime.Definitions;
 
 internal sealed class DefinitionScope(ExpressionChecker expressions)

@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Runtime.Definitions;
 

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Runtime.Definitions;
 
 /// <summary>Faults that prevent publishing. Unlike those of the reader, they never keep a stored version from opening or running.</summary>

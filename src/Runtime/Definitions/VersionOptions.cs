@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Runtime.Definitions;
 

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Definitions;
 

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Definitions;
 
 /// <summary>

@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Store.Engines;
 
 namespace Masterplan.Runtime.Execution;
 

@@ -1,3 +1,9 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Store;
+using Masterplan.Runtime.Store.Engines;
+
 namespace Masterplan.Runtime.Execution;
 
 /// <summary>

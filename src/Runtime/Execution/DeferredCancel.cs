@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Runtime.Execution;
 
 /// <summary>

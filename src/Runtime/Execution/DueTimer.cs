@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Execution;
 
 internal sealed class DueTimer : IAsyncDisposable

@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Execution;
 
 internal sealed class ExecutionServices(

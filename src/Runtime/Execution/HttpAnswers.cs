@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Execution.Hosts;
+
 namespace Masterplan.Runtime.Execution;
 
 internal sealed class HttpAnswers(HostNotifications notifications) : IHttpAnswers

@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Execution;
 
 /// <summary>Executes one run until it has to wait, with a checkpoint after each step. Activities execute one at a time.</summary>

@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Execution;
 
 internal static class InstanceRestorer

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution.Hosts;
 
 namespace Masterplan.Runtime.Execution;
 

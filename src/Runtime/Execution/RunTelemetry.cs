@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Runtime.Execution;
 

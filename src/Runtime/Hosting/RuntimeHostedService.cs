@@ -1,4 +1,8 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Runs;
+using Masterplan.Runtime.Store;
 using Microsoft.Extensions.Hosting;
 
 namespace Masterplan.Runtime.Hosting;

@@ -1,7 +1,16 @@
 using System.Reflection;
 using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Definitions.Expressions;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Execution.Hosts;
+using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Previews;
 using Masterplan.Runtime.Runs;
+using Masterplan.Runtime.Store;
+using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Masterplan.Runtime.Store.Migrations;
 using Microsoft.Extensions.DependencyInjection.Extensions;

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring;
+
 namespace Masterplan.Runtime.Previews;
 
 /// <summary>

@@ -1,4 +1,8 @@
 using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Previews;
 

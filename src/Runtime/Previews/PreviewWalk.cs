@@ -1,5 +1,10 @@
 using System.Runtime.ExceptionServices;
 using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Previews;
 

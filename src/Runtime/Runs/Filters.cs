@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Runs;
 
 /// <summary>All set members must match. The default order is newest first.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Store;
+using Masterplan.Runtime.Store.Engines;
+
 namespace Masterplan.Runtime.Runs;
 
 /// <summary>Runs after each checkpoint of a run that somebody follows. EF Core cannot compile plain SQL, so it is left out.</summary>

@@ -1,3 +1,8 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Runs;
 
 /// <summary>Completes publications that a dying process left unfinished, or that are older than the trigger index.</summary>

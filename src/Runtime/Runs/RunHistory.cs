@@ -1,3 +1,10 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Runs;
 
 internal sealed class RunHistory(RuntimeStore store, WorkflowGraphs graphs) : IRunHistory

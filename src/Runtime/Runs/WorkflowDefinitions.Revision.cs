@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Runtime.Runs;
 
 internal sealed partial class WorkflowDefinitions

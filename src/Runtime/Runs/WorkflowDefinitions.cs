@@ -1,3 +1,11 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Execution.Hosts;
+using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Runs;
 
 /// <summary>Changes are serialized, so that no two of them create the same version.</summary>

@@ -1,3 +1,8 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Runs;
 
 internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances

@@ -1,3 +1,11 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Runs;
 
 internal sealed partial class WorkflowRuntime(

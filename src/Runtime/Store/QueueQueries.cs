@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Store.Engines;
+
 namespace Masterplan.Runtime.Store;
 
 /// <summary>The queries of the hot path, compiled once per database engine.</summary>

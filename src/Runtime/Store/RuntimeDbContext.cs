@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Runtime.Store;
 
 /// <summary>Times are stored as UTC ticks, enums as numbers, and objects as JSON.</summary>

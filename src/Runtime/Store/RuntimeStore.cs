@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Migrations;
 
 namespace Masterplan.Runtime.Store;

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Store.Engines;
+
 namespace Masterplan.Runtime.Store;
 
 internal sealed class StoreAvailability(StoreEngine engine, TimeProvider time, ILogger<StoreAvailability> log) : IStoreStatus

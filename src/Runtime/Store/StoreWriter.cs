@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Store.Engines;
+
 namespace Masterplan.Runtime.Store;
 
 /// <summary>

@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Store.Engines;
 using Microsoft.Data.Sqlite;
 
 namespace Masterplan.Runtime.Store;

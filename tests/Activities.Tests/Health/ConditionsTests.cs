@@ -1,8 +1,8 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Records;
-using Masterplan.Activities.Records.Claims;
 using static Masterplan.Activities.Tests.Health.Snapshots;
 
 namespace Masterplan.Activities.Tests.Health;
@@ -62,7 +62,7 @@ public sealed class ConditionsTests
     public void A_silent_member_is_a_finding_unless_its_master_is_lost(string silent, string lost, string keys)
     {
         var snapshot = Sound.WithSilentMembers("infra", silent).WithSilentMembers("kubernetes", lost);
-        foreach (var master in Masters(lost))
+        foreach (var master in Snapshots.Masters(lost))
             snapshot = snapshot.WithNotReady(master).WithFacts(master, _ => null);
 
         snapshot.Keys().ShouldBe(keys);
@@ -88,7 +88,7 @@ public sealed class ConditionsTests
     public void A_master_that_is_cut_off_is_blamed_and_not_one_that_answers_late()
     {
         var snapshot = Sound.WithSilentMembers("infra", "3").WithSilentMembers("kubernetes", "3").WithNotReady("demo-master-3")
-            .WithEtcd("kubernetes", etcd => etcd with { CutOff = Masters("3") })
+            .WithEtcd("kubernetes", etcd => etcd with { CutOff = Snapshots.Masters("3") })
             .WithFacts("demo-master-1", _ => null);
 
         var faults = snapshot.Findings().Where(finding => finding.IsFalse);
@@ -99,7 +99,7 @@ public sealed class ConditionsTests
     [Fact]
     public void A_master_that_the_other_etcd_needs_for_its_quorum_is_not_rebooted()
     {
-        var cutOff = Sound.WithSilentMembers("kubernetes", "3").WithEtcd("kubernetes", etcd => etcd with { CutOff = Masters("3") });
+        var cutOff = Sound.WithSilentMembers("kubernetes", "3").WithEtcd("kubernetes", etcd => etcd with { CutOff = Snapshots.Masters("3") });
 
         cutOff.Findings().ShouldContain(finding => finding.Advice.Contains("reboot"));
         cutOff.WithSilentMembers("infra", "1").Findings().ShouldNotContain(finding => finding.Advice.Contains("reboot"));
@@ -108,7 +108,7 @@ public sealed class ConditionsTests
     [Fact]
     public void An_API_server_is_restarted_only_if_its_kubelet_calls_it_unready_too()
     {
-        var slow = Sound with { ReadyApiServers = Masters("12") };
+        var slow = Sound with { ReadyApiServers = Snapshots.Masters("12") };
         var broken = slow with { UnreadyStaticPods = new(["kube-apiserver-demo-master-3"]) };
 
         slow.Findings().ShouldHaveSingleItem().Advice.ShouldNotContain("crictl");
@@ -140,7 +140,7 @@ public sealed class ConditionsTests
     public void A_lost_quorum_names_the_masters_whose_member_is_stopped()
     {
         var snapshot = Sound.WithSilentMembers("infra", "123");
-        foreach (var master in Masters("23"))
+        foreach (var master in Snapshots.Masters("23"))
             snapshot = snapshot.WithFacts(master, facts => facts with { Units = [("infra-etcd.service", "inactive")] });
 
         snapshot.Findings().ShouldHaveSingleItem().Cause.ShouldEndWith("stopped on 'demo-master-2', 'demo-master-3'.");

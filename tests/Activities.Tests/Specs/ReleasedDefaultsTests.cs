@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;

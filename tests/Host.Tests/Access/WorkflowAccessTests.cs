@@ -5,7 +5,7 @@ using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Http.EndpointFlow;
+using static Masterplan.Host.Tests.Api.EndpointFlow;
 
 namespace Masterplan.Host.Tests.Access;
 

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Tests.Http;
 using Masterplan.Host.Tests.Pages;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Authoring;

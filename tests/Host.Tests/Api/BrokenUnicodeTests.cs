@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text;
 using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Http;
 using Masterplan.Host.Tests.Web;
 
 namespace Masterplan.Host.Tests.Api;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;

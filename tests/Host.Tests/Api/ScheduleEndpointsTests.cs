@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Http;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;

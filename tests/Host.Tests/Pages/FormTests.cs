@@ -2,6 +2,7 @@ using System.Net;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Bootstrap;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Pages.Forms;

@@ -1,6 +1,6 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
-using Masterplan.Activities.Records.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Commands;
 using Masterplan.Rehearsals.Harness;

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Incidents;
 using Masterplan.Host.Commands;
 using Masterplan.Runtime.Authoring.State;
 

@@ -1,6 +1,6 @@
+using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Notifications;
 
 [assembly: HealthRule(typeof(AddOnRule), rank: 50)]

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Nodes.Files;
 
 [assembly: HealthRule(typeof(ApiServerRule), rank: 35)]
 

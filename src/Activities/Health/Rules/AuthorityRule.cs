@@ -1,6 +1,7 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Pki;
 
 [assembly: HealthRule(typeof(AuthorityRule), rank: 80)]
 

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Specs;
 
 [assembly: HealthRule(typeof(CheckRule), rank: 70)]
 

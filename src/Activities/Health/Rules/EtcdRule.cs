@@ -1,6 +1,7 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 
 [assembly: HealthRule(typeof(EtcdRule), rank: 30)]

@@ -1,8 +1,9 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
 
 [assembly: HealthRule(typeof(LeftoverRule), rank: 15)]
 

@@ -1,7 +1,9 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
 
 [assembly: HealthRule(typeof(MachineRule), rank: 10)]
 

@@ -2,7 +2,9 @@ using k8s.Models;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Specs;
 
 [assembly: HealthRule(typeof(NodeRule), rank: 40)]
 

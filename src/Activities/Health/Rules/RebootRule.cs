@@ -1,6 +1,9 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Reboots;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 [assembly: HealthRule(typeof(RebootRule), rank: 85)]
 

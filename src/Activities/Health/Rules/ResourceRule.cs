@@ -1,6 +1,8 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Settings;
+using Masterplan.Activities.Specs;
 
 [assembly: HealthRule(typeof(ResourceRule), rank: 20)]
 
@@ -73,7 +75,7 @@ internal sealed class ResourceRule : IHealthRule
         if (!snapshot.IsReady(node))
             return pressure.Unknown($"'{node}' is not known to be Ready.") with { ExplainedBy = NodeRule.KeyOf(node) };
 
-        var reported = Lifecycle.Settings.NodeHealth.Pressures(snapshot.FindNode(node));
+        var reported = NodeHealth.Pressures(snapshot.FindNode(node));
         if (reported.Count == 0)
             return pressure.Holds();
         if (reported.Contains("DiskPressure"))

@@ -2,6 +2,8 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Specs;
 
 [assembly: HealthRule(typeof(TrafficRule), rank: 60)]
 

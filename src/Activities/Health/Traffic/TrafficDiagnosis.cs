@@ -1,3 +1,4 @@
+using Masterplan.Activities.Specs;
 using static Masterplan.Activities.Health.Traffic.TrafficParts;
 
 namespace Masterplan.Activities.Health.Traffic;
@@ -87,7 +88,7 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)
             Blame(Api, HasServices);
         if (servers.Count == 0)
             Blame(Dns, HasServices);
-        Blame(Ingress, HasServices);
+        Blame(TrafficParts.Ingress, HasServices);
 
         bool HasServices(TrafficPath path) => !withoutServices.Contains(path.From);
     }

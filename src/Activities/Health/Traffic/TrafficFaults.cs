@@ -1,4 +1,5 @@
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Specs;
 using static Masterplan.Activities.Health.Traffic.TrafficParts;
 
 namespace Masterplan.Activities.Health.Traffic;
@@ -97,7 +98,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
         return fault.Part switch
         {
             Api => Try(fault, RestartNetwork(node), Bootstrap),
-            Ingress => Try(fault, Bootstrap, On(node, "pkill -KILL -x haproxy"), restartProxy),
+            TrafficParts.Ingress => Try(fault, Bootstrap, On(node, "pkill -KILL -x haproxy"), restartProxy),
             _ => Try(fault, restartProxy, Bootstrap, Reboot(node)),
         };
     }

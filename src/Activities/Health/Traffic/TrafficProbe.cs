@@ -1,8 +1,11 @@
 using System.Collections.Concurrent;
 using k8s.Models;
+using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Health.Traffic;
 

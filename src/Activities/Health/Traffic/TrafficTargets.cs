@@ -1,6 +1,8 @@
 using k8s.Models;
+using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health.Traffic;
 

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Kubernetes.Admission;
 
 [Activity("Masterplan", "Kubernetes", "Lets the webhooks that a restore relaxed fail closed again, once their backend is ready.",
@@ -50,7 +55,7 @@ public sealed class EnforceWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
     }
 
     private static Task<bool> IsReadyAsync(ClusterScope scope, KubernetesApi api, JsonNode? backend) => backend?["service"] is { } service
-        ? UpgradeFindings.HasEndpointAsync(api, $"{service["namespace"]}", $"{service["name"]}", scope.CancellationToken)
+        ? WebhookConfiguration.HasEndpointAsync(api, $"{service["namespace"]}", $"{service["name"]}", scope.CancellationToken)
         : AnswersAsync(scope, $"{backend?["url"]}");
 
     /// <summary>Asks from a master, as the API server does. Any HTTP status counts, and nothing secret is sent.</summary>

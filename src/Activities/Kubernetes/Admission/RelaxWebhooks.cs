@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Kubernetes.Admission;
 
 // Restored data may name webhook pods that no longer exist. An API server that such a webhook blocks ends after a minute, but it serves

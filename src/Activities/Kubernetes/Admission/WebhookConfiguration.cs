@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Activities.Kubernetes.Admission;
 
 /// <summary>A validating or mutating configuration. No webhook is ever called for these objects, so they can always be changed.</summary>
@@ -58,5 +60,52 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
         };
         return scope.ChangeAsync([Change.Of(verb, Subjects.Webhooks, $"{Plural}/{Name}", detail: changed)],
             () => api.PatchAsync($"{Group}/{Plural}/{Name}", patch, scope.CancellationToken));
+    }
+
+    /// <summary>The webhooks that fail closed, and whose service has no endpoint.</summary>
+    public static async Task<IReadOnlyList<(string Name, string Text)>> FindUnservedAsync(
+        KubernetesApi api, CancellationToken cancellationToken)
+    {
+        var findings = new List<(string, string)>();
+        foreach (var configuration in await ListAsync(api, cancellationToken))
+            findings.AddRange(await configuration.UnservedAsync(api, cancellationToken));
+
+        return findings;
+    }
+
+    public static async Task<bool> HasEndpointAsync(
+        KubernetesApi api, string space, string name, CancellationToken cancellationToken)
+    {
+        var path = $"/apis/discovery.k8s.io/v1/namespaces/{space}/endpointslices"
+            + $"?labelSelector=kubernetes.io%2Fservice-name%3D{name}";
+        var slices = await api.ItemsAsync(path, cancellationToken);
+
+        return slices
+            .SelectMany(slice => slice["endpoints"] as JsonArray ?? [])
+            .Any(endpoint => endpoint?["conditions"]?["ready"]?.GetValue<bool>() != false);
+    }
+
+    private async Task<List<(string Name, string Text)>> UnservedAsync(
+        KubernetesApi api, CancellationToken cancellationToken)
+    {
+        var findings = new List<(string, string)>();
+        foreach (var webhook in Webhooks.Where(FailsClosed))
+        {
+            if (webhook["clientConfig"]?["service"] is not { } target)
+                continue;
+
+            var space = $"{target["namespace"]}";
+            var service = $"{target["name"]}";
+            if (await HasEndpointAsync(api, space, service, cancellationToken))
+                continue;
+
+            var name = NameOf(webhook);
+            var cause = $"its service '{space}/{service}' has no endpoint";
+            var text = $"The webhook '{name}' refuses every request that it should check, because {cause}. "
+                + $"Repair the service, or delete {ObjectFields.Described(Plural, Live)}.";
+            findings.Add((name, text));
+        }
+
+        return findings;
     }
 }

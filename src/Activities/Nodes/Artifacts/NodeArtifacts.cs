@@ -1,3 +1,6 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Nodes.Artifacts;
 
 public static class NodeArtifacts

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes.Artifacts;
 

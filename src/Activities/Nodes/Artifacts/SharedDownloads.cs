@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes.Artifacts;
 

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Nodes.Artifacts;
 

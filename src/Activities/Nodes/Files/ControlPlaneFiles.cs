@@ -1,4 +1,7 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes.Files;
 

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 internal static class ControlPlaneFlags

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 // Ports 80 and 443 lead to the ingress controller's NodePorts on the node's own address: nftables mode does not serve them on loopback.

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 internal static class KubeletFiles

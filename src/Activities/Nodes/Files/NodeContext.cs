@@ -1,3 +1,7 @@
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 // During an upgrade, the version differs from node to node. Only masters have service account and encryption keys; the first key encrypts.

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 internal static class NodeUnits
@@ -181,6 +184,10 @@ public static class NodePaths
     public const string PrivateNetworks = "/var/lib/masterplan/private-networks";
     public const string Downloads = "/opt/masterplan";
     public const string CniConfig = "/etc/cni/net.d/10-flannel.conflist";
+    internal const string UpdateConfig = "/etc/flatcar/update.conf";
+
+    /// <summary>update-engine creates it when a new version waits for a reboot. A boot clears it.</summary>
+    internal const string RebootRequired = "/run/reboot-required";
 
     public static string Kubeconfig(string component) => $"{Kubernetes}/{component}.conf";
 }

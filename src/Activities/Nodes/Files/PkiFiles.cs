@@ -1,3 +1,6 @@
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 internal static class PkiFiles

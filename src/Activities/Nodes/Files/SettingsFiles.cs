@@ -1,3 +1,6 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 /// <summary>Renders the user's own settings. Without any, every file keeps its bytes.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes.Files;
 
 /// <summary>Host paths are mounted at the same paths, so a command line means the same inside and outside.</summary>

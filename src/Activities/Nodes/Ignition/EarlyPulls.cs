@@ -1,3 +1,7 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes.Ignition;
 
 /// <summary>The workers of a new cluster are idle until its control plane runs, so they pull images at their first boot.</summary>

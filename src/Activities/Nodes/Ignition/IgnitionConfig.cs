@@ -1,4 +1,7 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes.Ignition;
 
@@ -42,11 +45,15 @@ public static class IgnitionConfig
             Render(plan, node, version, new string('x', 160), checksums);
     }
 
+    /// <summary>flatcar-update moves the server to the last line.</summary>
+    internal static string UpdateConfig(bool isPinned) =>
+        isPinned ? "REBOOT_STRATEGY=off\n# Pinned by the cluster's spec.\nSERVER=disabled\n" : "REBOOT_STRATEGY=off\n";
+
     private static JsonArray Files(
         ClusterPlan plan, PlannedNode node, KubernetesVersion version, IReadOnlyDictionary<string, string>? checksums) =>
     [
         Text("/etc/hostname", ConfigText.Word(node.Name, "/etc/hostname") + "\n"),
-        Text(PinOperatingSystem.Path, PinOperatingSystem.Configuration(plan.Spec.OperatingSystem.Pinned)),
+        Text(NodePaths.UpdateConfig, UpdateConfig(plan.Spec.OperatingSystem.Pinned)),
         Text("/etc/modules-load.d/kubernetes.conf", "overlay\nbr_netfilter\n"),
         Text(SettingsFiles.BaseSysctls, SettingsFiles.BaseSysctlsText),
         Text("/etc/systemd/logind.conf.d/90-kubelet.conf", "[Login]\nInhibitDelayMaxSec=60\n"),

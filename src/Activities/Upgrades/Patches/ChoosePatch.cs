@@ -1,3 +1,10 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades.Patches;
+
 namespace Masterplan.Activities.Patches;
 
 [Activity("Masterplan", "Patches",

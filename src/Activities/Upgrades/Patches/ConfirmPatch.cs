@@ -1,7 +1,13 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades.Patches;
 
 namespace Masterplan.Activities.Patches;
 

@@ -1,5 +1,10 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades.Patches;
 
 namespace Masterplan.Activities.Patches;
 

@@ -1,7 +1,8 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Patches;
+namespace Masterplan.Activities.Upgrades.Patches;
 
 /// <summary>Only evidence against a version rejects it.</summary>
 internal static class PatchEvidence

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Activities.Patches;
 
 /// <summary>Decides which patch version a cluster gets, and when.</summary>

@@ -1,4 +1,7 @@
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Upgrades.Patches;
 
 namespace Masterplan.Activities.Patches;
 
@@ -50,12 +53,6 @@ public sealed record PatchRelease(string Version, DateTimeOffset At);
 
 public sealed record RejectedPatch(string Version, string Reason, DateTimeOffset At);
 
-/// <summary>It is tried again. The end is that of its run, whose rollback is not one by hand.</summary>
-internal sealed record ExcusedPatch(string Version, string Run, DateTimeOffset? End = null)
-{
-    public bool Covers(UpgradeRecord rollback) => rollback.To == Version && !(rollback.Since > End);
-}
-
 /// <summary>The last run for a patch. The reason says why it was postponed, or has failed.</summary>
 public sealed record PatchAttempt(
     string Run, string From, string To, PatchOutcome Outcome, DateTimeOffset At, string Reason = "")
@@ -97,20 +94,5 @@ public sealed class PatchRecords(IDbContextFactory<ClusterDatabase> databases)
         var key = ClusterRegistry.PatchesOf(cluster);
         var changed = await databases.ChangeDocumentAsync<PatchRecord>(key, record => change(record ?? new()), token);
         return changed!;
-    }
-}
-
-internal static class ScopePatches
-{
-    public static Task<PatchRecord> PatchesAsync(this ClusterScope scope) =>
-        scope.Service<PatchRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
-
-    public static async Task<PatchRecord> ChangePatchesAsync(
-        this ClusterScope scope, Func<PatchRecord, PatchRecord> change)
-    {
-        if (scope.Preview is not null)
-            return change(await scope.PatchesAsync());
-
-        return await scope.Service<PatchRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
     }
 }

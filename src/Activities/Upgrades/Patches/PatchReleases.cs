@@ -1,6 +1,10 @@
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Patches;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Patches;
+namespace Masterplan.Activities.Upgrades.Patches;
 
 /// <summary>Finds the newer patch versions that a cluster's nodes can download.</summary>
 internal static class PatchReleases

@@ -1,5 +1,9 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades.Patches;
 
 namespace Masterplan.Activities.Patches;
 

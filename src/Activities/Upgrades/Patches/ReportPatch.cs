@@ -1,4 +1,9 @@
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades.Patches;
 
 namespace Masterplan.Activities.Patches;
 

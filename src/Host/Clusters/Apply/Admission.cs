@@ -1,3 +1,7 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+
 namespace Masterplan.Host.Clusters.Apply;
 
 /// <summary>

@@ -1,5 +1,13 @@
 using Masterplan.Activities.Apply;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Apply;
 

@@ -1,13 +1,18 @@
 using Masterplan.Activities.Apply;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
 
 [assembly: Operation(typeof(ApplyOperation))]
 
 namespace Masterplan.Host.Clusters.Apply;
 
 /// <summary>Runs other operations as its children, which are called its parts.</summary>
-internal sealed class ApplyOperation : Operation
+internal sealed class ApplyOperation : Operation, IOwnPreview
 {
     public static OperationInput Spec { get; } = BootstrapOperation.Spec with
     {
@@ -101,5 +106,17 @@ internal sealed class ApplyOperation : Operation
         var plan = await base.PlanAsync(scope, form);
         plan.Input.Values[AcceptLosses.Name] = form.IsConfirmed;
         return plan;
+    }
+
+    public async Task<RunPreview> PreviewAsync(
+        IServiceProvider services, RunInput input, CancellationToken cancellationToken)
+    {
+        // The checks of a start have judged the role for a spec in the input, but not for one in a saved plan.
+        var isChecked = input.Text(Spec).Length > 0;
+        var scope = new OperationScope(services, input, cancellationToken) { IsAdmin = isChecked };
+        var (spec, reviewed) = ApplyRequest.Of(scope);
+        var plan = await new ApplyPlanner(scope, spec).PlanAsync();
+        reviewed?.Check(plan);
+        return plan.Plan with { Workflow = Id };
     }
 }

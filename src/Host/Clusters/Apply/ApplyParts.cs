@@ -1,4 +1,11 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Apply;
 
@@ -6,19 +13,8 @@ namespace Masterplan.Host.Clusters.Apply;
 internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances instances, ClaimBook claims)
     : IWorkflowCancellationHandler
 {
-    /// <summary>Whether it is a part of an apply among these runs.</summary>
-    public static bool IsPart(WorkflowInstance run, IEnumerable<WorkflowInstance> among) =>
-        MayBePart(run) && among.Any(root => root.Id == run.RootInstanceId && root.DefinitionId == WorkflowIds.Apply);
-
-    /// <summary>The ids of a run and of its parts, oldest first.</summary>
-    public static IEnumerable<string> WithParts(RunTree tree) =>
-        from run in tree.Instances
-        where run.Id == tree.Instances[0].Id || IsPart(run, [tree.Instances[0]])
-        orderby run.CreatedAt
-        select run.Id;
-
     public async Task<bool> IsPartAsync(WorkflowInstance run, CancellationToken cancellationToken) =>
-        MayBePart(run) && IsPart(run, [await instances.GetAsync(run.RootInstanceId, cancellationToken)]);
+        ClusterWorkflows.MayBePart(run) && ClusterWorkflows.IsPart(run, [await instances.GetAsync(run.RootInstanceId, cancellationToken)]);
 
     /// <summary>An edited workflow may have left one out.</summary>
     public async Task<ApplyRun?> FirstUndoneAsync(
@@ -29,7 +25,7 @@ internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances i
 
         var children = await instances.DescendantsAsync(apply, cancellationToken);
         var done = children
-            .Where(child => MayBePart(child) && child.SubStatus == WorkflowSubStatus.Finished)
+            .Where(child => ClusterWorkflows.MayBePart(child) && child.SubStatus == WorkflowSubStatus.Finished)
             .Select(child => child.DefinitionId)
             .ToList();
         return expected.FirstOrDefault(run => !done.Remove(run.Workflow));
@@ -57,7 +53,4 @@ internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances i
         if (!SpecText.IsBlank(input.Text(BootstrapOperation.Spec)))
             UnappliedSpec.Forget(claims, cluster);
     }
-
-    private static bool MayBePart(WorkflowInstance run) =>
-        run is { ParentInstanceId: not null, CorrelationId: not null } && Operation.Ids.Contains(run.DefinitionId);
 }

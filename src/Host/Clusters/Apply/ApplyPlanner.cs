@@ -1,6 +1,19 @@
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Plans;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Host.Clusters.Workers;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Apply;
 

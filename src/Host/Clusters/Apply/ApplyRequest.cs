@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Operations;
+
 namespace Masterplan.Host.Clusters.Apply;
 
 /// <summary>The spec that a request asks for, and the saved plan that limits it.</summary>

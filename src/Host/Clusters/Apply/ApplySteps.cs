@@ -1,3 +1,10 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Masters;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Host.Clusters.Workers;
+
 namespace Masterplan.Host.Clusters.Apply;
 
 /// <summary>One run of an apply, and the cluster after it.</summary>

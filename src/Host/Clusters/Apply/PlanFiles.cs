@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text.Encodings.Web;
+using Masterplan.Activities.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Masterplan.Host.Clusters.Apply;

@@ -1,5 +1,7 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Apply;
 

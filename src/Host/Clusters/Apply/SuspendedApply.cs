@@ -1,3 +1,9 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Clusters.Apply;
 
 /// <summary>A suspended apply that a request replaces, and the part in which it has stopped.</summary>
@@ -16,7 +22,7 @@ internal sealed record SuspendedApply(string Run, WorkflowInstance? Part)
             return null;
 
         // Between two parts, the same spec may come with a new consent.
-        var part = active.FirstOrDefault(run => ApplyParts.IsPart(run, active));
+        var part = active.FirstOrDefault(run => ClusterWorkflows.IsPart(run, active));
         var asked = RunInput.Of(await instances.GetAsync(apply.Id, token));
         if (part is not null && Operation.Of<ApplyOperation>().AsksForSame(scope, asked))
             return null;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Host.Clusters.Apply;
 

@@ -1,4 +1,9 @@
 using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Approvals;
 

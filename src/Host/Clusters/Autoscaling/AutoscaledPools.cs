@@ -1,5 +1,15 @@
-using Masterplan.Exoscale.InstanceTypes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
+using Masterplan.Exoscale.InstanceTypes;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Clusters.Workers;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Autoscaling;
 

@@ -1,6 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Pki;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Setup;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 

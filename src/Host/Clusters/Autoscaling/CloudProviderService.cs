@@ -2,8 +2,11 @@ using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Grpc.Core;
 using Masterplan.Activities.Pki;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Host.Clusters.Autoscaling.Protocol;
+using Masterplan.Runtime.Authoring;
 using Instance = Masterplan.Host.Clusters.Autoscaling.Protocol.Instance;
 using State = Masterplan.Host.Clusters.Autoscaling.Protocol.InstanceStatus.Types.InstanceState;
 

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Host.Clusters.Autoscaling.Protocol;
 

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Clusters.Backups;
 
 /// <summary>A cluster's backups with their reasons, which follow from the runs that took them.</summary>

@@ -1,4 +1,9 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
 
 namespace Masterplan.Host.Clusters.Backups;
 

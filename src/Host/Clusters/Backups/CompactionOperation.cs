@@ -1,7 +1,11 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(CompactionOperation))]
 

@@ -1,5 +1,10 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drills;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Setup;
 
 [assembly: Operation(typeof(DrillOperation))]
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Backups;
 

@@ -1,6 +1,13 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Records.Claims;
-using Masterplan.Activities.Recovery;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(RestoreOperation))]
 

@@ -1,5 +1,10 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 using Masterplan.Activities.Undeletion;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(UndeleteOperation))]
 

@@ -1,5 +1,9 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Pki;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Certificates;
 

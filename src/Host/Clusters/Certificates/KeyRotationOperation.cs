@@ -1,6 +1,10 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(KeyRotationOperation))]
 

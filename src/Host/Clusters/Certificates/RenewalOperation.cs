@@ -1,7 +1,12 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(RenewalOperation))]

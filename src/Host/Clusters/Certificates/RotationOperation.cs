@@ -1,5 +1,10 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Rotation;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(RotationOperation))]
 

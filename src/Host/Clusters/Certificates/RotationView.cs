@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Host.Clusters.Certificates;
 
 /// <summary>An unfinished rotation. docs/tasks/rotate.md lists the stages.</summary>

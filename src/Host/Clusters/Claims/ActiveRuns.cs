@@ -1,5 +1,15 @@
-using Masterplan.Activities.Records.Claims;
-using Masterplan.Host.Clusters.Apply;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Claims;
 
@@ -72,7 +82,7 @@ internal sealed class ActiveRuns(
         var claiming = await ListAsync(cluster, cancellationToken);
         var ofUsers = await usersRuns.WorkingOnAsync(cluster, cancellationToken);
         var lines = new List<RunLine>();
-        var shown = claiming.Where(run => !ApplyParts.IsPart(run, claiming));
+        var shown = claiming.Where(run => !ClusterWorkflows.IsPart(run, claiming));
         foreach (var run in shown.UnionBy(ofUsers, run => (run.Id, run.CorrelationId)))
         {
             var incidents = await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken);
@@ -140,7 +150,7 @@ internal sealed class ActiveRuns(
         foreach (var run in active)
         {
             var described = await DescribeAsync(run, masters, cancellationToken);
-            if (active.Any(other => ApplyParts.IsPart(other, [run])))
+            if (active.Any(other => ClusterWorkflows.IsPart(other, [run])))
                 described = described with { Footprint = Footprint.Watching, BusyNodes = [] };
             runs.Add(described);
         }

@@ -1,5 +1,7 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Claims;
 

@@ -1,4 +1,7 @@
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Claims;
 

@@ -1,5 +1,8 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(DrainCleanupOperation))]

@@ -1,4 +1,9 @@
 using Masterplan.Activities.Gates;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
 using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Host.Clusters.Claims;

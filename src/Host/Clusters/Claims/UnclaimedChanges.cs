@@ -1,6 +1,14 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Cleanup;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Rotation;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Claims;
 

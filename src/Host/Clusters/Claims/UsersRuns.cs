@@ -1,8 +1,19 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.LoadBalancers;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Claims;
 

@@ -1,3 +1,9 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Composition;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
 using Masterplan.Exoscale.Iam;
 using static Masterplan.Host.Clusters.Doctor.DoctorLine;
 

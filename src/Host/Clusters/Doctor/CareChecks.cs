@@ -1,6 +1,18 @@
+using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Runs;
 using static Masterplan.Host.Clusters.Doctor.DoctorLine;
 
 namespace Masterplan.Host.Clusters.Doctor;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Iam;
 
 namespace Masterplan.Host.Clusters.Doctor;

@@ -1,6 +1,11 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using static Masterplan.Host.Clusters.Doctor.DoctorLine;
 
 namespace Masterplan.Host.Clusters.Doctor;

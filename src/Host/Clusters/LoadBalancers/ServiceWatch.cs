@@ -1,3 +1,9 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Clusters.LoadBalancers;
 
 /// <summary>Starts the workflow 'load-balancers' for clusters whose Services of type LoadBalancer have changed.</summary>

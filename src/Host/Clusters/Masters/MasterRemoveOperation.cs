@@ -1,4 +1,8 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Masters;
+using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(MasterRemoveOperation))]
 

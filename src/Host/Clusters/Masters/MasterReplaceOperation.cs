@@ -1,4 +1,10 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Masters;
+using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(MasterReplaceOperation))]
 

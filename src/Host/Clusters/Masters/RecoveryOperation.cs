@@ -1,5 +1,13 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Recovery;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Masters;
+using Masterplan.Host.Clusters.Operations;
 
 [assembly: Operation(typeof(RecoveryOperation))]
 

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using MassTransit;
 using Masterplan.Runtime.Execution.Hosts;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Host.Clusters.Messaging;
 

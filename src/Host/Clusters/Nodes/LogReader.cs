@@ -1,6 +1,9 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Support;
 
 namespace Masterplan.Host.Clusters.Nodes;

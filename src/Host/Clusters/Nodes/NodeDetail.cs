@@ -1,6 +1,9 @@
 using k8s;
 using k8s.Models;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Host.Clusters.Nodes;
 

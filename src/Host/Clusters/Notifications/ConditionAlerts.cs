@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
+using Masterplan.Host.Clusters.Status;
 
 namespace Masterplan.Host.Clusters.Notifications;
 

@@ -2,6 +2,7 @@ using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
 using Masterplan.Activities.Notifications;
+using Masterplan.Runtime.Activities.Http;
 using MimeKit;
 
 namespace Masterplan.Host.Clusters.Notifications;

@@ -1,5 +1,7 @@
 using System.Net.Sockets;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Activities.Http;
 
 namespace Masterplan.Host.Clusters.Notifications;
 

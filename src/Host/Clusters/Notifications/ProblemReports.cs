@@ -1,4 +1,13 @@
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Incidents;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Notifications;
 

@@ -1,4 +1,7 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Operations;
 
@@ -40,6 +43,20 @@ internal static class ClusterWorkflows
         var work = new ClusterWork(new Situation([working]));
         return !work.Ask(starting).IsYes;
     }
+
+    /// <summary>Whether it is a part of an apply among these runs.</summary>
+    public static bool IsPart(WorkflowInstance run, IEnumerable<WorkflowInstance> among) =>
+        MayBePart(run) && among.Any(root => root.Id == run.RootInstanceId && root.DefinitionId == WorkflowIds.Apply);
+
+    /// <summary>The ids of a run and of its parts, oldest first.</summary>
+    public static IEnumerable<string> WithParts(RunTree tree) =>
+        from run in tree.Instances
+        where run.Id == tree.Instances[0].Id || IsPart(run, [tree.Instances[0]])
+        orderby run.CreatedAt
+        select run.Id;
+
+    public static bool MayBePart(WorkflowInstance run) =>
+        run is { ParentInstanceId: not null, CorrelationId: not null } && Operation.Ids.Contains(run.DefinitionId);
 }
 
 /// <summary>The active runs of one cluster.</summary>

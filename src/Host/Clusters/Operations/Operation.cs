@@ -1,5 +1,6 @@
 using System.Reflection;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Host.Clusters.Operations;

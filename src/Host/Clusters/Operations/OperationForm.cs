@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Host.Clusters.Operations;
 
 /// <summary>Derives the fields of an operation's form from its inputs, and reads them back.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Host.Clusters.Operations;
 
 /// <summary>An input of an operation's workflow: an option of the command, a field of the request, and maybe one of the form.</summary>

@@ -1,4 +1,7 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Host.Clusters.Operations;
 

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Host.Clusters.Operations;
 
 internal sealed class RunInput(IDictionary<string, object?> values)

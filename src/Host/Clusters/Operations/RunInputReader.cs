@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Host.Clusters.Operations;
 
 internal static class RunInputReader

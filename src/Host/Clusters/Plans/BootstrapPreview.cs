@@ -1,3 +1,5 @@
+using Masterplan.Activities.Specs;
+
 namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>What a bootstrap would do, and its longest chain of waits.</summary>

@@ -1,5 +1,15 @@
+using Masterplan.Activities.Composition;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Pki;
+using Masterplan.Activities.Plans;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Plans;
 

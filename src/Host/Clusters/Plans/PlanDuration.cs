@@ -1,4 +1,7 @@
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Setup;
 using Link = Masterplan.Host.Clusters.Plans.BootstrapPreview.Link;
 
 namespace Masterplan.Host.Clusters.Plans;

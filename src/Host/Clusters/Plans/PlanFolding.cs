@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Host.Clusters.Plans;
 

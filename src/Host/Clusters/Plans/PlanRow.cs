@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Host.Clusters.Plans;
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Plans;
 

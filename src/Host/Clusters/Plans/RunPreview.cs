@@ -1,5 +1,6 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Host.Clusters.Plans;
 

@@ -1,5 +1,13 @@
+using Masterplan.Activities.Composition;
 using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Host.Clusters.Apply;
+using Masterplan.Activities.Plans;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Plans;
 
@@ -22,8 +30,8 @@ internal sealed class RunPreviews(
             return await bootstraps.ReadAsync(input, onlyChanged: false, cancellationToken);
         }
 
-        if (operation is ApplyOperation)
-            return await OfApplyAsync(input, cancellationToken);
+        if (operation is IOwnPreview own)
+            return await own.PreviewAsync(services, input, cancellationToken);
 
         var scope = new OperationScope(services, input, cancellationToken);
         var plan = await scope.PlanAsync();
@@ -75,17 +83,6 @@ internal sealed class RunPreviews(
         return [$"Run {run.Id} of '{run.Workflow}' is active. A new {operation.Command} starts only after its end."];
     }
 
-    private async Task<RunPreview> OfApplyAsync(RunInput input, CancellationToken cancellationToken)
-    {
-        // The checks of a start have judged the role for a spec in the input, but not for one in a saved plan.
-        var isChecked = input.Text(ApplyOperation.Spec).Length > 0;
-        var scope = new OperationScope(services, input, cancellationToken) { IsAdmin = isChecked };
-        var (spec, reviewed) = ApplyRequest.Of(scope);
-        var plan = await new ApplyPlanner(scope, spec).PlanAsync();
-        reviewed?.Check(plan);
-        return plan.Plan with { Workflow = WorkflowIds.Apply };
-    }
-
     /// <summary>A broken cluster must not prevent its repair, so a walk that fails gives a part of the plan.</summary>
     private async Task<BootstrapPlan> WalkAsync(
         string workflow, OperationScope scope, Preview preview, PreviewResult result, bool mayLose)
@@ -109,4 +106,11 @@ internal sealed class RunPreviews(
             return result.Read([]);
         }
     }
+}
+
+/// <summary>An operation whose plan is more than one walk of its workflow.</summary>
+internal interface IOwnPreview
+{
+    Task<RunPreview> PreviewAsync(
+        IServiceProvider services, RunInput input, CancellationToken cancellationToken);
 }

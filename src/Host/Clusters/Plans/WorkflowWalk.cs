@@ -1,5 +1,12 @@
-using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Plans;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Previews;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Plans;
 

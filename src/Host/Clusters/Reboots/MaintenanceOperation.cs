@@ -1,5 +1,12 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Reboots;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Reboots;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(MaintenanceOperation))]

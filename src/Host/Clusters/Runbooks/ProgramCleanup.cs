@@ -1,5 +1,12 @@
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Runbooks;
 

@@ -1,4 +1,8 @@
 using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Clusters.Runbooks;
 

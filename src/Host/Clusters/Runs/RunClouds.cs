@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Clusters.Runs;
 
 /// <summary>Finds the cloud of runs whose name lacks it: those of schedules and of earlier releases.</summary>

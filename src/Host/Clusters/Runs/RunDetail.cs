@@ -1,5 +1,10 @@
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
-using Masterplan.Host.Clusters.Apply;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Runs;
 
@@ -35,7 +40,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     public static async Task<RunDetail> OfAsync(RunTree tree, ChangeLog log, CancellationToken cancellationToken)
     {
         var changes = new List<string>();
-        foreach (var run in ApplyParts.WithParts(tree))
+        foreach (var run in ClusterWorkflows.WithParts(tree))
             changes.AddRange(await log.ListAsync(run, cancellationToken));
 
         return Of(tree, changes);
@@ -65,9 +70,6 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             Warnings = [.. tree.Journal.Where(entry => entry.EventName == Warning).Select(entry => entry.Message ?? "").Distinct()],
         };
     }
-
-    public static string CancelAdvice(string run) =>
-        $"Cancel the run, which releases its locks and cordons, and start it again: ./masterplan runs cancel {run}";
 
     /// <summary>The node, else the cluster, else the workflow.</summary>
     public static string NodeOf(WorkflowInstance instance) =>

@@ -1,3 +1,11 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory history, ChangeLog changes, TimeProvider clock,

@@ -1,4 +1,6 @@
 using System.Threading.Channels;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
 
 namespace Masterplan.Host.Clusters.Runs;
 

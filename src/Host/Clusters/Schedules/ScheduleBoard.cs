@@ -1,4 +1,12 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Triggers;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Schedules;
 

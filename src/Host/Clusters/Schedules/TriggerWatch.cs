@@ -1,4 +1,9 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Clusters.Triggers;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Schedules;
 

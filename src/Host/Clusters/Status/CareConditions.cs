@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Host.Clusters.Status;
 

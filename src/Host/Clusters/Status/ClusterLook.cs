@@ -1,4 +1,6 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Rotation;
 using Masterplan.Activities.Undeletion;
 

@@ -1,8 +1,17 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
+using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Undeletion;
 using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Status;
 

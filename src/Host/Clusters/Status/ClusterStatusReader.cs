@@ -1,9 +1,20 @@
+using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Status;
 

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+
 namespace Masterplan.Host.Clusters.Status;
 
 /// <summary>Looks at a cluster once for all who ask, and never while nobody asks.</summary>

@@ -1,5 +1,10 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Incidents;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Status;
 

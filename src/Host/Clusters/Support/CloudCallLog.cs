@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Exoscale.Http;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Support;
 

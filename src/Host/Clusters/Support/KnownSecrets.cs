@@ -1,3 +1,7 @@
+using Masterplan.Activities.Composition;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Host.Clusters.Support;
 
 /// <summary>The secret values that could appear in the logs of a cluster. Private keys are recognized by their form instead.</summary>

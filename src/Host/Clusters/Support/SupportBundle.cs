@@ -2,7 +2,14 @@ using System.IO.Compression;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Repair;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Support;
 

@@ -1,4 +1,12 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Host.Setup;
 
 [assembly: Operation(typeof(DressRehearsalOperation))]
 

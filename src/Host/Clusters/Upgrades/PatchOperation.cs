@@ -1,5 +1,11 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Patches;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Upgrades;
 
 [assembly: Operation(typeof(PatchOperation))]
 

@@ -1,4 +1,6 @@
 using Masterplan.Activities.Patches;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Host.Clusters.Upgrades;
 

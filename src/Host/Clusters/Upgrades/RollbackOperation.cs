@@ -1,5 +1,9 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Upgrades;
 
 [assembly: Operation(typeof(RollbackOperation))]
 

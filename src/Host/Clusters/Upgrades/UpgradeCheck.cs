@@ -1,5 +1,11 @@
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Lifecycle.Settings;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
 
 namespace Masterplan.Host.Clusters.Upgrades;
 

@@ -1,6 +1,12 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Upgrades;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(UpgradeOperation))]

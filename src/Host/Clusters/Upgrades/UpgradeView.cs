@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Host.Clusters.Upgrades;
 
 /// <summary>

@@ -1,13 +1,19 @@
 using System.Text.Encodings.Web;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Incidents;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Webhooks;
 
 /// <summary>Notifies a webhook through a run of its own, which is stored in the same transaction.</summary>
 internal sealed class RunWebhooks(IWorkflowInstances instances) : IRunAnnouncer
 {
-    /// <summary>Its runs have the id of the reported run as correlation id.</summary>
-    public const string DefinitionId = "webhook";
-
     private const string EventName = "Masterplan.Webhook";
 
     public async Task<IReadOnlyList<RunAnnouncement>> AnnounceAsync(WorkflowInstance instance, IReadOnlyList<Incident> incidents)
@@ -42,11 +48,11 @@ internal sealed class WebhookRuns(IWorkflowInstances instances, IRunEvents event
     public async Task<WebhookState?> SettleAsync(string run, CancellationToken cancellationToken)
     {
         await using var signal = new RunSignal(events,
-            happened => happened.DefinitionId == RunWebhooks.DefinitionId && happened.ActivityId is null, clock);
+            happened => happened.DefinitionId == WorkflowIds.Webhook && happened.ActivityId is null, clock);
         var began = clock.GetTimestamp();
         while (true)
         {
-            var notices = (await instances.ListAsync(new() { DefinitionId = RunWebhooks.DefinitionId, CorrelationId = run },
+            var notices = (await instances.ListAsync(new() { DefinitionId = WorkflowIds.Webhook, CorrelationId = run },
                 cancellationToken)).Items;
             if (notices.All(one => one.Status == WorkflowStatus.Finished))
                 return notices.Any(one => one.SubStatus == WorkflowSubStatus.Finished) ? WebhookState.Notified : null;
@@ -59,13 +65,6 @@ internal sealed class WebhookRuns(IWorkflowInstances instances, IRunEvents event
 
     private static bool HasSettled(WorkflowInstance one) =>
         one.Status == WorkflowStatus.Finished || one.SubStatus == WorkflowSubStatus.Suspended;
-}
-
-[JsonConverter(typeof(JsonStringEnumConverter<WebhookState>))]
-internal enum WebhookState
-{
-    Notified,
-    Waiting,
 }
 
 internal sealed record WebhookNotice(string Event, string Run, string Workflow, string? Cluster, string Status, WebhookIncident? Incident,

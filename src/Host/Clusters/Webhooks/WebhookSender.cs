@@ -1,3 +1,8 @@
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
+
 namespace Masterplan.Host.Clusters.Webhooks;
 
 internal sealed class WebhookSender : IWebhookSender, IDisposable

@@ -1,4 +1,9 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Workers;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(WorkerRemoveOperation))]

@@ -1,4 +1,10 @@
-using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Workers;
 
 [assembly: Operation(typeof(WorkerReplaceOperation))]
 

@@ -1,5 +1,6 @@
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands.Help;
 

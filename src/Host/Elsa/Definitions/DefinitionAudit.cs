@@ -1,3 +1,7 @@
+using Masterplan.Host.Access;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions;
 
 /// <summary>Names in the audit log the versions of workflows that a request has added, published, retracted or deleted.</summary>

@@ -1,3 +1,7 @@
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Host.Elsa.Definitions;
 
 internal static class DefinitionDocumentEndpoints

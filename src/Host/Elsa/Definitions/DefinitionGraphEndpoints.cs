@@ -1,3 +1,6 @@
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions;
 
 internal static class DefinitionGraphEndpoints

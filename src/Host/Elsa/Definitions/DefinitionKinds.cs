@@ -1,4 +1,9 @@
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
 

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions;
 
 /// <summary>Removes all that Studio changes when a step is moved, and nothing else, so that no edit passes as a move.</summary>

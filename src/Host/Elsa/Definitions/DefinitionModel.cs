@@ -1,4 +1,7 @@
 using Masterplan.Host.Elsa.Descriptors;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
 

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions;
 
 internal static class DefinitionNodes

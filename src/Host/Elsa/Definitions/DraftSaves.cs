@@ -1,4 +1,8 @@
+using Masterplan.Host.Access;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
 

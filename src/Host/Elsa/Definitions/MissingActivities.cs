@@ -1,3 +1,6 @@
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions;
 
 /// <summary>Studio cannot show activities of unknown types. A placeholder keeps their JSON until Studio saves.</summary>

@@ -1,5 +1,10 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Elsa.Definitions;
 

@@ -1,3 +1,7 @@
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions;
 
 /// <summary>Finds triggers whose runs lack a cluster. The workflow can still run in other ways.</summary>

@@ -1,4 +1,6 @@
 using Masterplan.Host.Elsa.Definitions.Files;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
 

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Descriptors;
 
 internal static class ActivityDescriptorEndpoints

@@ -1,3 +1,6 @@
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring;
+
 namespace Masterplan.Host.Elsa.Descriptors;
 
 internal static class ActivityModel

@@ -1,4 +1,6 @@
 using System.Collections;
+using Masterplan.Activities.Records;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Elsa.Descriptors;
 

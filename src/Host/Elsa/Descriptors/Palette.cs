@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring;
+
 namespace Masterplan.Host.Elsa.Descriptors;
 
 /// <summary>Studio sorts its categories by name, so these two are the first and the last.</summary>

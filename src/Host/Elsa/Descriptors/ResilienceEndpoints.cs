@@ -1,3 +1,8 @@
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Elsa.Descriptors;
 
 internal static class ResilienceEndpoints

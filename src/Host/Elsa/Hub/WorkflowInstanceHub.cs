@@ -1,4 +1,10 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Instances;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Runs;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.SignalR;
 

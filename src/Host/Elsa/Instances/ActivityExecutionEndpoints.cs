@@ -1,3 +1,8 @@
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Elsa.Instances;
 
 internal static class ActivityExecutionEndpoints

@@ -1,3 +1,10 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Elsa.Instances;
 
 internal static class InstanceChangeEndpoints

@@ -1,3 +1,11 @@
+using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Runs;
+
 namespace Masterplan.Host.Elsa.Instances;
 
 internal static class InstanceEndpoints

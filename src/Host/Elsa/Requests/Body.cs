@@ -1,4 +1,12 @@
 using System.IO.Compression;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Host.Elsa.Requests;
 

@@ -1,4 +1,15 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Elsa.Runs;
 

@@ -1,4 +1,7 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Elsa.Runs;
 

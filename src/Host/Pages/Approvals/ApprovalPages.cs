@@ -1,4 +1,9 @@
 using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Pages.Approvals;
 

@@ -1,3 +1,10 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Clusters.Teardown;
+using Masterplan.Host.Clusters.Workers;
 using Masterplan.Host.Pages.Forms;
 
 namespace Masterplan.Host.Pages.Clusters;

@@ -1,6 +1,13 @@
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Pages.Runs;
 using Masterplan.Host.Pages.Schedules;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Clusters;
 

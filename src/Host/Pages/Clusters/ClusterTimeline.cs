@@ -1,5 +1,11 @@
-using Masterplan.Host.Clusters.Apply;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Pages.Runs;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Clusters;
 
@@ -84,7 +90,7 @@ internal sealed class ClusterTimeline(
 
         return found
             .DistinctBy(run => run.Id)
-            .Where(run => !(run.FinishedAt < cluster.CreatedAt) && !ApplyParts.IsPart(run, found))
+            .Where(run => !(run.FinishedAt < cluster.CreatedAt) && !ClusterWorkflows.IsPart(run, found))
             .OrderByDescending(run => run.CreatedAt);
     }
 }

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health;
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Pages.Parts;
 
 namespace Masterplan.Host.Pages.Clusters;

@@ -1,3 +1,9 @@
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Reboots;
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Pages.Schedules;
 
 namespace Masterplan.Host.Pages.Clusters;

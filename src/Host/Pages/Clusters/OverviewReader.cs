@@ -1,8 +1,13 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Pages.Parts;
 using Masterplan.Host.Pages.Runs;
 using Masterplan.Host.Pages.Schedules;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Clusters;
 
@@ -37,7 +42,7 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
     {
         var filter = new InstanceFilter
         {
-            RootsOnly = true, Idle = new(IsIdle: false, RunLine.MayIdle), ExceptDefinitionId = RunWebhooks.DefinitionId,
+            RootsOnly = true, Idle = new(IsIdle: false, RunLine.MayIdle), ExceptDefinitionId = WorkflowIds.Webhook,
         };
         var recent = new List<NamedRun>();
         foreach (var run in (await instances.ListAsync(filter, cancellationToken)).Items)

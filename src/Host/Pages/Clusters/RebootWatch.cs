@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Status;
+
 namespace Masterplan.Host.Pages.Clusters;
 
 /// <summary>A survey of pending reboots takes a connection to every node, so its result is kept for a while.</summary>

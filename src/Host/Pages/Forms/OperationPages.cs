@@ -1,5 +1,15 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Pages.Clusters;
 using Masterplan.Host.Pages.Runs;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Forms;
 

@@ -1,3 +1,10 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring;
+
 namespace Masterplan.Host.Pages.Forms;
 
 /// <summary>Asks for the inputs of a user's own workflow, and starts it for a cluster.</summary>

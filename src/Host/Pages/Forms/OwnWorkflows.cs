@@ -1,4 +1,7 @@
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Pages.Runs;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Pages.Forms;
 

@@ -1,5 +1,7 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Pages.Parts;
 
 namespace Masterplan.Host.Pages.Forms;

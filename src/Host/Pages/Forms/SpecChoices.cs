@@ -1,4 +1,8 @@
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Exoscale;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Pages.Forms;
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Host.Pages.Forms;
 

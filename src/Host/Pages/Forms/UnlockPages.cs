@@ -1,4 +1,11 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Pages.Clusters;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Pages.Forms;
 

@@ -1,3 +1,4 @@
+using Masterplan.Host.Elsa.Requests;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

@@ -1,5 +1,11 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Nodes;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Pages.Clusters;
 
 namespace Masterplan.Host.Pages.Nodes;

@@ -1,3 +1,8 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Workers;
 using Masterplan.Host.Pages.Clusters;
 
 namespace Masterplan.Host.Pages.Parts;

@@ -1,3 +1,4 @@
+using Masterplan.Host.Access;
 using Microsoft.AspNetCore.Components;
 
 namespace Masterplan.Host.Pages.Parts;

@@ -1,3 +1,5 @@
+using Masterplan.Host.Clusters.Runs;
+
 namespace Masterplan.Host.Pages.Parts;
 
 /// <summary>Each tone has a colour, and a mark for people who cannot see the colour.</summary>

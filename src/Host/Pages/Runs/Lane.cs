@@ -1,4 +1,7 @@
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Pages.Parts;
+using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Pages.Runs;
 

@@ -1,5 +1,10 @@
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Pages.Parts;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Runs;
 

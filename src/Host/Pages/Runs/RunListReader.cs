@@ -1,4 +1,8 @@
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Runs;
 

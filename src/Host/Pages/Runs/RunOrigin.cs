@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Pages.Runs;
 
 /// <summary>Who started a run, and why. Each is null if it is not known.</summary>

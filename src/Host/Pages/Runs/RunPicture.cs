@@ -1,4 +1,9 @@
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Pages.Parts;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Runs;
 

@@ -1,5 +1,14 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Runs;
 
@@ -78,7 +87,7 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
 
     private static bool Concerns(WorkflowInstance run, RunEvent happened) =>
         happened.RootInstanceId == run.RootInstanceId
-            || happened.DefinitionId == RunWebhooks.DefinitionId && happened.CorrelationId == run.Id;
+            || happened.DefinitionId == WorkflowIds.Webhook && happened.CorrelationId == run.Id;
 
     private async Task<View?> ReadAsync(string id, CancellationToken cancellationToken)
     {
@@ -89,7 +98,7 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
         var run = await names.NameAsync(await clouds.CompleteAsync(detail.Run, cancellationToken), cancellationToken);
         if (run.Cluster is null && detail.Root is not null)
             run = run with { Cluster = RunDetail.Input(tree.Instances[0], "Cluster") };
-        var webhooks = new InstanceFilter { DefinitionId = RunWebhooks.DefinitionId, CorrelationId = id, Ascending = true };
+        var webhooks = new InstanceFilter { DefinitionId = WorkflowIds.Webhook, CorrelationId = id, Ascending = true };
         return View.Of<RunPage>(new RunView(run, detail, tree, now)
         {
             Origin = await starters.FindAsync(tree.Instances[0], cancellationToken),

@@ -1,4 +1,10 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.LoadBalancers;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Runs;
 using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Host.Pages.Runs;

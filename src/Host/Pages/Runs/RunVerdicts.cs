@@ -1,4 +1,12 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Runs;
 

@@ -1,3 +1,7 @@
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Host.Pages.Runs;
 
 /// <summary>A step that waits, and for what. Steps of the same name count as one.</summary>

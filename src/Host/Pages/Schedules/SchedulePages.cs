@@ -1,5 +1,9 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Pages.Runs;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Pages.Schedules;
 

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Rehearsal.Virtual;
 

@@ -1,6 +1,8 @@
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Nodes.Commands;

@@ -1,3 +1,4 @@
+using Masterplan.Exoscale;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Actors;

@@ -1,7 +1,14 @@
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Composition;
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Runtime.Execution;
 
 namespace Masterplan.Host.Simulation.Actors;
 

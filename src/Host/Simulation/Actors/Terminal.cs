@@ -1,3 +1,13 @@
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Simulation.Actors;
 
 /// <summary>

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Patches;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Host.Simulation.Checks;
 

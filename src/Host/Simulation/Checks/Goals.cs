@@ -1,4 +1,6 @@
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Nodes.Commands;

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Plans;
+
 namespace Masterplan.Host.Simulation.Checks;
 
 /// <summary>docs/reference/plan.md lists the changes that no plan can know.</summary>

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Simulation.Actors;
 
 namespace Masterplan.Host.Simulation.Checks;

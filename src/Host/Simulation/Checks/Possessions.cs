@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Virtual;

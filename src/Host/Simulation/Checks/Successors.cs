@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;

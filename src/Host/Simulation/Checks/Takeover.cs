@@ -1,3 +1,5 @@
+using Masterplan.Host.Setup;
+
 namespace Masterplan.Host.Simulation.Checks;
 
 /// <summary>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Faults;
 

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
 

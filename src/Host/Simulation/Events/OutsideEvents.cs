@@ -1,3 +1,4 @@
+using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Virtual;
 

@@ -1,4 +1,5 @@
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Simulation.Events;
 

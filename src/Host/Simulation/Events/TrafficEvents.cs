@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Traffic;

@@ -1,4 +1,7 @@
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Simulation.Events;
 

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Records;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Simulation.Events;
 
 /// <summary>People publish a workflow of their own that takes a worker out of service, and run it.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Faults;
+
 namespace Masterplan.Rehearsal.Cloud.Requests;
 
 /// <summary>Fails the same calls in every run, and each at most twice, which is less often than a client repeats a read.</summary>

@@ -1,6 +1,9 @@
 using System.Buffers.Text;
 using System.Text.Json.Serialization;
 using Masterplan.Exoscale.Http;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Masterplan.Rehearsal.Cloud.Requests;

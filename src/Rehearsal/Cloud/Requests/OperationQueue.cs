@@ -1,3 +1,9 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Latencies;
+
 namespace Masterplan.Rehearsal.Cloud.Requests;
 
 /// <summary>Operations on one resource run in order, all others in parallel.</summary>

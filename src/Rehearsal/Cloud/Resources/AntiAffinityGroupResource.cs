@@ -1,3 +1,8 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: names are unique, and a group with members cannot be deleted.</summary>

@@ -1,3 +1,9 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Machines;
+
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: deleting a volume that is attached or has snapshots is answered with a conflict.</summary>

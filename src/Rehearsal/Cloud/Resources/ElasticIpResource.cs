@@ -1,3 +1,9 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>An attached elastic IP cannot be deleted. Answering with a conflict is an assumption.</summary>

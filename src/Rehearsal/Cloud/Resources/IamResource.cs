@@ -1,3 +1,9 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Processes;
+
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: a role with keys cannot be deleted.</summary>

@@ -1,5 +1,10 @@
 using System.IO.Compression;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Rehearsal.Cloud.Resources;
 

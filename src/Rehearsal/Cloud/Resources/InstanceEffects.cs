@@ -1,3 +1,7 @@
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Machines;
+
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 internal sealed class InstanceEffects(CloudState state, IMachines machines) : IResource

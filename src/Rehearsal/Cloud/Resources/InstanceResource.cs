@@ -1,4 +1,7 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Cloud.Resources;
 

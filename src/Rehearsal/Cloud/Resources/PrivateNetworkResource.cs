@@ -1,3 +1,8 @@
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Machines;
+
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Each zone has two private networks, of which one has DHCP. Clients cannot create others.</summary>

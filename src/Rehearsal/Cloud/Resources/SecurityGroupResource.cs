@@ -1,3 +1,9 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Machines;
+
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: names are unique, and a group that other groups' rules name cannot be deleted.</summary>

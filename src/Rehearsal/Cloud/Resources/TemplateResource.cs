@@ -1,4 +1,8 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
+using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Cloud.Resources;
 

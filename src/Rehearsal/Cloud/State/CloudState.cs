@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Cloud.Resources;
 
 namespace Masterplan.Rehearsal.Cloud.State;

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 
 /// <summary>No webhook is called. One that has a backend allows everything; one without a backend follows its failure policy.</summary>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 

@@ -1,5 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 
 /// <summary>The rules of Kubernetes' admission plugin for the pods and tokens that a kubelet creates.</summary>

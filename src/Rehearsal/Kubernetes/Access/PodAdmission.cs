@@ -1,6 +1,8 @@
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Specs;
+using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Components;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 
 /// <summary>Evaluates the stored roles and bindings, and a simplified node authorizer.</summary>

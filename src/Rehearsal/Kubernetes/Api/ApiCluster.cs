@@ -1,7 +1,10 @@
 using System.Runtime.CompilerServices;
 using Masterplan.Activities.Specs;
+using Masterplan.Rehearsal.Kubernetes.Access;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes;
+using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Nodes.Pods;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;

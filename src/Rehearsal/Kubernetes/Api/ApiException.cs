@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
 public sealed class ApiException(int code, string reason, string message, JsonObject? details = null) : Exception(message)

@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 

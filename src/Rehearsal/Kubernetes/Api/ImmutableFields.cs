@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
 /// <summary>The updates that an API server refuses. tests/Scenarios/updates.txt has an example of each.</summary>

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
 /// <summary>A node port belongs to one Service, whatever its protocol.</summary>

@@ -1,4 +1,6 @@
 using System.Threading.Channels;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Etcd;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 

@@ -1,4 +1,7 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Kubernetes.Patches;
+using Masterplan.Rehearsal.Nodes.Etcd;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
 public sealed record DeleteOptions(long? GraceSeconds = null, string? Propagation = null, string? Uid = null,

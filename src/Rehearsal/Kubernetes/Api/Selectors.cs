@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 

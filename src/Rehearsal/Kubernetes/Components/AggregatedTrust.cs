@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Components;
 
 /// <summary>A starting API server adds its authorities to a ConfigMap for aggregated APIs, and removes none.</summary>

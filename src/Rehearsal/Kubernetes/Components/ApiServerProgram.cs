@@ -1,3 +1,10 @@
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Http;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Nodes.Etcd;
+using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Rehearsal.Kubernetes.Components;

@@ -1,3 +1,8 @@
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Nodes.Processes;
+
 namespace Masterplan.Rehearsal.Kubernetes.Components;
 
 /// <summary>Runs kube-controller-manager or kube-scheduler, of which only the elected instance works.</summary>

@@ -1,3 +1,7 @@
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Replaces failed pods at once. A pod that is deleted before its end counts as evicted.</summary>

@@ -1,3 +1,7 @@
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Elects one controller manager and one scheduler. Their loops run only while one is elected.</summary>

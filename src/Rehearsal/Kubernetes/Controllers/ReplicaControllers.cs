@@ -1,4 +1,7 @@
 using System.IO.Hashing;
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Avoids PreferNoSchedule taints. Prefers nodes with few pods of the same owner, then those with few pods.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Deletes the pods of a node that has been unreachable for five minutes, so that their controllers replace them.</summary>

@@ -1,6 +1,9 @@
+using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.Operations;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 

@@ -1,4 +1,6 @@
 using Masterplan.Exoscale;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 

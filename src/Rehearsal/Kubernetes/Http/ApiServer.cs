@@ -1,4 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Nodes.Processes;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Hosting;

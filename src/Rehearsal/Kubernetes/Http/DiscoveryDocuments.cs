@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
 /// <summary>Serves the documents per group. Clients that prefer the aggregated one accept them as well.</summary>

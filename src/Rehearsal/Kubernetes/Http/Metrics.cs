@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
 /// <summary>Answers as metrics-server does. A running container uses 40 to 80 % of what it requests, and the system 100m and 400

@@ -1,3 +1,9 @@
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Etcd;
+
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
 public sealed class RequestHandler(ApiServer server)

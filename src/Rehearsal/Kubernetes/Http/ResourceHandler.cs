@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Access;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Kubernetes.Patches;
 
 namespace Masterplan.Rehearsal.Kubernetes.Http;

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Patches;
 
 /// <summary>Fields as managedFields lists them. The steps of a path are joined by line breaks.</summary>

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Kubernetes.Patches;
 
 /// <summary>Removes fields that a manager no longer applies. Fields of other managers are conflicts.</summary>

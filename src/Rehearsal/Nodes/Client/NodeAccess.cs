@@ -1,3 +1,5 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Faults;
 using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Rehearsal.Nodes.Client;

@@ -1,5 +1,9 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Processes;
 using CloudEndpoint = Masterplan.Activities.Composition.CloudEndpoint;
 
 namespace Masterplan.Rehearsal.Nodes.Client;

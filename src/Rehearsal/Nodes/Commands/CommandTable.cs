@@ -1,4 +1,7 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Kubernetes.Access;
 using Masterplan.Rehearsal.Nodes.Pods;
+using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Nodes.Traffic;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;

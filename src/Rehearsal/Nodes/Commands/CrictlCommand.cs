@@ -1,3 +1,6 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Latencies;
 using Masterplan.Rehearsal.Nodes.Pods;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 

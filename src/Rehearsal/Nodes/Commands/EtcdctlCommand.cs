@@ -1,4 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Etcd;
+using Masterplan.Rehearsal.Nodes.Processes;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;

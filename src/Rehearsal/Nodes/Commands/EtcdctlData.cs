@@ -1,4 +1,8 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Etcd;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;

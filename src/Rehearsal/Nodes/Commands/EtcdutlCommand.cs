@@ -1,4 +1,7 @@
 using System.IO.Hashing;
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Etcd;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;

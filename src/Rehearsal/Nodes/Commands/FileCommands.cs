@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes;
 using Masterplan.Rehearsal.Nodes.Disks;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 

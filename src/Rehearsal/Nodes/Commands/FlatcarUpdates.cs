@@ -1,4 +1,5 @@
 using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Nodes;
 using Masterplan.Rehearsal.Nodes.Disks;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 

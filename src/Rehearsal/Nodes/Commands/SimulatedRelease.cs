@@ -1,5 +1,8 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Kubernetes.Patches;
+using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Nodes.Etcd;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
 /// <summary>

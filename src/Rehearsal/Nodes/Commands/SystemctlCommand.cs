@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes;
 using Masterplan.Rehearsal.Nodes.Disks;
 using Masterplan.Rehearsal.Nodes.Units;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;

@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Nodes.Units;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 

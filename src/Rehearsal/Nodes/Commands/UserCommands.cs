@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Cloud.State;
+
 namespace Masterplan.Rehearsal.Nodes.Disks;
 
 /// <summary>Each change is one line of the journal before the call returns, so that a kill of the process loses nothing.</summary>

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Kubernetes.Objects;
+
 namespace Masterplan.Rehearsal.Nodes.Disks;
 
 /// <summary>Applies configs of spec 3.3.0 and refuses others, as Ignition does.</summary>

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 

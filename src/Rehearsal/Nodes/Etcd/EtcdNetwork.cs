@@ -1,3 +1,6 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Rehearsal.Nodes.Processes;
+
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
 public sealed class EtcdNetwork(World world)

@@ -1,3 +1,7 @@
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Nodes.Processes;
+
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
 public static class EtcdProgram

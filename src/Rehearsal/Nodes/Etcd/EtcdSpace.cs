@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Faults;
+
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
 /// <summary>

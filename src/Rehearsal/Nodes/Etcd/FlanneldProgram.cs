@@ -1,4 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Cloud.State;
+
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
 /// <summary>Each change is in the journal before the call returns, so that a kill loses only unconfirmed changes.</summary>

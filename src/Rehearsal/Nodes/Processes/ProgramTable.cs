@@ -1,4 +1,7 @@
 using Masterplan.Rehearsal.Kubernetes.Components;
+using Masterplan.Rehearsal.Kubernetes.Http;
+using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Nodes.Pods;
 
 namespace Masterplan.Rehearsal.Nodes.Processes;

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Latencies;
+
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
 public sealed class SimulatedProcess(ProcessContext context, CancellationToken power) : IDisposable

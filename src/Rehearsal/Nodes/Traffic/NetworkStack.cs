@@ -1,3 +1,5 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Nodes.Commands;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Traffic;

@@ -1,3 +1,5 @@
+using Masterplan.Rehearsal.Nodes.Processes;
+
 namespace Masterplan.Rehearsal.Nodes.Units;
 
 public sealed class Unit(SimulatedMachine machine, string name)

@@ -1,4 +1,6 @@
 using System.Net.Http.Headers;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Activities.Http;
 

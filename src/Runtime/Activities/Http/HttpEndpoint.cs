@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using Masterplan.Runtime.Authoring;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Masterplan.Runtime.Activities.Http;

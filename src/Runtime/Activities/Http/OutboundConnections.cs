@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Runtime.Activities.Http;
 

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Activities.Http;
 
 /// <summary>Puts stored secrets into the literal inputs of a request, and removes them from its response.</summary>

@@ -1,4 +1,6 @@
 using System.Net;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Activities.Http;
 

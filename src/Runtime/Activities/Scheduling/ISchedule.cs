@@ -1,4 +1,5 @@
 using Cronos;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Activities.Scheduling;
 

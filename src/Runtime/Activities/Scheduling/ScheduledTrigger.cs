@@ -1,4 +1,6 @@
 using System.ComponentModel.DataAnnotations;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Runtime.Activities.Scheduling;
 

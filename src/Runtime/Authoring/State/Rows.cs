@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Json;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
 namespace Masterplan.Runtime.Authoring.State;

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Authoring.State;
 
 internal sealed class ContextState

@@ -1,6 +1,8 @@
 using System.Linq.Expressions;
 using DynamicExpresso;
+using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions.Expressions.DynamicCSharp;
+using Masterplan.Runtime.Json;
 using Node = System.Linq.Expressions.Expression;
 
 namespace Masterplan.Runtime.Definitions.Expressions;

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Runtime.Definitions.Expressions;
 
 internal sealed class ExpressionEvaluator(JavaScriptEngine javaScript, RuntimeOptions options) : IExpressionEvaluator

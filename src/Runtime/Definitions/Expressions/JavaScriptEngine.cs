@@ -6,6 +6,8 @@ using Jint.Native.Json;
 using Jint.Native.Object;
 using Jint.Runtime;
 using Jint.Runtime.Interop;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
 using Script = Acornima.Ast.Script;
 
 namespace Masterplan.Runtime.Definitions.Expressions;

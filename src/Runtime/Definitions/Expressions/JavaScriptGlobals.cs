@@ -5,6 +5,8 @@ using Jint.Native.Object;
 using Jint.Runtime;
 using Jint.Runtime.Descriptors;
 using Jint.Runtime.Interop;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Runtime.Definitions.Expressions;
 

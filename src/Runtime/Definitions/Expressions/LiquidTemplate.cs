@@ -1,5 +1,6 @@
 using DotLiquid;
 using DotLiquid.Exceptions;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Runtime.Definitions.Expressions;
 

@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution.Hosts;
 

@@ -1,3 +1,8 @@
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Runtime.Execution.Hosts;
 
 internal sealed class HostMessageReceiver(

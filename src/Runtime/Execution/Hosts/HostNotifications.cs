@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+
 namespace Masterplan.Runtime.Execution.Hosts;
 
 /// <summary>Collects messages to other hosts and sends them up to 20 times a second. A single host sends nothing.</summary>

@@ -1,3 +1,8 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Execution.Hosts;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Execution.Triggers;
 
 /// <summary>Reschedules waits after the clock was set back. Otherwise they would take longer by the same amount.</summary>

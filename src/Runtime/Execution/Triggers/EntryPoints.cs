@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Execution.Triggers;
 
 /// <summary>The places at which a caller enters a workflow. A host reads them to decide who may enter there.</summary>

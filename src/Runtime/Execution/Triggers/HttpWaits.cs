@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Runtime.Execution.Triggers;
 
 internal sealed class HttpWaits(RuntimeStore store) : IHttpWaits

@@ -1,4 +1,6 @@
 using Masterplan.Runtime.Activities.Scheduling;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution.Triggers;
 

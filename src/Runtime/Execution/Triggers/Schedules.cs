@@ -1,4 +1,8 @@
 using Masterplan.Runtime.Activities.Scheduling;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution.Triggers;
 

@@ -1,4 +1,10 @@
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution.Triggers;
 

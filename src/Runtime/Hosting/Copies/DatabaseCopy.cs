@@ -1,5 +1,7 @@
 using System.Data;
 using System.Runtime.CompilerServices;
+using Masterplan.Runtime.Store;
+using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Masterplan.Runtime.Store.Migrations;
 using Microsoft.Data.Sqlite;

@@ -1,4 +1,6 @@
 using System.Data;
+using Masterplan.Runtime.Store;
+using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Masterplan.Runtime.Store.Migrations;
 

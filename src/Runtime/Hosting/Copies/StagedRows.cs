@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Runtime.Store.Engines;
 using Masterplan.Runtime.Store.Migrations;
 using Microsoft.Data.Sqlite;
 

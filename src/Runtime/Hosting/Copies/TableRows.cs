@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Masterplan.Runtime.Store;
 using Masterplan.Runtime.Store.Engines.Postgres;
 
 namespace Masterplan.Runtime.Hosting.Copies;

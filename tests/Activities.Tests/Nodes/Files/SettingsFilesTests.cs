@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Settings;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Tests.Nodes.Files;

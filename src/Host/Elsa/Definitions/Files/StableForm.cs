@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+
 namespace Masterplan.Host.Elsa.Definitions.Files;
 
 /// <summary>

@@ -1,3 +1,6 @@
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Host.Elsa.Definitions.Files;
 
 internal enum SyncMark

@@ -1,3 +1,7 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions.Files;
 
 /// <summary>A user's folder of definitions, with its subfolders. Hidden files do not count.</summary>

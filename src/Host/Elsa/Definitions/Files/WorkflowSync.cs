@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions.Files;
 

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Host.Elsa.Definitions.Shipped;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions.Shipped;
 
 /// <summary>A workflow as it comes with a release. Most commands need only its <c>Source</c>, so the rest is read on demand.</summary>

@@ -1,3 +1,7 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Store;
+
 namespace Masterplan.Host.Elsa.Definitions.Shipped;
 
 /// <summary>

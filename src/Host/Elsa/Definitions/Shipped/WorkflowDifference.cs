@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions.Shipped;
 

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Definitions;
+
 namespace Masterplan.Host.Elsa.Definitions.Shipped;
 
 /// <summary>A step, an input, a variable or the workflow itself, with its settings as text.</summary>

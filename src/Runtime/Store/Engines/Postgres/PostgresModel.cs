@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Authoring.State;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Masterplan.Runtime.Store.Engines.Postgres;

@@ -1,0 +1,160 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
+
+namespace Masterplan.Activities.AddOns;
+
+/// <summary>Applies the objects of a wanted add-on, and deletes those of an add-on that is switched off.</summary>
+internal static class AddOnInstaller
+{
+    /// <summary>The API server's words for a field that cannot change.</summary>
+    private static readonly string[] OfFixedFields =
+        ["immutable", "cannot change", "may not change", "may not be changed", "are forbidden"];
+
+    private static readonly (string Group, string Kind)[] KindsOfUsers =
+    [
+        ("/api/v1", "secrets"), ("/api/v1", "configmaps"), ("/api/v1", "persistentvolumeclaims"), ("/api/v1", "services"),
+        ("/apis/apps/v1", "deployments"), ("/apis/apps/v1", "statefulsets"), ("/apis/apps/v1", "daemonsets"),
+        ("/apis/gateway.networking.k8s.io/v1", "gateways"), ("/apis/gateway.networking.k8s.io/v1", "httproutes"),
+    ];
+
+    public static async Task<Progress> AdvanceAsync(ClusterScope scope, AddOn addOn) =>
+        await AdvanceAsync(scope, await scope.AnyApiServerAsync(), addOn);
+
+    public static async Task<Progress> AdvanceAsync(ClusterScope scope, KubernetesApi api, AddOn addOn)
+    {
+        if (!addOn.IsWanted(scope.Plan.Spec))
+            return await RemoveAsync(scope, api, addOn);
+        if (!addOn.CanInstall(scope))
+            return Progress.Done;
+        return await ApplyAsync(scope, api, addOn);
+    }
+
+    private static async Task<Progress> ApplyAsync(ClusterScope scope, KubernetesApi api, AddOn addOn)
+    {
+        var (hasNewKinds, progress) = (false, Progress.Done);
+        foreach (var expected in await addOn.DesiredAsync(scope, api))
+        {
+            var isKind = expected["kind"]!.GetValue<string>() == "CustomResourceDefinition";
+            if (hasNewKinds && !isKind && scope.Preview is null)
+                return Progress.NotYet("The API servers do not serve the new kinds of objects yet");
+            var path = ObjectPath.Of(expected);
+            var live = await api.GetAsync(path, scope.CancellationToken);
+            var handover = HandoverOf(expected, live);
+            TunedFields.Keep(expected, handover?.Inherited ?? live);
+            if (handover is null && ObjectDrift.IsAsDesired(expected, live))
+                continue;
+            if (await addOn.PrepareAsync(scope, api, $"{expected["kind"]}") is { } waiting)
+            {
+                progress = Progress.NotYet(waiting);
+                continue;
+            }
+
+            var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
+            if (live is not null && !live.IsAppliedByUs() && scope.Preview is { Stored: { } stored } preview && !addOn.IsWanted(stored))
+                preview.Losses.Enqueue($"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
+            if (handover is not null)
+            {
+                await CheckAsync(scope, api, handover, expected);
+                fields!.AddRange(handover.Surplus(expected));
+            }
+
+            var change = Change.Of(Verbs.Apply, Subjects.ApiPath, path) with { Fields = fields };
+            await scope.ChangeAsync([change], async () =>
+            {
+                if (handover is not null)
+                    await handover.TransferAsync(api, path, scope.CancellationToken);
+                await api.ApplyAsync(path, expected, scope.CancellationToken);
+            });
+            hasNewKinds |= isKind;
+            FutureCluster.Of(scope)?.NoteApplied(expected, isOfAddOn: true);
+        }
+
+        return progress;
+    }
+
+    /// <summary>
+    /// What people add to an add-on's object stays, and so does their own correct copy of it.
+    /// </summary>
+    private static Handover? HandoverOf(JsonObject expected, JsonObject? live)
+    {
+        const string Successor = KubernetesApi.FieldManager;
+        if (live.IsAppliedByUs())
+            return Handover.Find(live, Successor, Handover.Manifests);
+
+        return ObjectDrift.IsAsDesired(expected, live)
+            ? Handover.Find(live, Successor, Handover.Manifests, Handover.Helm)
+            : Handover.Find(live, Successor, Handover.Installers);
+    }
+
+    /// <summary>
+    /// The predecessor's object may have another selector, for example, which nobody can change.
+    /// </summary>
+    private static async Task CheckAsync(
+        ClusterScope scope, KubernetesApi api, Handover handover, JsonObject expected)
+    {
+        try
+        {
+            var (manager, path) = (handover.TrialManager, ObjectPath.Of(expected));
+            await api.ApplyAsAsync(manager, path, expected, isDryRun: true, scope.CancellationToken);
+        }
+        catch (KubernetesException refusal) when (refusal.Answer is var (_, reason))
+        {
+            // Any other refusal may be due to a field or port that the run removes first.
+            if (!OfFixedFields.Any(reason.Contains))
+                return;
+
+            var advice =
+                "First apply a spec that has neither the add-on nor that object, or delete the object.";
+            throw new KubernetesException(
+                $"An add-on cannot take over {ManifestText.Title(expected)}: {reason}. {advice}",
+                isTransient: false);
+        }
+    }
+
+    /// <summary>An add-on that Masterplan did not install stays.</summary>
+    private static async Task<Progress> RemoveAsync(ClusterScope scope, KubernetesApi api, AddOn addOn)
+    {
+        // Objects are deleted in reverse, so the first one shows whether the add-on exists.
+        var paths = addOn.Render(scope.Plan).Select(ObjectPath.Of).ToList();
+        var first = await api.GetAsync(paths[0], scope.CancellationToken);
+        if (!first.IsAppliedByUs() || first!["metadata"]!["deletionTimestamp"] is not null)
+            return Progress.Done;
+        await addOn.GuardRemovalAsync(scope, api);
+        if (await addOn.PrepareAsync(scope, api, kind: null) is { } waiting)
+            return Progress.NotYet(waiting);
+        foreach (var item in addOn.Render(scope.Plan).Where(item => item.String("kind") != "Namespace"))
+            FutureCluster.Of(scope)?.NoteDeleted(FutureCluster.IdOf(item));
+
+        foreach (var path in paths.AsEnumerable().Reverse())
+        {
+            if (await api.GetAsync(path, scope.CancellationToken) is { } live && live.IsAppliedByUs() && !await HoldsOthersAsync(scope, api, live))
+                await scope.ChangeAsync(
+                    [Change.Of(Verbs.Delete, Subjects.ApiPath, path)],
+                    () => api.DeleteAsync(path, scope.CancellationToken),
+                    isMade => isMade);
+        }
+
+        return Progress.Done;
+    }
+
+    /// <summary>The deletion of a namespace would take a user's objects along.</summary>
+    private static async Task<bool> HoldsOthersAsync(ClusterScope scope, KubernetesApi api, JsonObject live)
+    {
+        if ((string?)live["kind"] != "Namespace")
+            return false;
+        var (space, others) = ($"{live["metadata"]!["name"]}", new List<string>());
+        foreach (var (group, kind) in KindsOfUsers)
+        {
+            var items = await api.ItemsAsync($"{group}/namespaces/{space}/{kind}", scope.CancellationToken);
+            others.AddRange(items.Where(item => !item.AsObject().IsAppliedByUs()).Select(item => $"{kind}/{item["metadata"]!["name"]}"));
+        }
+
+        others.Remove("configmaps/kube-root-ca.crt");
+        if (others.Count > 0)
+            scope.Warn($"The namespace '{space}' stays, because it holds other objects: {string.Join(", ", others)}.");
+        return others.Count > 0;
+    }
+}

@@ -1,0 +1,107 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workloads;
+
+namespace Masterplan.Activities.AddOns;
+
+/// <summary>
+/// Orders a move between the controllers. haproxy always connects to the same ports of its node.
+/// While NGINX's Service has them as NodePorts, kube-proxy takes the connections there. Otherwise, they reach Traefik's sockets.
+/// </summary>
+internal static class IngressHandover
+{
+    public const string StandbyLabel = "masterplan/standby";
+    public const string Ingresses = "/apis/networking.k8s.io/v1/ingresses";
+
+    private const string NginxService = "/api/v1/namespaces/nginx-ingress/services/nginx-ingress";
+    private const string NginxDeployment = "/apis/apps/v1/namespaces/nginx-ingress/deployments/nginx-ingress";
+    private const string TraefikPorts = $"/api/v1/namespaces/{TraefikAddOn.Namespace}/services/ports";
+
+    /// <summary>The class of a standby is not the default one, and its Service has no NodePorts.</summary>
+    public static void MarkStandby(List<JsonObject> objects)
+    {
+        var metadata = objects.Single(item => (string?)item["kind"] == "IngressClass")["metadata"]!;
+        metadata["labels"] = new JsonObject { [StandbyLabel] = "true" };
+        metadata["annotations"]!["ingressclass.kubernetes.io/is-default-class"] = "false";
+        if (objects.Find(item => (string?)item["kind"] == "Service")?["spec"] is not { } service)
+            return;
+
+        service["type"] = "ClusterIP";
+        foreach (var port in service["ports"]!.AsArray())
+            port!.AsObject().Remove("nodePort");
+    }
+
+    public static async Task<bool> HasNginxThePortsAsync(ClusterScope scope, KubernetesApi api) =>
+        (string?)(await api.GetAsync(NginxService, scope.CancellationToken))?["spec"]?["type"] == "NodePort";
+
+    public static async Task<string?> BeforeNginxAsync(ClusterScope scope, KubernetesApi api, string? kind)
+    {
+        if (kind is not (null or "Service"))
+            return null;
+        if (scope.Plan.Spec.AddOns.Ingress == IngressRules.Nginx)
+            return await TakeFromTraefikAsync(scope, api);
+        if (scope.Plan.Spec.AddOns.Ingress != IngressRules.Traefik || !await HasNginxThePortsAsync(scope, api))
+            return null;
+        if (scope.Preview is null)
+            return await TraefikAddOn.StartingAsync(scope, api);
+
+        await ListUnservedAsync(scope, api, IngressRules.Nginx);
+        return null;
+    }
+
+    public static async Task<string?> BeforeTraefikAsync(ClusterScope scope, KubernetesApi api, string? kind)
+    {
+        if (scope.Preview is not null && kind == "Service")
+            await IgnoredAnnotations.PreviewMoveAsync(scope, api);
+        if (scope.Preview is not null)
+            return null;
+        if (kind == "Service" && await HasNginxThePortsAsync(scope, api))
+            return await TraefikAddOn.StartingAsync(scope, api) ?? "NGINX hands its ports to Traefik";
+
+        var isNeeded = kind is null && scope.Plan.Spec.AddOns.Ingress == IngressRules.Nginx && !await HasNginxThePortsAsync(scope, api);
+        return isNeeded ? "Traefik serves until NGINX is ready" : null;
+    }
+
+    private static async Task<string?> TakeFromTraefikAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var token = scope.CancellationToken;
+        if (await api.GetAsync(TraefikPorts, token) is null)
+            return null;
+
+        if (scope.Preview is not null)
+            await ListUnservedAsync(scope, api, IngressRules.Traefik);
+        else if (scope.Plan.Workers.Count > 0 && !await IsNginxReadyAsync(api, token))
+            return "Traefik serves until NGINX is ready";
+
+        await scope.ChangeAsync(
+            [Change.Of(Verbs.Delete, Subjects.ApiPath, TraefikPorts)],
+            () => api.DeleteAsync(TraefikPorts, token));
+        return null;
+    }
+
+    private static async Task<bool> IsNginxReadyAsync(KubernetesApi api, CancellationToken token) =>
+        await api.GetAsync(NginxDeployment, token) is { } deployment && (await api.PodsOfAsync(deployment, token)).Any(Workload.IsReady);
+
+    private static async Task ListUnservedAsync(ClusterScope scope, KubernetesApi api, string leaving)
+    {
+        var ingresses = await api.ItemsAsync(Ingresses, scope.CancellationToken);
+        var names = ingresses.Where(ingress => ClassOf(ingress) == leaving).Select(ingress => $"Ingress {NameOf(ingress)}").ToList();
+        if (leaving == IngressRules.Traefik)
+        {
+            var routes = await api.ItemsAsync("/apis/gateway.networking.k8s.io/v1/httproutes", scope.CancellationToken);
+            names.AddRange(routes.Select(route => $"HTTPRoute {NameOf(route)}"));
+            await IgnoredAnnotations.PreviewMoveAsync(scope, api);
+        }
+
+        foreach (var name in names)
+            scope.Preview!.Losses.Enqueue($"{name} belongs to {leaving}, which gets no more requests from outside.");
+    }
+
+    public static string? ClassOf(JsonObject ingress) =>
+        (ingress["spec"] as JsonObject)?["ingressClassName"]?.ToString()
+        ?? (ingress["metadata"]!["annotations"] as JsonObject)?["kubernetes.io/ingress.class"]?.ToString();
+
+    public static string NameOf(JsonObject item) =>
+        $"'{item["metadata"]!["namespace"]}/{item["metadata"]!["name"]}'";
+}

@@ -1,0 +1,65 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workloads;
+
+namespace Masterplan.Activities.AddOns;
+
+internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress controller")
+{
+    public const string Namespace = "masterplan-traefik";
+    public const string HealthPath = "/.masterplan/ready";
+
+    public override AddOnPlacement Placement => AddOnPlacement.AnyNode;
+
+    public override IReadOnlyList<string> Ports => ["80/tcp", "443/tcp"];
+
+    public override bool IsWanted(ClusterSpec spec) => spec.AddOns.Runs(IngressRules.Traefik);
+
+    public override async Task<IReadOnlyList<JsonObject>> DesiredAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var objects = await base.DesiredAsync(scope, api);
+        var entry = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.IngressIpDescription);
+        if (scope.Plan.Spec.AddOns.IngressElasticIp && entry?.Address is { } address)
+        {
+            var pod = objects.Single(item => (string?)item["kind"] == "DaemonSet")["spec"]!["template"]!["spec"]!;
+            var arguments = pod["containers"]![0]!["args"]!.AsArray();
+            arguments.Add((JsonNode)$"--providers.kubernetesingress.ingressendpoint.ip={address}");
+            arguments.Add((JsonNode)$"--providers.kubernetesgateway.statusaddress.ip={address}");
+        }
+
+        return [.. await GatewayDefinitions.MissingAsync(scope, api), .. objects];
+    }
+
+    public override Task<string?> PrepareAsync(ClusterScope scope, KubernetesApi api, string? kind) =>
+        IngressHandover.BeforeTraefikAsync(scope, api, kind);
+
+    /// <summary>Null if it serves on that worker, or else on every worker that is Ready.</summary>
+    public static async Task<string?> StartingAsync(ClusterScope scope, KubernetesApi api, string? worker = null)
+    {
+        var token = scope.CancellationToken;
+        if (await api.GetAsync($"/apis/apps/v1/namespaces/{Namespace}/daemonsets/traefik", token) is not { } set)
+            return "Traefik is not installed yet";
+
+        var serving = (await api.PodsOfAsync(set, token)).Where(Workload.IsReady).Select(pod => pod.Spec.NodeName);
+        var lacking = (await api.NodesAsync(token))
+            .Where(node => worker is null ? node.IsReady() : node.Metadata.Name == worker)
+            .Where(node => node.Metadata.Labels.ContainsKey("node-role.kubernetes.io/worker"))
+            .Select(node => node.Metadata.Name)
+            .Except(serving)
+            .FirstOrDefault();
+        return lacking is null ? null : $"Traefik is not ready on '{lacking}'{await WaitForAddOns.WhyAsync(scope, api, set)}";
+    }
+
+    protected override string? TextOf(string placeholder, AddOnValues values) => placeholder == "healthPath" ? HealthPath : null;
+
+    protected override void Adjust(List<JsonObject> objects, AddOnValues values)
+    {
+        if (values.Spec.AddOns.Ingress != IngressRules.Nginx)
+            return;
+
+        objects.RemoveAll(item => (string?)item["kind"] == "Service");
+        IngressHandover.MarkStandby(objects);
+    }
+}

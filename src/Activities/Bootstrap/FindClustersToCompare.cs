@@ -1,0 +1,17 @@
+using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Lifecycle;
+
+[Activity("Masterplan", "Notifications",
+    "Finds the clusters that have no active run, if a channel would receive their drift.",
+    DisplayName = "Find clusters to compare")]
+public sealed class FindClustersToCompare : FindClusters
+{
+    private protected override bool NeedsLock => false;
+
+    protected override Task<bool> IsDueAsync(
+        ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken) =>
+        Task.FromResult(context.GetRequiredService<Notifier>().HasChannels);
+}

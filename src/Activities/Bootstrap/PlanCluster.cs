@@ -1,0 +1,135 @@
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades;
+
+namespace Masterplan.Activities.Lifecycle;
+
+[Activity("Masterplan", "Clusters",
+    "Reads, checks and stores a cluster's spec, and lists the nodes and groups that it describes.",
+    DisplayName = "Plan cluster")]
+public sealed class PlanCluster : NamedClusterActivity, IPreviewed
+{
+    [Input(DisplayName = "Spec", UIHint = InputUIHints.MultiLine,
+        Description = "The spec as YAML. Empty keeps the current spec. A new cluster needs one, such as {}.")]
+    public Input<string> Spec { get; set; } = new("");
+
+    [Input(DisplayName = "Workers", Description = "The workers' total; 0 leaves it to the spec.", DefaultValue = 0)]
+    public Input<int> Workers { get; set; } = new(0);
+
+    [Input(DisplayName = "Pool", Description = "The workers' pool; empty takes the pool 'worker'.")]
+    public Input<string> Pool { get; set; } = new("");
+
+    [Input(DisplayName = "Adopt defaults", DefaultValue = false,
+        Description = "Whether versions and images that the spec does not name become those of this release.")]
+    public Input<bool> AdoptDefaults { get; set; } = new(false);
+
+    [Output(DisplayName = "Masters", Description = "The masters' names.")]
+    public Output<ICollection<string>> MasterNames { get; set; } = default!;
+
+    [Output(DisplayName = "Workers",
+        Description = "The workers' names. If a total is given, only those that are not configured yet.")]
+    public Output<ICollection<string>> WorkerNames { get; set; } = default!;
+
+    [Output(DisplayName = "Anti-affinity groups", Description = "The anti-affinity groups' names.")]
+    public Output<ICollection<string>> AntiAffinityGroups { get; set; } = default!;
+
+    [Output(DisplayName = "Version", Description = "The Kubernetes version that the cluster runs or gets.")]
+    public Output<string> KubernetesVersion { get; set; } = default!;
+
+    [Output(DisplayName = "Most unavailable", Description = "How many workers may be drained at the same time.")]
+    public Output<int> MaxUnavailable { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var name = ClusterOf(context);
+        var registry = context.GetRequiredService<ClusterRegistry>();
+        var known = await registry.FindAsync(name, cancellationToken);
+        if (known is null && !TakesSpec(context))
+            throw await registry.UnknownAsync(name, cancellationToken);
+
+        var next = Revise(context, known);
+        if (AsksForChange(context))
+        {
+            if (known?.ReadSpec().LastKnown is { } current)
+                await EtcdUpgrade.PrepareAsync(new(context, new ClusterPlan(current), cancellationToken), next.Spec);
+            foreach (var doubt in SpecWarnings.Of(next.Spec))
+                context.AddExecutionLogEntry("Warning", doubt);
+        }
+
+        await registry.AcceptAsync(next, cancellationToken);
+
+        if (known is not null && StoredSpec.SupportWarning(name, known.Version) is { } warning)
+            context.AddExecutionLogEntry("Warning", warning);
+
+        await AnswerAsync(await EnterAsync(context, cancellationToken), known);
+        return Progress.Done;
+    }
+
+    /// <summary>A step that asks for no change must keep the spec that the preview has by now.</summary>
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var (context, preview) = (scope.Context, scope.Preview!);
+        var known = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
+        if (AsksForChange(context))
+            preview.Accept(preview.NextSpec ?? Revise(context, known).Spec);
+        if (preview.Stored is { } stored && await EtcdUpgrade.IsDueAsync(scope, stored, preview.Plan.Spec))
+            await scope.DescribeAsync(BackupEtcd.Effect);
+
+        await AnswerAsync(new(context, preview, scope.CancellationToken), known);
+    }
+
+    /// <summary>A bootstrap passes its own input, and an empty one asks for the defaults.</summary>
+    private bool TakesSpec(ActivityExecutionContext context) =>
+        context.Get(Spec) is { Length: > 0 } || Spec?.Expression?.Type is not (null or "Literal");
+
+    private bool AsksForChange(ActivityExecutionContext context) =>
+        context.Get(Spec) is { Length: > 0 } || context.Get(Workers) != 0 || context.Get(AdoptDefaults);
+
+    private ResolvedSpec Revise(ActivityExecutionContext context, ClusterRow? known)
+    {
+        var request = new SpecRequest(context.Get(Spec) ?? "")
+        {
+            Workers = context.Get(Workers),
+            Pool = context.Get(Pool),
+            AdoptsDefaults = context.Get(AdoptDefaults),
+        };
+
+        var next = SpecRevision.Revise(known, ClusterOf(context), request);
+        EmulationFlags.Check(next.Spec, known, context.GetRequiredService<UpgradeClaims>());
+        return next;
+    }
+
+    private async Task AnswerAsync(ClusterScope scope, ClusterRow? known)
+    {
+        var (context, plan) = (scope.Context, scope.Plan);
+        IEnumerable<string> configured = [];
+        if (context.Get(Workers) != 0)
+            configured = await ConfiguredAsync(context, plan.Name, scope.CancellationToken);
+
+        context.Set(MasterNames, plan.Masters.Select(node => node.Name).ToList());
+        context.Set(WorkerNames, plan.Workers.Select(node => node.Name).Except(configured).ToList());
+        context.Set(AntiAffinityGroups, plan.AntiAffinityGroups.ToList());
+        context.Set(KubernetesVersion, known?.Version ?? plan.Spec.Kubernetes.Version);
+        context.Set(MaxUnavailable, plan.Spec.Maintenance.MaxUnavailable);
+    }
+
+    /// <summary>Without its ledger entry, a machine has to be adopted again.</summary>
+    private static async Task<IEnumerable<string>> ConfiguredAsync(
+        ActivityExecutionContext context, string cluster, CancellationToken cancellationToken)
+    {
+        var rows = await context.GetRequiredService<ClusterRegistry>().NodesAsync(cluster, cancellationToken);
+        var entries = await context.GetRequiredService<ResourceLedger>().ListAsync(cluster, cancellationToken);
+        var machines = entries
+            .Where(entry => entry.Kind == ResourceKinds.Instance)
+            .Select(entry => entry.Name);
+
+        return rows
+            .Where(row => row.ConfiguredAt is not null)
+            .Select(row => row.Name)
+            .Intersect(machines);
+    }
+}

@@ -1,0 +1,87 @@
+using k8s.Models;
+using Masterplan.Activities.Drains;
+using Masterplan.Activities.Records;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+/// <summary>The cordons, extra replicas and spare workers of runs that end early.</summary>
+public sealed class DrainLeftovers(IServiceProvider services)
+{
+    private readonly DrainRecords _records = services.GetRequiredService<DrainRecords>();
+
+    /// <summary>Removes a run's extra replicas. False if something is left for the workflow drain-cleanup.</summary>
+    public async Task<bool> TryUndoAsync(string cluster, string run, CancellationToken cancellationToken)
+    {
+        await RestoreAsync(cluster, extra => extra.Run == run, cancellationToken);
+        return !await _records.HasAnyOfAsync(cluster, run, cancellationToken);
+    }
+
+    internal async Task<bool> HasSparesAsync(string cluster, CancellationToken cancellationToken) =>
+        (await _records.SparesAsync(cluster, cancellationToken)).Count > 0;
+
+    /// <summary>Removes the extra replicas for the drain of one node.</summary>
+    public Task UndoDrainAsync(string cluster, string node, CancellationToken cancellationToken) =>
+        RestoreAsync(cluster, extra => extra.Node == node, cancellationToken);
+
+    /// <summary>Removes the run's cordon from a Ready node. Asks the cluster only if the run has cordoned it.</summary>
+    internal async Task UncordonAsync(string cluster, string run, string name, CancellationToken cancellationToken)
+    {
+        var changes = services.GetRequiredService<ChangeLog>();
+        if (await changes.TimesAsync(run, Cordon.Adding(name), cancellationToken) == 0)
+            return;
+        if (await FindApiServerAsync(cluster, cancellationToken) is not { } api)
+            return;
+
+        var node = await api.NodeAsync(name, cancellationToken);
+        if (node is not null && node.IsReady() && node.GetAnnotation(Cordon.Annotation) == run)
+            await Cordon.RemoveAsync(api, node, cancellationToken);
+    }
+
+    /// <summary>One sentence, or none. Active runs remove their own.</summary>
+    public async Task<IReadOnlyList<string>> WarningsAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var spares = await _records.SparesAsync(cluster, cancellationToken);
+        var extras = await _records.ReplicasAsync(cluster, cancellationToken);
+        List<string> found =
+        [
+            .. spares.Select(spare => $"the spare worker '{spare.Name}'"),
+            .. extras.Select(extra => $"an extra replica of {extra.Workload}"),
+        ];
+        if (found.Count == 0)
+            return [];
+
+        var runs = services.GetRequiredService<IClusterRuns>();
+        if (await runs.IsAnyUnderWayAsync(cluster, cancellationToken))
+            return [];
+
+        var leftovers = string.Join(", ", found);
+        return [$"A cancelled run has left {leftovers}. Run `masterplan drain-cleanup {cluster}`."];
+    }
+
+    private async Task RestoreAsync(string cluster, Func<ExtraReplica, bool> isDue, CancellationToken cancellationToken)
+    {
+        var recorded = await _records.ReplicasAsync(cluster, cancellationToken);
+        var extras = recorded.Where(isDue).ToList();
+        try
+        {
+            if (extras.Count > 0 && await FindApiServerAsync(cluster, cancellationToken) is { } api)
+            {
+                foreach (var extra in extras)
+                    await _records.RestoreAsync(cluster, api, extra, cancellationToken);
+            }
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+        {
+            // The records stay, and the workflow retries.
+        }
+    }
+
+    private async Task<KubernetesApi?> FindApiServerAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var clients = services.GetRequiredService<IKubernetesClients>();
+        var plan = await services.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, cancellationToken);
+        var held = await services.GetRequiredService<ResourceLedger>().ListAsync(cluster, cancellationToken);
+        return await clients.FindReadyAsync(plan, held, cancellationToken);
+    }
+}

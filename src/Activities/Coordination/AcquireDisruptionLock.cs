@@ -1,0 +1,34 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Records;
+
+[Activity("Masterplan", "Clusters", "Takes the cluster's disruption lock; waits while another run holds it.",
+    DisplayName = "Take disruption lock")]
+public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned
+{
+    [Required]
+    [Input(DisplayName = "Purpose", Description = "What the lock is held for, shown to those who wait.")]
+    public Input<string> Purpose { get; set; } = default!;
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        await Freeze.PassAsync(scope);
+
+        var isFirstOfRun = scope.Run == scope.Context.WorkflowExecutionContext.Id;
+        if (isFirstOfRun && await scope.SupersedeAsync() is { } cancelling)
+            return cancelling;
+
+        var holding = await scope.TakeLockAsync(scope.Run, scope.Context.Get(Purpose) ?? "");
+        if (holding.Owner == scope.Run)
+            return Progress.Done;
+
+        var verdict = await scope.AskAsync(new Request.WorkWithoutLock(scope.Run, holding.Owner));
+        if (verdict.IsYes)
+            return Progress.Done;
+
+        return Progress.NotYet(
+            $"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, for {holding.Purpose}");
+    }
+}

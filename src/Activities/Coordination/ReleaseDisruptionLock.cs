@@ -1,0 +1,15 @@
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Records;
+
+[Activity("Masterplan", "Clusters", "Releases the cluster's disruption lock.", DisplayName = "Release lock")]
+public sealed class ReleaseDisruptionLock : ClusterActivity, IUnplanned
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, scope.CancellationToken);
+        SafePoint.Reach(scope.Context);
+        return Progress.Done;
+    }
+}

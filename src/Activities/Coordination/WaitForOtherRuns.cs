@@ -1,0 +1,18 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Lifecycle;
+
+[Activity("Masterplan", "Clusters",
+    "Waits until no other run of the cluster works or is at a node. Backups do not count.",
+    DisplayName = "Wait for other runs")]
+public sealed class WaitForOtherRuns : ClusterActivity, IUnplanned
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var verdict = await scope.AskAsync(new Request.CleanUp(scope.Run));
+        return verdict.Refusal is { } refusal ? Progress.NotYet(refusal) : Progress.Done;
+    }
+}

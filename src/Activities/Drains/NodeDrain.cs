@@ -1,0 +1,158 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
+
+namespace Masterplan.Activities.Drains;
+
+/// <summary>Evicts only the pods that it finds at its start. A pod that tolerates the cordon would return without end.</summary>
+internal static class NodeDrain
+{
+    private const string FoundProperty = "FoundPods";
+    private const string ReportedProperty = "StayingReported";
+    private const int MostNamed = 3;
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(200);
+
+    public static Change Eviction(V1Pod pod, string node) =>
+        Change.Of(Verbs.Evict, Subjects.Pod, $"{pod.Namespace()}/{pod.Name()}", node);
+
+    public static async Task<V1Node> RegisteredAsync(ClusterScope scope, KubernetesApi api, string name)
+    {
+        if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
+            return node;
+
+        var message = $"Node '{name}' is not registered with cluster '{scope.Cluster}'. "
+            + $"Run `masterplan bootstrap {scope.Cluster}` to bring it back, then retry the step.";
+        throw new KubernetesException(message, isTransient: false);
+    }
+
+    // Null once the drain is done.
+    // Accepted evictions are enough on an unready node that leaves for good, as no kubelet ends its pods.
+    public static async Task<Progress?> AdvanceAsync(
+        ClusterScope scope, KubernetesApi api, V1Node node, bool forGood = false)
+    {
+        await Cordon.AddAsync(scope, api, node);
+        var name = node.Metadata.Name;
+        var pods = DrainPlan.Leaving(await api.PodsOnAsync(name, scope.CancellationToken));
+        await PendingDrain.SteerAsync(scope, api, node);
+        if (await BeginAsync(scope, api, name, pods, forGood) is { } announcing)
+            return announcing;
+
+        var leaving = FoundAtStart(scope.Context, pods);
+        var extras = new ExtraReplicas(scope, api, node);
+        var held = await extras.AdvanceAsync(leaving);
+        if (leaving.Count == 0)
+        {
+            ReportStaying(scope.Context, name, pods);
+            return null;
+        }
+
+        var due = leaving
+            .Where(pod => pod.Metadata.DeletionTimestamp is null)
+            .Where(pod => !held.ContainsKey(WorkloadId.Of(pod)));
+        var (evicted, refusal) = await EvictAsync(scope, api, name, [.. due]);
+        if (evicted.Count > 0)
+            DurableActivity.RenewDeadline(scope.Context);
+
+        refusal ??= held.Values.FirstOrDefault();
+        if (refusal is null && forGood && !node.IsReady())
+        {
+            await extras.AdvanceAsync([]);
+            return null;
+        }
+
+        // The replacement of an evicted pod should be scaled away before it starts.
+        var isUrgent = evicted.Exists(pod => extras.Raised.Contains(WorkloadId.Of(pod)));
+        TimeSpan? delay = isUrgent ? Soon : null;
+        if (refusal is not null)
+            return Progress.NotYet($"Draining '{name}': {refusal}", delay);
+
+        var count = leaving.Count == 1 ? "1 pod is" : $"{leaving.Count} pods are";
+        return Progress.NotYet($"{count} leaving '{name}': {FirstNames(leaving)}", delay);
+    }
+
+    private static List<V1Pod> FoundAtStart(ActivityExecutionContext context, IEnumerable<V1Pod> pods)
+    {
+        var noted = context.GetProperty<string>(FoundProperty)!;
+        var found = JsonSerializer.Deserialize<HashSet<string>>(noted)!;
+        return [.. pods.Where(pod => found.Contains(Identity(pod)))];
+    }
+
+    private static string FirstNames(List<V1Pod> pods)
+    {
+        var names = pods.Take(MostNamed).Select(pod => $"'{pod.Namespace()}/{pod.Name()}'");
+        var text = string.Join(", ", names);
+        return pods.Count > MostNamed ? $"{text}, …" : text;
+    }
+
+    /// <summary>The refusal is the first one.</summary>
+    private static async Task<(List<V1Pod> Evicted, string? Refusal)> EvictAsync(
+        ClusterScope scope, KubernetesApi api, string node, List<V1Pod> pods)
+    {
+        var evicted = new List<V1Pod>();
+        string? refusal = null;
+        var backends = pods.Exists(Workload.IsReady) ? await WebhookBackend.LastAsync(api, scope.CancellationToken) : [];
+        foreach (var pod in pods)
+        {
+            if (backends.Count > 0 && backends.TryGetValue(pod.Uid(), out var webhook))
+            {
+                var reason = $"{WebhookBackend.Reason(webhook)}. {WebhookBackend.Remedy}";
+                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {reason}";
+                continue;
+            }
+
+            var refused = await scope.ChangeAsync(
+                [Eviction(pod, node)],
+                () => api.EvictAsync(pod, dryRun: false, scope.CancellationToken),
+                refused => refused is null);
+
+            if (refused is null)
+                evicted.Add(pod);
+            else
+                refusal ??= $"pod '{pod.Namespace()}/{pod.Name()}' may not leave: {refused}";
+        }
+
+        return (evicted, refusal);
+    }
+
+    /// <summary>Notes the pods once. With losses, it returns a wait, so that the warnings are stored before the first eviction.</summary>
+    private static async Task<Progress?> BeginAsync(
+        ClusterScope scope, KubernetesApi api, string node, IReadOnlyList<V1Pod> pods, bool forGood)
+    {
+        var context = scope.Context;
+        if (context.GetProperty<string>(FoundProperty) is not null)
+            return null;
+
+        var losses = forGood ? await DiskData.LossesAsync(api, node, scope.CancellationToken) : [];
+        losses.AddRange(DrainPlan.Losses(pods));
+        context.SetProperty(FoundProperty, JsonSerializer.Serialize(pods.Select(Identity)));
+        if (losses.Count == 0)
+            return null;
+
+        foreach (var loss in losses)
+            context.AddExecutionLogEntry("Warning", loss);
+
+        var warnings = string.Join(' ', losses);
+        return Progress.NotYet($"The drain of '{node}' begins. {warnings}", TimeSpan.Zero);
+    }
+
+    private static void ReportStaying(ActivityExecutionContext context, string node, IReadOnlyList<V1Pod> pods)
+    {
+        if (pods.Count == 0 || context.GetProperty<bool>(ReportedProperty))
+            return;
+
+        context.SetProperty(ReportedProperty, true);
+        foreach (var pod in pods)
+        {
+            var warning = $"Pod '{pod.Namespace()}/{pod.Name()}' stays on '{node}', where it started during the drain. "
+                + "It tolerates the cordon or names the node.";
+            context.AddExecutionLogEntry("Warning", warning);
+        }
+    }
+
+    /// <summary>The pod of a StatefulSet returns with the same name.</summary>
+    private static string Identity(V1Pod pod) => $"{pod.Namespace()}/{pod.Name()}/{pod.Uid()}";
+}

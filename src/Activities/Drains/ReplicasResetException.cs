@@ -1,0 +1,6 @@
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+public sealed class ReplicasResetException(string message)
+    : MasterplanException(message, isTransient: false, exitCode: 7);

@@ -1,0 +1,55 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+
+namespace Masterplan.Activities.Kubernetes.Drain;
+
+public static class Cordon
+{
+    public const string Annotation = "masterplan/cordoned-by";
+
+    public static async Task AddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
+    {
+        if (await HoldsAsync(scope, node))
+            return;
+
+        var name = node.Metadata.Name;
+        var patch = Patch(true, scope.Run);
+        await scope.ChangeAsync(
+            [Adding(name)],
+            () => api.PatchAsync($"/api/v1/nodes/{name}", patch, scope.CancellationToken));
+    }
+
+    public static async Task<bool> RemoveAsync(KubernetesApi api, V1Node node, CancellationToken cancellationToken)
+    {
+        if (node.Metadata.Annotations?.ContainsKey(Annotation) != true)
+            return false;
+
+        var patch = OutOfService.Remove(Patch(false, null), node);
+        await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", patch, cancellationToken);
+        return true;
+    }
+
+    /// <summary>The cordon of an ended run may be removed at any moment, so the next drain takes it over.</summary>
+    private static async Task<bool> HoldsAsync(ClusterScope scope, V1Node node)
+    {
+        if (!node.IsCordoned())
+            return false;
+        if (node.GetAnnotation(Annotation) is not { } owner || owner == scope.Run)
+            return true;
+
+        var changes = scope.FindService<IUnclaimedChanges>();
+        return changes is null || await changes.IsClaimedAsync(owner, scope.CancellationToken);
+    }
+
+    internal static Change Adding(string node) => Change.Of(Verbs.Cordon, Subjects.Node, node);
+
+    internal static Change Removing(string node) => Change.Of(Verbs.Uncordon, Subjects.Node, node);
+
+    internal static JsonObject Patch(bool unschedulable, string? run) => new()
+    {
+        ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = run } },
+        ["spec"] = new JsonObject { ["unschedulable"] = unschedulable ? true : null },
+    };
+}

@@ -1,0 +1,8 @@
+namespace Masterplan.Activities.Nodes;
+
+public enum PortState
+{
+    Silent,
+    Refused,
+    Open,
+}

@@ -1,0 +1,123 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Nodes;
+
+/// <summary>
+/// A file on the node with the user's files that Masterplan wrote, and the values that the sysctls had before. Each entry is added before
+/// its change is made, so that any later step can take the change back.
+/// </summary>
+internal sealed record SettingsInventory(List<string> Files, Dictionary<string, string?> Sysctls)
+{
+    public const string Path = "/var/lib/masterplan/settings.json";
+
+    private const int LargestFile = 1 << 20;
+
+    public static async Task<SettingsInventory> ReadAsync(INode node, CancellationToken cancellationToken)
+    {
+        var present = await node.InspectAsync([Path], cancellationToken);
+        if (present.Count == 0)
+            return new([], []);
+
+        try
+        {
+            var content = await node.ReadAsync(Path, 0, LargestFile, cancellationToken);
+            var found = JsonSerializer.Deserialize<SettingsInventory>(content);
+            return new(found?.Files ?? [], found?.Sysctls ?? []);
+        }
+        catch (JsonException)
+        {
+            // A damaged inventory must not stop a renewal. The next change writes it again.
+            return new([], []);
+        }
+    }
+
+    /// <summary>Precedes the change. Sysctls that are no longer wanted get their earlier values here, before anything restarts.</summary>
+    public static async Task BeginAsync(ClusterScope scope, INode node, NodeConfiguration desired)
+    {
+        var inventory = await ReadAsync(node, scope.CancellationToken);
+        var before = JsonSerializer.Serialize(inventory);
+
+        inventory.Files.AddRange(FilesOf(desired).Except(inventory.Files).ToList());
+        foreach (var name in desired.Settings.Sysctls.Keys.Except(inventory.Sysctls.Keys).ToList())
+        {
+            var value = await node.RunAsync(new("sysctl", "-n", name), scope.CancellationToken);
+            inventory.Sysctls[name] = value.Succeeded ? value.Output.TrimEnd('\n') : null;
+        }
+
+        foreach (var name in inventory.Sysctls.Keys.Except(desired.Settings.Sysctls.Keys).ToList())
+        {
+            await RestoreAsync(scope, node, name, inventory.Sysctls[name], desired.Settings);
+            inventory.Sysctls.Remove(name);
+        }
+
+        if (JsonSerializer.Serialize(inventory) != before)
+            await inventory.WriteAsync(node, scope.CancellationToken);
+    }
+
+    /// <summary>Removes the files that are no longer wanted. No pod may mount them any more.</summary>
+    public static async Task FinishAsync(ClusterScope scope, INode node, NodeConfiguration desired)
+    {
+        var inventory = await ReadAsync(node, scope.CancellationToken);
+        var stray = inventory.Files.Except(FilesOf(desired)).ToList();
+        if (stray.Count == 0)
+            return;
+
+        var present = await node.InspectAsync(stray, scope.CancellationToken);
+        if (present.ContainsKey(SettingsFiles.UnitPath))
+            await node.MustRunAsync(scope.CancellationToken, "systemctl", "disable", "--now", SettingsFiles.Unit);
+
+        await scope.RemoveAsync(node, [.. stray.Where(present.ContainsKey)]);
+        inventory.Files.RemoveAll(stray.Contains);
+        await inventory.WriteAsync(node, scope.CancellationToken);
+    }
+
+    /// <summary>The user's files whose paths are taken. Replacing them could not be undone.</summary>
+    public static async Task<IReadOnlyList<string>> TakenPathsAsync(
+        INode node, NodeSettings settings, CancellationToken cancellationToken)
+    {
+        var taken = new List<string>();
+        var inventory = await ReadAsync(node, cancellationToken);
+        foreach (var path in settings.AllFiles().Select(file => file.Path).Except(inventory.Files))
+        {
+            var test = await node.RunAsync(new("test", "-e", path), cancellationToken);
+            if (test.Succeeded)
+                taken.Add(path);
+        }
+
+        return taken;
+    }
+
+    public static IEnumerable<string> FilesOf(NodeConfiguration configuration)
+    {
+        var files = SettingsFiles.Render(configuration.Settings).Select(file => file.Path);
+        var units = configuration.Units
+            .Where(unit => unit.Name == SettingsFiles.Unit)
+            .Select(unit => unit.File.Path);
+
+        return files.Concat(units);
+    }
+
+    public static Change Restoration(string node, string sysctl) =>
+        Change.Of(Verbs.Restore, Subjects.Sysctl, sysctl, node);
+
+    /// <summary>A sysctl has no earlier value if its module or interface came later.</summary>
+    private static async Task RestoreAsync(ClusterScope scope, INode node, string name, string? value, NodeSettings staying)
+    {
+        Change[] changes = [Restoration(node.Name, name)];
+        if (LiveSysctls.IsForwardingOfInterface(name))
+            await scope.ChangeAsync(changes, () => LiveSysctls.ResumeForwardingAsync(scope, node, staying));
+        else if (value is not null)
+            await scope.ChangeAsync(changes, () => LiveSysctls.SetAsync(scope, node, name, value));
+    }
+
+    private Task WriteAsync(INode node, CancellationToken cancellationToken)
+    {
+        if (Files.Count + Sysctls.Count == 0)
+            return node.DeleteAsync([Path], cancellationToken);
+
+        var file = TextFile.Readable(Path, JsonSerializer.Serialize(this));
+        return node.UploadAsync([file], cancellationToken);
+    }
+}

@@ -1,0 +1,106 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Nodes;
+
+/// <summary>Records an upgrade in the steps that every version of its workflow has, so that an edited one can be taken back too.</summary>
+internal static class UpgradeJournal
+{
+    public static UpgradeRecord? FindUpgrade(this ClusterScope scope) =>
+        scope.Preview?.Upgrade ?? scope.Service<UpgradeClaims>().Find(scope.Cluster);
+
+    public static void Save(this ClusterScope scope, UpgradeRecord record)
+    {
+        if (scope.Preview is { } preview)
+            preview.Upgrade = record;
+        else
+            scope.Service<UpgradeClaims>().Save(scope.Cluster, record);
+    }
+
+    /// <summary>The plan's own may be that of the spec's text.</summary>
+    public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope)
+    {
+        var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
+        return KubernetesVersion.Parse(cluster!.Version);
+    }
+
+    /// <summary>The version of new machines near the end of an upgrade. Null at other times.</summary>
+    public static string? FindLateVersion(this ClusterScope scope) =>
+        scope.FindUpgrade() is { Phase: UpgradePhase.Upgrading, CoversNewMachines: true } upgrade
+            ? upgrade.To
+            : null;
+
+    /// <summary>
+    /// During an upgrade, the successor of an upgraded node must not start with the old version.
+    /// </summary>
+    public static Task<KubernetesVersion> LaunchVersionAsync(this ClusterScope scope, string node) =>
+        scope.FindUpgrade() is { Phase: UpgradePhase.Upgrading }
+            ? scope.VersionAsync(node)
+            : scope.ClusterVersionAsync();
+
+    /// <summary>With those of the masters that have joined during a soak.</summary>
+    public static IReadOnlyDictionary<string, ProgramBuild> BuildsOf(this UpgradeRecord record, ClusterPlan plan)
+    {
+        if (record is not { Phase: UpgradePhase.Soaking, SoakEnds: not null })
+            return record.Builds;
+
+        var programs =
+            from master in plan.Masters
+            from program in StaticPods.ControlPlane
+            select (Master: master.Name, Program: program);
+
+        return programs.ToDictionary(
+            one => UpgradeRecord.KeyOf(one.Master, one.Program),
+            one => record.BuildOf(one.Master, one.Program, record.Lower));
+    }
+
+    /// <summary>Precedes each change of a node's version. Returns whether the change belongs to a rollback.</summary>
+    public static async Task<bool> NoteChangeAsync(ClusterScope scope, string node, KubernetesVersion version)
+    {
+        var record = scope.FindUpgrade();
+        if (record is { Phase: UpgradePhase.RollingBack or UpgradePhase.RolledBack } && record.Lower == version)
+            return true;
+
+        if (record is not { Phase: UpgradePhase.Upgrading } || record.Higher != version)
+        {
+            var current = await scope.ClusterVersionAsync();
+            if (version <= current)
+                return false;
+
+            await WaitingUpgrade.CancelSoakAsync(scope);
+            record = Begun(scope, record, current, version);
+            scope.Save(record);
+        }
+
+        var build = ProgramBuild.Of(version, version);
+        var keys = StaticPods.ControlPlane.Select(program => UpgradeRecord.KeyOf(node, program));
+        if (keys.Any(key => record.Builds.GetValueOrDefault(key, build) != build))
+            scope.Save(record.With(node, StaticPods.ControlPlane, build));
+
+        return false;
+    }
+
+    public static async Task NoteEndAsync(ClusterScope scope, KubernetesVersion version)
+    {
+        var current = await scope.ClusterVersionAsync();
+        var from = scope.FindUpgrade() is { IsUnfinished: true } record ? record.Lower : current;
+        if (from < version)
+        {
+            var now = scope.Clock.GetUtcNow();
+            scope.Save(new(UpgradePhase.Upgraded, $"{from}", $"{version}", now) { HasLeftSoak = true });
+        }
+    }
+
+    /// <summary>The masters that come later keep the control plane that they have.</summary>
+    private static UpgradeRecord Begun(
+        ClusterScope scope, UpgradeRecord? earlier, KubernetesVersion current, KubernetesVersion version)
+    {
+        var now = scope.Clock.GetUtcNow();
+        var record = new UpgradeRecord(UpgradePhase.Upgrading, $"{current}", $"{version}", now) { HasLeftSoak = true };
+        if (earlier is not { IsUnfinished: true })
+            return record;
+
+        return record with { Builds = earlier.BuildsOf(scope.Plan) };
+    }
+}

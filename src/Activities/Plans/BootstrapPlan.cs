@@ -1,0 +1,36 @@
+using Masterplan.Activities.Kubernetes.Drain;
+
+namespace Masterplan.Activities.Lifecycle.Planning;
+
+/// <summary>Losses are what the steps destroy for good. Drift is what differs from the spec and stays.</summary>
+public sealed record BootstrapPlan(
+    IReadOnlyList<PlannedStep> Steps,
+    IReadOnlyList<string> Losses,
+    IReadOnlyList<string> Drift)
+{
+    /// <summary>Those of the losses that come before all others.</summary>
+    internal IReadOnlyList<string> DurableLosses { get; init; } = [];
+
+    /// <summary>The cloud resources that are missing, each as its kind and name.</summary>
+    public IReadOnlyList<string> Created { get; init; } = [];
+
+    /// <summary>The nodes that get another machine.</summary>
+    public IReadOnlyList<string> Replaced { get; init; } = [];
+
+    /// <summary>What the drains of these nodes do to each workload.</summary>
+    public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
+
+    /// <summary>What could not be compared, with the reason. A run may change more there.</summary>
+    public IReadOnlyList<string> Unreached { get; init; } = [];
+
+    /// <summary>The errors at which a run would stop.</summary>
+    public IReadOnlyList<string> Obstacles { get; init; } = [];
+
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Work that is no change of the cluster, or whose changes are not known before.</summary>
+    public IReadOnlyList<string> Effects { get; init; } = [];
+
+    /// <summary>The steps that a run executes, and whose effects the plan does not know.</summary>
+    public IReadOnlyList<string> NotPreviewed { get; init; } = [];
+}

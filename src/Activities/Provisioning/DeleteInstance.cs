@@ -1,0 +1,123 @@
+using Masterplan.Activities.Drains;
+using Masterplan.Activities.Ingress;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale.BlockStorage;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Cloud;
+
+[Activity("Masterplan", "Cloud", "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them.",
+    DisplayName = "Delete node's instance")]
+public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNode
+{
+    private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(1);
+
+    [Input(DisplayName = "For teardown", Description = "Whether a protected cluster refuses the deletion.", DefaultValue = false)]
+    public Input<bool> ForTeardown { get; set; } = new(false);
+
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    {
+        if (scope.Context.Get(ForTeardown))
+            Protection.Guard(scope.Plan.Spec, "A teardown");
+
+        // The ledger's instance counts under any name.
+        if (await CloudResources.InstancesAsync(scope, node.Name) is [var ours, ..])
+        {
+            if (await WithdrawAsync(scope, ours.Id) is { IsSettled: false } leaving)
+                return leaving;
+            if (ours.State == InstanceState.Running && !scope.Context.Get(ForTeardown))
+                await HandOverAsync(scope, node.Name);
+            return await AdvanceAsync(scope, ours);
+        }
+
+        await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
+        await scope.Registry.ForgetNodeAsync(scope.Plan, node, scope.CancellationToken);
+        scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
+        return CloudStep.Settled;
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var node = NodeOf(scope);
+        if (await scope.FindInstanceAsync(node) is { ResourceId: { } id })
+            await WithdrawAsync(scope, scope.IsAssumed(node) ? null : Guid.Parse(id));
+        await PreviewAsync(scope, node);
+    }
+
+    private static async Task HandOverAsync(ClusterScope scope, string node)
+    {
+        try
+        {
+            await EtcdLeadership.HandOverFromPeerAsync(scope, node);
+        }
+        catch (MasterplanException exception) when (!exception.IsTransient || Spent(scope.Context) > HandoverPatience)
+        {
+            // etcd elects another leader by itself.
+        }
+    }
+
+    private async Task<CloudStep> WithdrawAsync(ClusterScope scope, Guid? instance) =>
+        scope.Context.Get(ForTeardown) ? CloudStep.Settled : await IngressAddress.WithdrawAsync(scope, NodeOf(scope), instance);
+
+    internal static async Task PreviewAsync(ClusterScope scope, string node)
+    {
+        if (scope.IsAssumed(node))
+            await scope.ListAsync(Deleting(node));
+        else if (await CloudResources.InstancesAsync(scope, node) is [var instance, ..])
+            await PreviewAsync(scope, instance);
+
+        await scope.ForgetAsync(ResourceKinds.Instance, node);
+        scope.Secrets.DeleteCertificates(scope.Cluster, node);
+    }
+
+    /// <summary>A drain has moved the volumes away by then.</summary>
+    internal static async Task PreviewAsync(ClusterScope scope, Instance instance)
+    {
+        var preview = scope.Preview!;
+        if (preview.Deleted.Any(machine => machine.ResourceId == $"{instance.Id}"))
+            return;
+
+        if (!DrainPreview.Of(scope).Drains(instance.Name))
+            await DetachVolumesAsync(scope, instance);
+        await DeleteAsync(scope, instance);
+        var entry = await scope.FindInstanceAsync(instance.Name);
+        preview.Deleted.Enqueue(entry ?? new(ResourceKinds.Instance, instance.Name, $"{instance.Id}", instance.PublicIp, ""));
+    }
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, Instance instance) =>
+        await DetachVolumesAsync(scope, instance) ?? await DeleteAsync(scope, instance);
+
+    private static async Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance)
+    {
+        await Protection.AllowDeletionAsync(scope, instance);
+        return await CloudStep.ChangeAsync(
+            scope, Deleting(instance.Name), () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+    }
+
+    internal static Task<CloudStep> StopAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
+        scope, Change.Of(Verbs.Stop, Subjects.Instance, instance.Name),
+        () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken));
+
+    private static Change Deleting(string name) => Change.Of(Verbs.Delete, Subjects.Instance, name);
+
+    /// <summary>Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.</summary>
+    private static async Task<CloudStep?> DetachVolumesAsync(ClusterScope scope, Instance instance)
+    {
+        if (!scope.Plan.Spec.AddOns.Volumes)
+            return null;
+        var volumes = (await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken))
+            .Where(volume => volume.Instance?.Id == instance.Id).ToList();
+        var attached = volumes.Where(volume => volume.State == VolumeState.Attached).ToList();
+        if (volumes.Count == 0)
+            return null;
+        if (attached.Count == 0 || instance.State == InstanceState.Stopping)
+            return CloudStep.Waiting($"The volumes of instance '{instance.Name}' are being detached");
+        if (instance.State == InstanceState.Running && await StopAsync(scope, instance) is { IsSettled: false } stopping)
+            return stopping;
+        return await ClusterVolumes.DetachAsync(scope, attached);
+    }
+}

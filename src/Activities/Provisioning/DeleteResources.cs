@@ -1,0 +1,113 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+using Masterplan.Exoscale.Operations;
+using Masterplan.Exoscale.SecurityGroups;
+
+namespace Masterplan.Activities.Cloud;
+
+[Activity("Masterplan", "Cloud", "Deletes the cluster's resources of one kind. Keeps resources that another cluster uses too.",
+    DisplayName = "Delete cloud resources")]
+public sealed class DeleteResources : CloudActivity, IPreviewed
+{
+    [Required]
+    [Input(DisplayName = "Kind", Description = "The kind of resource.", UIHint = InputUIHints.DropDown,
+        Options = new[] { ResourceKinds.Instance, ResourceKinds.ElasticIp, ResourceKinds.SecurityGroup, ResourceKinds.AntiAffinityGroup,
+            ResourceKinds.SshKey, ResourceKinds.Template, ResourceKinds.ApiKey, ResourceKinds.IamRole,
+            ResourceKinds.Volume, ResourceKinds.VolumeSnapshot })]
+    public Input<string> Kind { get; set; } = default!;
+
+    [Input(DisplayName = "Only unplanned", Description = "Deletes only what the cluster's plan no longer has.")]
+    public Input<bool> OnlyUnplanned { get; set; } = new(false);
+
+    protected override Task<CloudStep> NextAsync(ClusterScope scope)
+    {
+        var (kind, onlyUnplanned) = (scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
+        if (!onlyUnplanned)
+            Protection.Guard(scope.Plan.Spec, $"The deletion of every {kind}");
+        return AdvanceAsync(scope, kind, onlyUnplanned);
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string kind, bool onlyUnplanned)
+    {
+        var planned = onlyUnplanned
+            ? scope.Plan.Resources.Where(one => one.Kind == kind).Select(one => one.Name).ToHashSet(StringComparer.Ordinal) : [];
+        var entries = (await scope.HeldAsync()).Where(entry => entry.Kind == kind).ToList();
+        // A new API key has the name of the old one.
+        var resources = (await CloudResources.OfClusterAsync(scope, kind))
+            .Where(resource => !planned.Contains(resource.Name)
+                || entries.Exists(entry => entry.Name == resource.Name && entry.ResourceId != resource.Id)).ToList();
+        if (kind == ResourceKinds.SecurityGroup && await RemoveRulesAsync(scope, resources) is { IsSettled: false } removing)
+            return removing;
+        foreach (var resource in resources)
+        {
+            if (await scope.Ledger.IsSharedAsync(scope.Cluster, resource.Id, scope.CancellationToken))
+                continue;
+            if (kind == ResourceKinds.Instance)
+            {
+                if (await DeleteInstanceAsync(scope, resource) is { IsSettled: false } leaving)
+                    return leaving;
+                continue;
+            }
+
+            try
+            {
+                var what = Change.Of(Verbs.Delete, kind, resource.Name);
+                if (await CloudStep.ChangeAsync(scope, what, () => DeleteAsync(scope, kind, resource)) is { IsSettled: false } deleting)
+                    return deleting;
+            }
+            catch (ExoscaleException exception) when (exception.Kind == ExoscaleErrorKind.Conflict)
+            {
+                // Its last user may be about to disappear.
+                return CloudStep.Waiting($"The {kind} '{resource.Name}' is still in use: {exception.Message}");
+            }
+        }
+
+        if (kind == ResourceKinds.ApiKey && planned.Count == 0)
+            scope.Secrets.DeleteVolumeKey(scope.Cluster);
+        foreach (var entry in entries.Where(entry => !planned.Contains(entry.Name)))
+            await scope.ForgetAsync(kind, entry.Name);
+        return CloudStep.Settled;
+    }
+
+    private static async Task<CloudStep> DeleteInstanceAsync(ClusterScope scope, CloudResources.Found resource)
+    {
+        if (await scope.Cloud.Instances.FindAsync(Guid.Parse(resource.Id), scope.CancellationToken) is not { IsLeaving: false } found)
+            return CloudStep.Waiting($"Instance '{resource.Name}' is being deleted");
+        if (scope.Preview is null)
+            return await DeleteInstance.AdvanceAsync(scope, found);
+
+        await DeleteInstance.PreviewAsync(scope, found);
+        return CloudStep.Settled;
+    }
+
+    private static Task<Operation> DeleteAsync(ClusterScope scope, string kind, CloudResources.Found resource) => kind switch
+    {
+        ResourceKinds.ElasticIp => scope.Cloud.ElasticIps.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+        ResourceKinds.SecurityGroup => scope.Cloud.SecurityGroups.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+        ResourceKinds.AntiAffinityGroup => scope.Cloud.AntiAffinityGroups.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+        ResourceKinds.SshKey => scope.Cloud.SshKeys.DeleteAsync(resource.Name, scope.CancellationToken),
+        ResourceKinds.ApiKey => scope.Cloud.Iam.DeleteKeyAsync(resource.Id, scope.CancellationToken),
+        ResourceKinds.IamRole => scope.Cloud.Iam.DeleteRoleAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+        ResourceKinds.Volume => scope.Cloud.BlockStorage.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+        ResourceKinds.VolumeSnapshot => scope.Cloud.BlockStorage.DeleteSnapshotAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+        ResourceKinds.Template => scope.Cloud.Templates.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+        _ => throw new ConfigurationException("The kind of resource", "kind", $"'{kind}' cannot be deleted here."),
+    };
+
+    /// <summary>Groups whose rules name each other cannot be deleted.</summary>
+    private static async Task<CloudStep> RemoveRulesAsync(ClusterScope scope, IReadOnlyList<CloudResources.Found> resources)
+    {
+        var rules = new List<(SecurityGroup Group, SecurityGroupRule Rule)>();
+        foreach (var resource in resources)
+        {
+            var group = await scope.Cloud.SecurityGroups.GetAsync(Guid.Parse(resource.Id), scope.CancellationToken);
+            rules.AddRange(group.Rules.Where(rule => rule.SecurityGroup is not null).Select(rule => (group, rule)));
+        }
+
+        return await SecurityGroupLookup.RemoveAsync(scope, rules);
+    }
+}

@@ -1,0 +1,57 @@
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Cloud;
+
+[Activity("Masterplan", "Cloud", "Checks that neither the ledger nor the cloud "
+    + "lists anything of the cluster, then deletes its records and secrets. Lists the volumes that stay.", DisplayName = "Verify teardown")]
+public sealed class VerifyTeardown : ClusterActivity, IUnplanned
+{
+    [Input(DisplayName = "Without volumes", Description = "Whether volumes and snapshots must be gone too.", DefaultValue = false)]
+    public Input<bool> WithoutVolumes { get; set; } = new(false);
+
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        if (await CloudActivity.ConvergeAsync(scope, () => DeleteVolumeKeyAsync(scope)) is { IsDone: false } deleting)
+            return deleting;
+        var left = new List<string>();
+        foreach (var kind in CloudResources.Kinds)
+        {
+            foreach (var resource in await CloudResources.OfClusterAsync(scope, kind))
+            {
+                if (!await scope.Ledger.IsSharedAsync(scope.Cluster, resource.Id, scope.CancellationToken))
+                    left.Add($"{kind} '{resource.Name}' in the cloud");
+            }
+        }
+
+        left.AddRange((await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken))
+            .Select(entry => $"{entry.Kind} '{entry.Name}' in the ledger"));
+        var volumes = await ClusterVolumes.ListAsync(scope.Cloud, scope.Plan, scope.CancellationToken);
+        if (scope.Context.Get(WithoutVolumes))
+            left.AddRange(volumes.Select(volume => $"{volume} in the cloud"));
+        if (left.Count > 0)
+            return Progress.NotYet($"Not deleted yet: {string.Join(", ", left)}");
+        foreach (var volume in volumes)
+            scope.Context.AddExecutionLogEntry("Warning",
+                $"The {volume} stays in zone {scope.Plan.Spec.Zone} and costs money. Delete it there when nobody needs its data.");
+        if (scope.Plan.Spec.Backup.Bucket is { Length: > 0 } bucket)
+            scope.Context.AddExecutionLogEntry("Warning",
+                $"The backups in bucket '{bucket}' stay. Delete them there when nobody needs them.");
+        await WaitingUpgrade.CancelSoakAsync(scope);
+        await scope.Registry.ForgetAsync(scope.Cluster, scope.CancellationToken);
+        scope.Secrets.DeleteAll(scope.Cluster);
+        return Progress.Done;
+    }
+
+    /// <summary>The teardown of the first release has no steps for the key and its role. They stay while a node could use them.</summary>
+    private static async Task<CloudStep> DeleteVolumeKeyAsync(ClusterScope scope)
+    {
+        var held = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).Select(entry => entry.Kind).ToHashSet();
+        if (held.Contains(ResourceKinds.Instance))
+            return CloudStep.Settled;
+        var step = await DeleteResources.AdvanceAsync(scope, ResourceKinds.ApiKey, onlyUnplanned: false);
+        return step.IsSettled ? await DeleteResources.AdvanceAsync(scope, ResourceKinds.IamRole, onlyUnplanned: false) : step;
+    }
+}

@@ -1,0 +1,36 @@
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Records;
+
+public static class CertificateHolders
+{
+    public const string People = "people";
+}
+
+public sealed class CertificateInventory(ClusterSecrets secrets, CertificateFactory factory)
+{
+    public IReadOnlyList<HeldCertificate> List(ClusterPlan plan)
+    {
+        var holders = plan.AllNodes.Select(node => node.Name).Append(CertificateHolders.People);
+        var certificates =
+            from holder in holders
+            from held in secrets.Certificates(plan.Name, holder)
+            let facts = CertificateFacts.Read(held.Value.Certificate)
+            orderby facts.NotAfter
+            select new HeldCertificate(
+                holder, held.Key, facts.CommonName, facts.Issuer, facts.NotAfter, factory.Left(facts));
+
+        return [.. certificates];
+    }
+
+    public TimeSpan? Shortest(ClusterPlan plan) => List(plan) is [var first, ..] ? first.Left : null;
+}
+
+public sealed record HeldCertificate(
+    string Holder,
+    string Id,
+    string CommonName,
+    string Authority,
+    DateTimeOffset NotAfter,
+    TimeSpan Left);

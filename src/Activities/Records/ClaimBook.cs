@@ -1,0 +1,99 @@
+namespace Masterplan.Activities.Records;
+
+/// <summary>
+/// What runs hold, or have changed for a while.
+/// A claim is stored before its change, and deleted after the change is undone.
+/// </summary>
+internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
+{
+    /// <summary>In the order of their subjects.</summary>
+    public async Task<IReadOnlyList<T>> ListAsync<T>(string cluster, string kind, CancellationToken cancellationToken)
+    {
+        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        var rows = await RecordQueries.Of(database).Claims(database, cluster, kind).ToListAsync(cancellationToken);
+        var claims = rows
+            .OrderBy(row => row.Subject, StringComparer.Ordinal)
+            .Select(row => JsonSerializer.Deserialize<T>(row.Json)!);
+
+        return [.. claims];
+    }
+
+    public T? Find<T>(ClaimKey key) where T : class => Parse<T>(ReadJson(key));
+
+    /// <summary>False if another run was faster.</summary>
+    public bool TryAdd<T>(ClaimKey key, T claim) => Execute($"""
+        INSERT INTO Claims (Cluster, Kind, Subject, Json)
+        VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {JsonSerializer.Serialize(claim)})
+        ON CONFLICT (Cluster, Kind, Subject) DO NOTHING
+        """);
+
+    public void Save<T>(ClaimKey key, T claim) => Execute($"""
+        INSERT INTO Claims (Cluster, Kind, Subject, Json)
+        VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {JsonSerializer.Serialize(claim)})
+        ON CONFLICT (Cluster, Kind, Subject) DO UPDATE SET Json = excluded.Json
+        """);
+
+    /// <summary>Repeats the change if another run has written the claim meanwhile.</summary>
+    public void Change<T>(ClaimKey key, Func<T?, T> change) where T : class
+    {
+        while (true)
+        {
+            var before = ReadJson(key);
+            var changed = change(Parse<T>(before));
+            var isStored = before is null
+                ? TryAdd(key, changed)
+                : TryReplace(key, before, JsonSerializer.Serialize(changed));
+            if (isStored)
+                return;
+        }
+    }
+
+    public void Delete(ClaimKey key) =>
+        Execute($"DELETE FROM Claims WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject}");
+
+    private static T? Parse<T>(string? json) where T : class =>
+        json is null ? null : JsonSerializer.Deserialize<T>(json);
+
+    private bool TryReplace(ClaimKey key, string before, string after) => before == after || Execute($"""
+        UPDATE Claims SET Json = {after}
+        WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject} AND Json = {before}
+        """);
+
+    private string? ReadJson(ClaimKey key)
+    {
+        using var database = databases.CreateDbContext();
+        return RecordQueries.Of(database).Claim(database, key.Cluster, key.Kind, key.Subject);
+    }
+
+    private bool Execute(FormattableString statement)
+    {
+        using var database = databases.CreateDbContext();
+        return database.Database.ExecuteSql(statement) > 0;
+    }
+}
+
+/// <summary>A kind of which a cluster has only one claim has no subject.</summary>
+internal sealed record ClaimKey(string Cluster, string Kind, string Subject = "");
+
+internal static class ClaimKinds
+{
+    /// <summary>One list for all drained nodes, so that two runs cannot both take the last free place.</summary>
+    public const string Nodes = "nodes";
+    public const string ControlPlane = "control-plane";
+    public const string Replicas = "replicas";
+    public const string Spares = "spares";
+
+    /// <summary>An upgrade, its soak, or its rollback. It stays as the way back.</summary>
+    public const string Upgrade = "upgrade";
+}
+
+internal sealed class ClaimRow
+{
+    public required string Cluster { get; init; }
+
+    public required string Kind { get; init; }
+
+    public required string Subject { get; init; }
+
+    public required string Json { get; init; }
+}

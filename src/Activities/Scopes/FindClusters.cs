@@ -1,0 +1,65 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Records;
+
+public abstract class FindClusters : DurableActivity
+{
+    [Output(DisplayName = "Clusters", Description = "The clusters' names.")]
+    public Output<ICollection<string>> Clusters { get; set; } = default!;
+
+    /// <summary>The workflow that is started for each cluster. Without one, every active run excludes its cluster.</summary>
+    private protected virtual string? Workflow => null;
+
+    private protected virtual bool NeedsLock => true;
+
+    protected abstract Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
+        CancellationToken cancellationToken);
+
+    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var registry = context.GetRequiredService<ClusterRegistry>();
+        var now = context.GetRequiredService<TimeProvider>().GetUtcNow();
+        var due = new List<string>();
+        foreach (var cluster in await registry.ListAsync(cancellationToken))
+        {
+            try
+            {
+                if (!await IsDueAsync(context, await registry.PlanAsync(cluster.Name, cancellationToken), now, cancellationToken))
+                    continue;
+                if (!await IsFreeAsync(context, cluster.Name, cancellationToken))
+                {
+                    context.AddExecutionLogEntry("Warning", $"Cluster '{cluster.Name}' is due, but has to wait for another run.");
+                    continue;
+                }
+
+                // Without its secrets, each firing would leave another suspended run behind.
+                context.GetRequiredService<ClusterSecrets>().CheckReadable(cluster.Name);
+                due.Add(cluster.Name);
+            }
+            catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+            {
+                context.AddExecutionLogEntry("Warning", $"Cluster '{cluster.Name}' is broken and was skipped: {exception.Message}");
+            }
+        }
+
+        context.Set(Clusters, due);
+        return Progress.Done;
+    }
+
+    private async Task<bool> IsFreeAsync(ActivityExecutionContext context, string cluster, CancellationToken cancellationToken)
+    {
+        var runs = context.GetRequiredService<IClusterRuns>();
+        var mayStart = Workflow is null
+            ? !await runs.IsAnyUnderWayAsync(cluster, cancellationToken)
+            : await runs.MayStartAsync(Workflow, cluster, cancellationToken);
+        if (!mayStart)
+            return false;
+        if (!NeedsLock || await context.GetRequiredService<DisruptionLock>().FindAsync(cluster, cancellationToken) is not { } holding)
+            return true;
+
+        var active = await runs.ActiveAsync(cluster, cancellationToken);
+        return Arbiter.Decide(new Request.ExpectLock(holding.Owner, IsRecovery: false), new(active)).IsYes;
+    }
+}

@@ -1,0 +1,102 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Scopes;
+
+/// <summary>Keeps the scheduled runs of users' workflows from beginning a disruption in a freeze.</summary>
+internal static class Freeze
+{
+    private const string WaitsProperty = "WaitsInFreeze";
+    private const string PurposeProperty = "ReleasedLock";
+
+    /// <summary>A change of the spec may end the freeze at any time.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(10);
+
+    public static bool Holds(ActivityExecutionContext context) => context.GetProperty<bool>(WaitsProperty);
+
+    /// <summary>The step's deadline begins again with each wait, so a wait must be shorter.</summary>
+    public static Progress Wait(NotYetException reason, TimeSpan deadline)
+    {
+        var ticks = Math.Min(Pause.Ticks, deadline.Ticks / 2);
+        return Progress.NotYet(reason.Message, TimeSpan.FromTicks(ticks));
+    }
+
+    /// <summary>
+    /// Throws <see cref="NotYetException"/> while the step must wait. A run finishes its work at a node that
+    /// it has taken out of service. Without a name, any such node counts.
+    /// </summary>
+    public static async Task PassAsync(ClusterScope scope, string? node = null)
+    {
+        if (!scope.IsInStep || scope.Preview is not null)
+            return;
+
+        if (await AppliesAsync(scope))
+        {
+            var begun = await BegunNodesAsync(scope);
+            if (!begun.Exists(name => node is null || name == node))
+            {
+                await YieldLockAsync(scope, isAtNode: begun.Count > 0);
+                throw Hold(scope.Context, "This scheduled run waits for the end of the freeze");
+            }
+        }
+
+        if (Holds(scope.Context))
+            await ContinueAsync(scope);
+    }
+
+    private static async Task<bool> AppliesAsync(ClusterScope scope)
+    {
+        if (!MaintenanceCalendar.IsFrozen(scope.Plan.Spec.Maintenance, scope.Clock.GetUtcNow()))
+            return false;
+
+        var instance = scope.Context.WorkflowExecutionContext.Id;
+        return scope.FindService<IUsersRuns>() is { } runs
+            && await runs.ObeysFreezesAsync(instance, scope.CancellationToken);
+    }
+
+    private static async Task<List<string>> BegunNodesAsync(ClusterScope scope)
+    {
+        var drains = DrainClaim.Of(scope.Service<ClaimBook>(), scope.Cluster);
+        var drained = drains.Where(claim => claim.Run == scope.Run).Select(claim => claim.Node);
+        var rows = await scope.NodesAsync();
+        var rebooting = rows.Where(row => row.RebootRun == scope.Run).Select(row => row.Name);
+        return [.. drained, .. rebooting];
+    }
+
+    private static NotYetException Hold(ActivityExecutionContext context, string reason)
+    {
+        context.SetProperty(WaitsProperty, true);
+        DurableActivity.RenewDeadline(context);
+        return new(reason);
+    }
+
+    /// <summary>The lock of a user's run would keep repairs and people's commands waiting.</summary>
+    private static async Task YieldLockAsync(ClusterScope scope, bool isAtNode)
+    {
+        var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
+        if (holding?.Owner != scope.Run)
+            return;
+
+        // The next attempt releases it, when the checkpoint has the purpose.
+        if (scope.Context.GetProperty<string>(PurposeProperty) is null)
+            scope.Context.SetProperty(PurposeProperty, holding.Purpose);
+        else if (!isAtNode)
+            await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, scope.CancellationToken);
+    }
+
+    private static async Task ContinueAsync(ClusterScope scope)
+    {
+        var (context, token) = (scope.Context, scope.CancellationToken);
+        if (context.GetProperty<string>(PurposeProperty) is { } purpose)
+        {
+            var holding = await scope.DisruptionLock.TakeAsync(scope.Cluster, scope.Run, purpose, token);
+            if (holding.Owner != scope.Run)
+                throw Hold(context, $"Run '{holding.Owner}' holds the disruption lock");
+        }
+
+        context.SetProperty(WaitsProperty, false);
+        DurableActivity.RenewDeadline(context);
+    }
+}

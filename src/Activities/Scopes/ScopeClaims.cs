@@ -1,0 +1,66 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Scopes;
+
+/// <summary>How steps ask the arbiter.</summary>
+internal static class ScopeClaims
+{
+    public static async Task<Situation> SituationAsync(this ClusterScope scope)
+    {
+        var runs = await scope.ActiveRunsAsync();
+        var nodes = await scope.NodesAsync();
+        return Situation.Of(runs, scope.Plan, nodes, scope.Service<ClaimBook>(), scope.Clock.GetUtcNow());
+    }
+
+    public static async Task<Verdict> AskAsync(this ClusterScope scope, Request request) =>
+        Arbiter.Decide(request, await scope.SituationAsync());
+
+    /// <summary>That of the step's own run. A run that the arbiter does not know counts as routine.</summary>
+    public static async Task<Footprint> FootprintAsync(this ClusterScope scope)
+    {
+        if (scope.Preview?.Footprint is { } previewed)
+            return previewed;
+
+        var runs = await scope.ActiveRunsAsync();
+        var own = runs.FirstOrDefault(run => run.Id == scope.Run);
+        return own?.Footprint ?? Footprint.Routine;
+    }
+
+    /// <summary>Takes the disruption lock, also from a run that lends it. Returns its holder.</summary>
+    public static async Task<LockHolding> TakeLockAsync(this ClusterScope scope, string owner, string purpose)
+    {
+        var (locks, token) = (scope.DisruptionLock, scope.CancellationToken);
+        var isHeldUp = scope.IsInStep && Freeze.Holds(scope.Context);
+        if (isHeldUp || !await locks.IsHeldByAsync(scope.Run, token))
+            await Freeze.PassAsync(scope);
+
+        var holding = await locks.TakeAsync(scope.Cluster, owner, purpose, token);
+        if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
+            return holding;
+
+        var verdict = await scope.AskAsync(new Request.BorrowLock(scope.Run, holding.Owner));
+        if (!verdict.IsYes)
+            return holding;
+
+        await locks.ReleaseAsync(scope.Cluster, holding.Owner, token);
+        return await locks.TakeAsync(scope.Cluster, owner, purpose, token);
+    }
+
+    /// <summary>Cancels the runs that the step's own run supersedes. Null once none is left.</summary>
+    public static async Task<Progress?> SupersedeAsync(this ClusterScope scope)
+    {
+        var situation = await scope.SituationAsync();
+        if (situation.Find(scope.Run) is not { } own)
+            return null;
+
+        var others = situation with { Runs = [.. situation.Except(own.Id)] };
+        var verdict = Arbiter.Decide(new Request.Start(own.Workflow, own.Footprint), others);
+        if (verdict.Cancels is not [var run, ..])
+            return null;
+
+        await scope.Service<IClusterRuns>().CancelAsync(run.Id, scope.CancellationToken);
+        return Progress.NotYet($"Run '{run.Id}' of '{run.Workflow}' is being cancelled");
+    }
+}

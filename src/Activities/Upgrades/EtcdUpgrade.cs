@@ -1,0 +1,71 @@
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Upgrades;
+
+/// <summary>
+/// The conditions of etcd's upgrade guide. They are met before the spec is stored, because any later run may apply its version.
+/// </summary>
+internal static class EtcdUpgrade
+{
+    private static readonly KubernetesVersion OldestBefore37 = new(3, 6, 11);
+
+    /// <summary>The scope has the stored spec.</summary>
+    public static async Task PrepareAsync(ClusterScope scope, ClusterSpec next)
+    {
+        if (!await IsDueAsync(scope, scope.Plan.Spec, next))
+            return;
+
+        await CheckAsync(scope, scope.Plan.Spec, next);
+        await BackupEtcd.TakeAsync(scope, suffix: "", isBeforeRestore: false, triesAll: false);
+    }
+
+    public static async Task<bool> IsDueAsync(ClusterScope scope, ClusterSpec current, ClusterSpec next)
+    {
+        if (current.Etcd.Version == next.Etcd.Version)
+            return false;
+
+        var nodes = await scope.NodesAsync();
+        return nodes.Any(node => node.ConfiguredAt is not null);
+    }
+
+    public static async Task CheckAsync(ClusterScope scope, ClusterSpec current, ClusterSpec next)
+    {
+        var isFor37 = KubernetesVersion.TryParse(next.Etcd.Version, out var wanted) && wanted.Minor > OldestBefore37.Minor;
+        if (!isFor37 || !await IsDueAsync(scope, current, next))
+            return;
+
+        var members = await MembersAsync(scope, new(current));
+        if (members.Find(IsTooOld) is not { } old)
+            return;
+
+        var problem = $"etcd {wanted} needs {OldestBefore37} or later on every member, but '{old.Name}' runs v{old.Status!.Version}. "
+            + $"Apply {SupportedVersions.Etcd} first.";
+        throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", "etcd.version", problem);
+    }
+
+    private static bool IsTooOld(EtcdMember member) =>
+        KubernetesVersion.TryParse($"v{member.Status?.Version}", out var running) && running < OldestBefore37;
+
+    private static async Task<List<EtcdMember>> MembersAsync(ClusterScope scope, ClusterPlan plan)
+    {
+        var held = await scope.HeldAsync();
+        var targets = NodeTarget.MastersOf(plan, held, scope.Secrets);
+        await using var master = await scope.Service<INodeConnector>().OpenAnyAsync(targets, scope.CancellationToken);
+
+        var members = new List<EtcdMember>();
+        foreach (var etcd in EtcdCluster.All)
+        {
+            var observed = await new EtcdCtl(master, etcd, held.MasterAddresses(plan)).ObserveAsync(scope.CancellationToken);
+            members.AddRange(observed.Members);
+        }
+
+        return members;
+    }
+}

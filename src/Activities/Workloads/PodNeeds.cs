@@ -1,0 +1,161 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Admission;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Workloads;
+
+/// <summary>What the pods of a workload need besides a node: their admission, and other objects.</summary>
+internal sealed class PodNeeds(
+    ClusterScope scope, KubernetesApi api, JsonObject workload, PresentCluster present)
+{
+    private const string Containers = "containers|initContainers";
+
+    private readonly ClusterMoment _moment = FutureCluster.Now(scope);
+    private readonly string _space = workload.String("metadata.namespace");
+    private readonly JsonNode? _spec = PodCheck.TemplateOf(workload).Field("spec");
+
+    private string Home => $"/api/v1/namespaces/{Uri.EscapeDataString(_space)}";
+
+    /// <summary>The API server decides if the run changes nothing that its answer depends on.</summary>
+    public async Task<Hindrance?> RefusalAsync(bool isNew)
+    {
+        var exists = present.Namespaces.Any(IsOwn);
+        if (exists && AdmissionTrial.IsValid(scope, _space))
+            return await AskAsync(isNew);
+
+        var space = _moment.Over("Namespace", present.Namespaces).Find(IsOwn);
+        if (PodStandards.Refusal(scope.Plan.Spec.Kubernetes.PodSecurity, _space, space, _spec) is { } refusal)
+        {
+            var remedy = "Change the pod, or add the namespace to kubernetes.podSecurity.exemptNamespaces";
+            var isKnown = exists || (space is null ? _moment.Unknown.IsEmpty : _moment.Knows(_space));
+            return new($"its template {refusal}. {remedy}", isKnown && !await MayBeMutatedAsync());
+        }
+
+        var accounts = _spec.Strings("serviceAccountName").Except(["default"]);
+        if (await FindMissingAsync("ServiceAccount", _space, $"{Home}/serviceaccounts", accounts)
+            is { } account)
+            return new(account, _moment.Knows(_space));
+
+        var classes = _spec.Strings("priorityClassName")
+            .Except(["system-node-critical", "system-cluster-critical"]);
+        var missing = await FindMissingAsync(
+            "PriorityClass", "", "/apis/scheduling.k8s.io/v1/priorityclasses", classes);
+        return missing is null ? null : new(missing, _moment.Unknown.IsEmpty);
+    }
+
+    /// <summary>
+    /// A controller such as cert-manager may create a Secret or ConfigMap while the pod waits.
+    /// </summary>
+    public async Task<Hindrance?> MissingAsync()
+    {
+        if (await MissingStorageAsync() is { } storage)
+            return new(storage, _moment.Unknown.IsEmpty && !_moment.Objects.Exists(MayBeOperator));
+        if (!_moment.Knows(_space))
+            return null;
+
+        var maps = Required("configMap").Except(["kube-root-ca.crt"]);
+        var missing = await FindMissingAsync("ConfigMap", _space, $"{Home}/configmaps", maps)
+            ?? await FindMissingAsync("Secret", _space, $"{Home}/secrets", Required("secret"));
+        return missing is null ? null : new(missing, IsCertain: false);
+    }
+
+    /// <summary>A storage operator may create its StorageClass when it starts.</summary>
+    private bool MayBeOperator(FutureObject other) =>
+        !other.IsOfAddOn
+        && other.Id != FutureCluster.IdOf(workload)
+        && PodCheck.TemplateOf(other.Content).Strings("spec.serviceAccountName").Any();
+
+    /// <summary>A webhook may add the security context that the template lacks.</summary>
+    private async Task<bool> MayBeMutatedAsync()
+    {
+        const string Path = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations";
+        var live = await api.ItemsAsync(Path, scope.CancellationToken);
+        return _moment.Over("MutatingWebhookConfiguration", live)
+            .SelectMany(configuration => configuration.Strings("webhooks.rules.resources"))
+            .Any(resource => resource is "pods" or "*" or "*/*");
+    }
+
+    private bool IsOwn(JsonObject space) => Workload.NameOf(space) == _space;
+
+    private IEnumerable<string> Required(string kind) => _spec.Fields($"volumes.{kind}")
+        .Concat(_spec.Fields($"{Containers}.envFrom.{kind}Ref"))
+        .Concat(_spec.Fields($"{Containers}.env.valueFrom.{kind}KeyRef"))
+        .Where(reference => reference.String("optional") != "true")
+        .SelectMany(reference => reference.Strings("name|secretName"));
+
+    private async Task<string?> MissingStorageAsync()
+    {
+        var claims = workload.Fields("spec.volumeClaimTemplates").ToList();
+        var ofTemplates = workload.Strings("spec.volumeClaimTemplates.metadata.name");
+        var volumes = _spec.Fields("volumes").ExceptBy(ofTemplates, volume => volume.String("name"));
+        foreach (var name in volumes.SelectMany(volume => volume.Strings("persistentVolumeClaim.claimName")))
+        {
+            var id = new WorkloadId("PersistentVolumeClaim", _space, name);
+            if (await FindAsync(id, $"{Home}/persistentvolumeclaims") is not { } claim)
+                return $"{id.Kind} '{name}' does not exist";
+
+            claims.Add(claim);
+        }
+
+        claims.RemoveAll(claim => claim.String("status.phase") == "Bound");
+        if (claims.Count == 0)
+            return null;
+
+        var classes = await api.ItemsAsync("/apis/storage.k8s.io/v1/storageclasses", scope.CancellationToken);
+        var offered = _moment.Over("PersistentVolume", present.Volumes)
+            .Select(volume => volume.String("spec.storageClassName"))
+            .Concat(_moment.Over("StorageClass", classes).Select(Workload.NameOf))
+            .ToList();
+        if (offered.Count == 0)
+            return "no StorageClass or PersistentVolume serves its claim. Set addOns.volumes";
+
+        var unknown = claims.SelectMany(claim => claim.Strings("spec.storageClassName")).Except(offered);
+        return unknown.Select(name => $"StorageClass '{name}' does not exist").FirstOrDefault();
+    }
+
+    private async Task<string?> FindMissingAsync(
+        string kind, string space, string path, IEnumerable<string> names)
+    {
+        foreach (var name in names.Distinct())
+        {
+            if (await FindAsync(new(kind, space, name), path) is null)
+                return $"{kind} '{name}' does not exist";
+        }
+
+        return null;
+    }
+
+    private async Task<JsonObject?> FindAsync(WorkloadId id, string collection) =>
+        _moment.Find(id) is { } change
+            ? change.Content
+            : await api.GetAsync($"{collection}/{Uri.EscapeDataString(id.Name)}", scope.CancellationToken);
+
+    private async Task<Hindrance?> AskAsync(bool isNew)
+    {
+        const string Name = "masterplan-trial";
+        var metadata = PodCheck.TemplateOf(workload).Field("metadata")?.DeepClone() ?? new JsonObject();
+        (metadata["name"], metadata["namespace"]) = (Name, _space);
+        var pod = new JsonObject
+        {
+            ["apiVersion"] = "v1",
+            ["kind"] = "Pod",
+            ["metadata"] = metadata,
+            ["spec"] = _spec!.DeepClone(),
+        };
+        foreach (var name in workload.Strings("spec.volumeClaimTemplates.metadata.name"))
+        {
+            var claim = new JsonObject { ["claimName"] = name };
+            var volumes = pod["spec"]!["volumes"] ??= new JsonArray();
+            volumes.AsArray().Add(new JsonObject { ["name"] = name, ["persistentVolumeClaim"] = claim });
+        }
+
+        var refusal = await AdmissionTrial.RunAsync(scope, api, $"{Home}/pods/{Name}", pod);
+        if (refusal is null || refusal.Cause == RefusalCause.Invalid)
+            return null;
+
+        // A policy may treat a controller's pods differently, and old pods may release their quota.
+        var isCertain = refusal.Cause == RefusalCause.Forbidden
+            || (refusal.Cause == RefusalCause.Quota && isNew);
+        return new(refusal.Text.Replace($"pods \"{Name}\"", "the pod", StringComparison.Ordinal), isCertain);
+    }
+}

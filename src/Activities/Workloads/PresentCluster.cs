@@ -1,0 +1,36 @@
+using k8s;
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Exoscale.InstanceTypes;
+
+namespace Masterplan.Activities.Workloads;
+
+/// <summary>What the scheduler sees before a run.</summary>
+internal sealed record PresentCluster(IReadOnlyList<V1Node> Nodes, IReadOnlyList<V1Pod> Pods)
+{
+    public IReadOnlyList<JsonObject> Namespaces { get; init; } = [];
+
+    public IReadOnlyList<JsonObject> Volumes { get; init; } = [];
+
+    public IReadOnlyList<InstanceType> Types { get; init; } = [];
+
+    private ILookup<(string, string), JsonObject> VolumesByClaim => field ??= Volumes
+        .ToLookup(volume => (volume.String("spec.claimRef.namespace"), volume.String("spec.claimRef.name")));
+
+    public static async Task<PresentCluster> ReadAsync(KubernetesApi api, CancellationToken token) =>
+        new(await api.NodesAsync(token), await api.PodsAtAsync("/api/v1/pods", token))
+        {
+            Namespaces = await api.ItemsAsync("/api/v1/namespaces", token),
+            Volumes = await api.ItemsAsync("/api/v1/persistentvolumes", token),
+        };
+
+    /// <summary>The nodes that can mount each of the pod's volumes.</summary>
+    public List<V1NodeSelector> VolumeNodesOf(V1Pod pod) =>
+    [
+        .. from claim in Workload.ClaimsOf(pod)
+           from volume in VolumesByClaim[(pod.Namespace(), claim)]
+           where volume.String("status.phase") != "Released"
+           from required in volume.Fields("spec.nodeAffinity.required")
+           select KubernetesJson.Deserialize<V1NodeSelector>(required.ToJsonString()),
+    ];
+}

@@ -1,0 +1,117 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Nodes.Ignition;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Upgrades;
+using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Health;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Triggers;
+using Masterplan.Host.Setup;
+
+[assembly: Operation(typeof(BootstrapOperation))]
+
+namespace Masterplan.Host.Clusters.Bootstrap;
+
+internal sealed class BootstrapOperation : Operation
+{
+    public static OperationInput Spec { get; } = new("Spec", InputKind.Spec,
+        "The cluster's spec (YAML or JSON), or - for standard input; without it the one known, or the defaults.")
+    {
+        ValueName = "FILE",
+        Joining = Joining.SameOrNone,
+        Label = "Spec",
+        FormName = OperationForm.Value,
+    };
+
+    public static OperationInput AdoptDefaults { get; } = new("AdoptDefaults", InputKind.Flag,
+        "Take this release's versions and images where the spec names none. Without it, the cluster keeps its own.")
+    {
+        IsLater = true,
+        Label = "Adopt the newer versions and images of this release",
+        FormName = "AdoptDefaults",
+    };
+
+    public static OperationInput StartEmpty { get; } = new("StartEmpty", InputKind.Flag,
+        "If all masters are lost, start again without the cluster's objects. The earlier backups are kept.")
+    {
+        IsLater = true,
+    };
+
+    public override string Id => WorkflowIds.Bootstrap;
+
+    public override string Command => "bootstrap";
+
+    public override string Summary => "Build a cluster, or bring one to what its spec says. May be run at any time.";
+
+    public override string Label => "Change spec";
+
+    public override string Page => "spec";
+
+    public override int Rank => 10;
+
+    public override IReadOnlyList<OperationInput> Inputs => [Spec, AdoptDefaults, StartEmpty];
+
+    public override Footprint Footprint =>
+        Footprint.Routine with { Keeps = Parts.WorkerList, KeepsUntilBuilt = Parts.WorkerCount };
+
+    public override Consent Consent => Consent.Plan;
+
+    public static SpecRequest RequestOf(RunInput input) =>
+        new(input.Text(Spec)) { AdoptsDefaults = input.Flag(AdoptDefaults), FollowsOtherRuns = input.FollowsOtherRuns };
+
+    /// <summary>Returns the cluster as it would be after the run.</summary>
+    public static async Task<ClusterPlan> CheckedPlanAsync(OperationScope scope)
+    {
+        var plan = await CheckSpecAsync(scope, RequestOf(scope.Input));
+        await scope.Get<BootstrapPlanner>().CheckAsync(plan, scope.Input.Flag(StartEmpty), scope.CancellationToken);
+        return plan;
+    }
+
+    public static async Task<ClusterPlan> CheckSpecAsync(OperationScope scope, SpecRequest request)
+    {
+        var known = await scope.FindAsync();
+        var spec = SpecRevision.Revise(known, scope.Cluster, request).Spec;
+        var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
+        IgnitionConfig.CheckSize(plan);
+        EmulationFlags.Check(spec, known, scope.Get<UpgradeClaims>());
+        var current = known?.ReadSpec().LastKnown;
+        scope.Get<HealthRequests>().Check(spec, current);
+        await scope.Get<ITriggerStarter>().CheckAsync(spec, current, scope.CancellationToken);
+        await scope.Get<PlanChecks>().CheckAsync(plan, scope.CancellationToken);
+        if (known is null)
+            await scope.CheckPublishedAsync(spec, spec.Kubernetes.Version, $"The spec of cluster '{scope.Cluster}'", "kubernetes.version");
+        return plan;
+    }
+
+    public override Task CheckAsync(OperationScope scope) => CheckedPlanAsync(scope);
+
+    public override LiveGoal GoalOf(OperationScope scope, ClusterPlan plan) =>
+        new() { Registered = [.. plan.AllNodes.Select(node => node.Name)] };
+
+    public override async Task<string> VersionAsync(OperationScope scope) =>
+        (await scope.FindAsync())?.Version ?? ClusterSpecReader.Read(scope.Input.Text(Spec), scope.Cluster).Kubernetes.Version;
+
+    public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
+    {
+        var known = await scope.FindAsync();
+        var desired = SpecRevision.Revise(known, scope.Cluster, RequestOf(scope.Input)).Spec;
+        if (known?.ReadSpec().LastKnown is { } current)
+            return [.. await base.ChangesAsync(scope), .. SpecChanges.Between(current, desired)];
+
+        var plan = new ClusterPlan(desired);
+        return [Plural.Of(plan.Masters.Count, "master"), Plural.Of(plan.Workers.Count, "worker"), $"zone: {desired.Zone}"];
+    }
+
+    public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope)
+    {
+        var known = await scope.FindAsync();
+        var stored = known?.ReadSpec();
+        var yaml = stored?.LastKnown is null ? known?.SpecYaml : stored.ToYaml();
+        var text = FormField.Of(Spec) with { Value = yaml ?? "" };
+        var hasNewerDefaults = stored?.NewerDefaults().Any(newer => newer.IsAdoptable) == true;
+        return hasNewerDefaults ? [text, FormField.Of(AdoptDefaults)] : [text];
+    }
+}

@@ -1,0 +1,46 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Health;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Runs;
+
+[assembly: Operation(typeof(HealthOperation))]
+
+namespace Masterplan.Host.Clusters.Health;
+
+internal sealed class HealthOperation : Operation
+{
+    public override string Id => "cluster-health";
+
+    public override string Command => "health";
+
+    public override string Summary => "Check nodes, etcd, traffic, workloads and the spec's own health checks once.";
+
+    public override string Label => "Check health";
+
+    public override Footprint Footprint => Footprint.Watching;
+
+    public override IReadOnlyList<string> Effects =>
+        ["The requests of the spec's health checks are sent, and their Jobs run once."];
+
+    /// <summary>The step reports its problems as a warning.</summary>
+    public override async Task<string?> MissedAsync(OperationScope scope)
+    {
+        var runs = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, scope.CancellationToken);
+        if (runs.FirstOrDefault(run => run.DefinitionId == Id) is not { } own)
+            return null;
+
+        var history = scope.Get<IRunHistory>();
+        var detail = await RunDetail.ReadAsync(history, scope.Get<ChangeLog>(), own.Id, scope.CancellationToken);
+        return detail.Warnings.Count == 0 ? null : $"cluster '{scope.Cluster}' is not healthy";
+    }
+
+    public override string? ClosingText(RunSummary summary) => summary switch
+    {
+        { Missed: not null } => $"Cluster '{summary.Cluster}' is not healthy. The warning names its problems.",
+        { IsSuccess: true } => $"Cluster '{summary.Cluster}' is healthy, and all of its checks pass.",
+        _ => null,
+    };
+}

@@ -1,0 +1,109 @@
+using Masterplan.Activities.Drills;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Incidents;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring.State;
+
+namespace Masterplan.Host.Clusters.Operations;
+
+/// <summary><c>changes</c> counts changing API calls, written files and restarts. <c>waitChainSeconds</c> is the longest chain of waits
+/// that the rehearsal imposed, else 0.</summary>
+internal sealed record RunSummary(
+    string Run, string Definition, string Cluster, string Status, int Changes, double Seconds, double WaitChainSeconds,
+    IReadOnlyList<Incident> Incidents)
+{
+    /// <summary><c>rehearsal</c> or <c>exoscale</c>.</summary>
+    public string? Cloud { get; init; }
+
+    /// <summary>After a patch, upgrade or rollback: the cluster's Kubernetes version now.</summary>
+    public string? Version { get; init; }
+
+    public WebhookState? Webhook { get; init; }
+
+    public string? Blocked { get; init; }
+
+    public string? Missed { get; init; }
+
+    /// <summary>A scheduled run that found no cluster to work on.</summary>
+    public bool IsIdle { get; init; }
+
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Of the cluster's last drill or upgrade trial; null for other runs.</summary>
+    public DrillReport? Report { get; init; }
+
+    /// <summary>Null for the data folder's host.</summary>
+    [JsonIgnore]
+    public Uri? Server { get; init; }
+
+    [JsonIgnore]
+    public int ExitCode => Status switch
+    {
+        "succeeded" => ExitCodes.Success,
+        "suspended" when HasFailedPart => ExitCodes.Failed,
+        "suspended" => ExitCodes.Suspended,
+        "cancelled" => ExitCodes.Cancelled,
+        _ when Definition == WorkflowIds.DressRehearsal && Report is { Error: null, Findings.Count: > 0 } => ExitCodes.Differs,
+        _ => ExitCodes.Failed,
+    };
+
+    [JsonIgnore]
+    public string WebhookNote => Webhook switch
+    {
+        null => "",
+        WebhookState.Notified => "The webhook was notified.",
+        _ => "The webhook has not answered yet. `./masterplan serve`, or the next command that executes runs of this data folder, "
+            + "notifies it.",
+    };
+
+    /// <summary>An operation of an apply has missed its goal.</summary>
+    [JsonIgnore]
+    public bool HasFailedPart =>
+        Definition == WorkflowIds.Apply && Missed is not null && Incidents is [{ ActivityType: "Elsa.ExecuteWorkflow" }];
+
+    [JsonIgnore]
+    public bool IsSuccess => Status == "succeeded";
+
+    /// <summary>The option that a hinted command needs to reach the same server.</summary>
+    [JsonIgnore]
+    public string There => Server is null ? "" : $" --server {Server}";
+
+    [JsonIgnore]
+    public string SeeWarnings => $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}";
+
+    /// <summary>A run for all clusters has no name to put into the operation's hints.</summary>
+    private string? OfOperation => Cluster.Length == 0 ? null : Operation.Find(Definition)?.ClosingText(this);
+
+    /// <summary>With an empty path, kubectl would use the user's default cluster. With a missing file, it fails.</summary>
+    private string Kubectl =>
+        $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" get nodes";
+
+    private string NextCommand =>
+        Definition is WorkflowIds.Bootstrap or WorkflowIds.Apply ? Kubectl : $"./masterplan status {Cluster}{There}";
+
+    [JsonIgnore]
+    public string Next => OfOperation ?? Status switch
+    {
+        "succeeded" when Definition == WorkflowIds.Webhook => "The webhook was notified.",
+        "succeeded" when IsIdle =>
+            $"It checked all clusters, and none needed a run. See its steps with: ./masterplan runs show {Run}{There}",
+        "succeeded" when Cluster.Length == 0 || Operation.Find(Definition) is null =>
+            $"See what it did with: ./masterplan runs show {Run}{There}",
+        "succeeded" when Changes == 0 => $"Nothing had to change. Next: {NextCommand}",
+        "succeeded" when Version is not null => $"The cluster runs {Version}. Next: {NextCommand}",
+        "succeeded" => $"Next: {NextCommand}",
+        "suspended" when Blocked is not null => $"{CancelAdvice(Run)}{There}",
+        "suspended" when Incidents.Count == 0 => $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
+        "suspended" when IncidentRemedy.NeedsCancel(Incidents) =>
+            $"{IncidentRemedy.Of(Incidents, Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
+        "suspended" => $"{IncidentRemedy.Of(Incidents, Cluster)} You can also skip the step or cancel the run; "
+            + $"`./masterplan runs show {Run}{There}` has the details. Once the cause is gone: ./masterplan runs retry {Run}{There}",
+        "failed" when Missed is not null =>
+            $"{Missed} If it was changed in Studio, open it there, choose \"Back to the shipped version\", and repeat the command.",
+        "cancelled" => "The run was cancelled, and its locks were released. The same command starts a new run.",
+        _ => $"See what happened with: ./masterplan runs show {Run}{There}",
+    };
+
+    public static string CancelAdvice(string run) =>
+        $"Cancel the run, which releases its locks and cordons, and start it again: ./masterplan runs cancel {run}";
+}

@@ -1,0 +1,8 @@
+namespace Masterplan.Host.Clusters.Operations;
+
+[JsonConverter(typeof(JsonStringEnumConverter<WebhookState>))]
+internal enum WebhookState
+{
+    Notified,
+    Waiting,
+}

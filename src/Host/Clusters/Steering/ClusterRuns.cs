@@ -1,0 +1,228 @@
+using Masterplan.Activities.Composition;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Webhooks;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Runs;
+
+namespace Masterplan.Host.Clusters.Steering;
+
+/// <summary>The only way to start a cluster's workflows: checked first, and never beside a conflicting run.</summary>
+internal sealed class ClusterRuns(
+    IServiceProvider services,
+    IWorkflowRuntime runtime,
+    IWorkflowInstances instances,
+    WebhookAddress webhooks,
+    ActiveRuns active)
+{
+    public async Task CheckAsync(string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
+    {
+        var operation = Operation.Find(definitionId)!;
+        var replaced = await operation.ReplacesAsync(new(services, input, cancellationToken));
+        var work = (await active.ReadAsync(input.Cluster, cancellationToken)).Without(replaced);
+        if (work.Obstacle(definitionId) is { } other)
+            throw new AlreadyRunningException(definitionId, input.Cluster, other.Id, other.Workflow);
+
+        await CheckAloneAsync(operation, input, isAdmin, cancellationToken);
+
+        var nodes = await operation.NodesAsync(new(services, input, cancellationToken));
+        if (work.Ask(definitionId, nodes).Obstacle is { } busy)
+            throw new AlreadyRunningException(definitionId, input.Cluster, busy.Id, busy.Workflow);
+    }
+
+    /// <summary>All checks of a start, except those of other runs.</summary>
+    public async Task CheckAloneAsync(
+        Operation operation, RunInput input, bool isAdmin, CancellationToken cancellationToken)
+    {
+        if (operation.NeedsAdmin && !isAdmin)
+            Refuse(operation.Id, [new("", "Only an admin may start it.")]);
+
+        var checks = new ClusterChecks(services, input, cancellationToken);
+        if (!isAdmin)
+            await checks.GuardedEarlyAsync();
+
+        await checks.SameCloudAsync();
+        if (operation.NeedsSecrets)
+            await checks.SecretsAsync();
+
+        await CheckInputAsync(operation, new(services, input, cancellationToken));
+        if (!isAdmin)
+            await checks.GuardedAsync();
+    }
+
+    /// <summary>Refuses what a start would refuse, whichever runs are active.</summary>
+    public async Task CheckInputAsync(Operation operation, OperationScope scope)
+    {
+        var lacking = await LackingAsync(operation, scope);
+        IReadOnlyList<ConfigurationFault> faults = [.. lacking, .. webhooks.Faults(scope.Input.Webhook)];
+        try
+        {
+            await operation.CheckAsync(scope);
+        }
+        catch (ConfigurationException refused) when (faults.Count > 0)
+        {
+            faults = [.. refused.Faults, .. faults];
+        }
+
+        Refuse(operation.Id, faults);
+    }
+
+    public void CheckForAll(string definitionId, RunInput input) =>
+        Refuse(definitionId, webhooks.Faults(input.Webhook));
+
+    public async Task<string> StartAsync(StartRequest request, bool isAdmin, CancellationToken cancellationToken)
+    {
+        var ofCluster = await OfClusterAsync(request, isAdmin, cancellationToken);
+        var run = await runtime.StartAsync(ofCluster, cancellationToken);
+
+        var folder = services.GetRequiredService<DataFolder>();
+        var cloud = services.GetRequiredService<CloudEndpoint>();
+        await RunMarks.WriteAsync(folder, cloud, run, cancellationToken);
+        return run;
+    }
+
+    public async Task<StartRequest> OfClusterAsync(
+        StartRequest request, bool isAdmin, CancellationToken cancellationToken)
+    {
+        var scope = new OperationScope(services, new(request.Input), cancellationToken) { IsAdmin = isAdmin };
+        var cluster = scope.Cluster;
+        var operation = Operation.Find(request.DefinitionId)!;
+        await operation.AdmitAsync(scope);
+
+        var version = await operation.VersionAsync(scope);
+        AuditTrail.Describe(await DescribeAsync(request, operation, scope));
+
+        var cloud = CloudName.Of(services.GetRequiredService<HostSetup>().Cloud?.IsRehearsal);
+        return request with
+        {
+            CorrelationId = cluster,
+            Name = $"{request.DefinitionId} {cluster} {version}".TrimEnd() + CloudName.Suffix(cloud),
+            ExclusiveWith = await ExclusiveWithAsync(request.DefinitionId, cluster, cancellationToken),
+        };
+    }
+
+    /// <summary>Null if no run of this workflow is under way. Throws if the run has other input.</summary>
+    public async Task<string?> SameAsync(string definitionId, RunInput input, CancellationToken cancellationToken)
+    {
+        var cluster = input.Cluster;
+        var runs = await active.ListAsync(cluster, cancellationToken);
+        var working = runs.FirstOrDefault(run => run.DefinitionId == definitionId)?.Id;
+
+        var same = working;
+        if (same is null && definitionId == WorkflowIds.Upgrade)
+            same = await active.FindSoakingAsync(cluster, cancellationToken);
+        if (same is null)
+            return null;
+
+        var operation = Operation.Find(definitionId)!;
+        var scope = new OperationScope(services, input, cancellationToken);
+        if (await operation.ReplacesAsync(scope) is [_, ..])
+            return null;
+
+        var instance = await instances.GetAsync(same, cancellationToken);
+        if (operation.AsksForSame(scope, RunInput.Of(instance)))
+            return ClusterWorkflows.IsPart(instance, runs) ? instance.RootInstanceId : same;
+
+        // Another upgrade takes over from a soak.
+        if (working is null)
+            return null;
+
+        var takesSpec = operation.Inputs.Any(one => one.Kind == InputKind.Spec);
+        throw new AlreadyRunningException(definitionId, cluster, same, definitionId)
+        {
+            Detail = takesSpec ? "It has another spec or other options." : "It has other options.",
+        };
+    }
+
+    /// <summary>The run that an earlier request with this key started.</summary>
+    public async Task<string?> RepeatedAsync(string idempotencyKey, RunInput input, CancellationToken cancellationToken)
+    {
+        var page = await instances.ListAsync(new() { IdempotencyKey = idempotencyKey }, cancellationToken);
+        if (page.Items is not [var known])
+            return null;
+
+        var earlier = await instances.GetAsync(known.Id, cancellationToken);
+        var isSame = input.Values.All(pair =>
+            earlier.Input.TryGetValue(pair.Key, out var value)
+            && RuntimeJson.Serialize(value) == RuntimeJson.Serialize(pair.Value));
+        if (isSame)
+            return known.Id;
+
+        var problem = $"Its value came before with a request for something else, which started run '{known.Id}'. "
+            + "Send another one.";
+        throw new ConfigurationException("The header Idempotency-Key", "", problem);
+    }
+
+    /// <summary>
+    /// The store checks these in the transaction of the start, so two requests at the same time cannot both pass.
+    /// </summary>
+    private async Task<IReadOnlyCollection<string>> ExclusiveWithAsync(
+        string definitionId, string cluster, CancellationToken cancellationToken)
+    {
+        var work = await active.ReadAsync(cluster, cancellationToken);
+        var tolerated = work.Runs
+            .Where(run => new ClusterWork(work.Situation with { Runs = [run] }).Ask(definitionId).IsYes)
+            .Select(run => run.Workflow);
+
+        // Two upgrades that start at the same time during a soak still take turns at the disruption lock.
+        if (await active.FindSoakingAsync(cluster, cancellationToken) is not null)
+            tolerated = tolerated.Append(WorkflowIds.Upgrade);
+
+        var excluded = ClusterWorkflows.Ids
+            .Where(other => ClusterWorkflows.Excludes(definitionId, other))
+            .Except(tolerated);
+        return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
+    }
+
+    private static async Task<string> DescribeAsync(StartRequest request, Operation operation, OperationScope scope)
+    {
+        var filter = request.DefinitionVersionId is { } id
+            ? new DefinitionFilter { Ids = [id] }
+            : new DefinitionFilter { DefinitionIds = [operation.Id], Version = VersionOptions.Published };
+        var versions = await scope.Get<IDefinitionCatalog>().ListAsync(filter, scope.CancellationToken);
+
+        var text = $"Start '{operation.Id}'";
+        if (versions.Items is [var one])
+            text += $" version {one.Version}";
+
+        var changes = await operation.ChangesAsync(scope);
+        AuditTrail.NoteChanges(changes);
+        if (changes.Count > 0)
+            text += " with " + string.Join(", ", changes);
+
+        return text;
+    }
+
+    /// <summary>A workflow that ignored the pool, for example, would change another one.</summary>
+    private static async Task<IEnumerable<ConfigurationFault>> LackingAsync(Operation operation, OperationScope scope)
+    {
+        var asked = operation.Inputs
+            .Where(input => input.IsLater && input.Matters(scope.Input.Text(input)))
+            .ToList();
+        if (asked.Count == 0)
+            return [];
+
+        var definitions = scope.Get<IWorkflowDefinitions>();
+        var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, scope.CancellationToken);
+        if (published is null)
+            return [];
+
+        var offered = RunInputReader.Offered(published.Document["inputs"] as JsonArray);
+        var declared = offered.Select(one => $"{one["name"]}");
+        return asked
+            .ExceptBy(declared, input => input.Name)
+            .Select(input => input.LackedBy(operation));
+    }
+
+    private static void Refuse(string definitionId, IReadOnlyList<ConfigurationFault> faults)
+    {
+        if (faults.Count > 0)
+            throw new ConfigurationException($"The start of '{definitionId}'", faults);
+    }
+}

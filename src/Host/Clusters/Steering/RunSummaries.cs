@@ -1,0 +1,65 @@
+using Masterplan.Activities.Composition;
+using Masterplan.Activities.Drills;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Webhooks;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
+
+namespace Masterplan.Host.Clusters.Steering;
+
+internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances instances, IRunHistory history, ChangeLog changes,
+    WebhookRuns webhooks, DataFolder folder, RunClouds clouds)
+{
+    public async Task<RunSummary> ReadAsync(string id, CancellationToken cancellationToken)
+    {
+        var run = await instances.GetAsync(id, cancellationToken);
+        var tree = await RunDetail.ReadTreeAsync(history, id, cancellationToken);
+        var detail = await RunDetail.OfAsync(tree, changes, cancellationToken);
+        var count = detail.Changes.Count + await ChangesOfOperationsAsync(tree, cancellationToken);
+        return new(id, run.DefinitionId, RunLine.ClusterOf(run) ?? "", run.FinishedAt is null ? RunLine.Suspended : detail.Run.Status,
+            count, 0, await ChainAsync(run, cancellationToken), [.. detail.Open])
+        {
+            Cloud = (await clouds.CompleteAsync(detail.Run, cancellationToken)).Cloud,
+            Version = run.DefinitionId is WorkflowIds.Patch or WorkflowIds.Upgrade or WorkflowIds.Rollback
+                ? (await services.GetRequiredService<ClusterRegistry>().FindAsync(run.CorrelationId ?? "", cancellationToken))?.Version
+                : null,
+            Blocked = detail.Blocked,
+            Missed = detail.Missed,
+            IsIdle = detail.Run.IsIdle,
+            Warnings = detail.Warnings,
+            Report = Operation.Find(run.DefinitionId) is ReportingOperation reporting
+                ? await reporting.ReportAsync(services.GetRequiredService<DrillReports>(), run.CorrelationId ?? "", id, cancellationToken)
+                : null,
+            Webhook = await webhooks.SettleAsync(id, cancellationToken),
+        };
+    }
+
+    /// <summary>An operation that a step starts is a run of its own, with that step as its key.</summary>
+    private async Task<int> ChangesOfOperationsAsync(RunTree tree, CancellationToken cancellationToken)
+    {
+        var count = 0;
+        foreach (var step in tree.Executions.Where(execution => execution.ActivityType == "Masterplan.RunOperation"))
+        {
+            var started = await instances.ListAsync(new() { IdempotencyKey = $"{step.InstanceId}/{step.Id}" }, cancellationToken);
+            if (started.Items is [var run])
+                count += (await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken)).Changes.Count;
+        }
+
+        return count;
+    }
+
+    private async Task<double> ChainAsync(WorkflowInstance run, CancellationToken cancellationToken)
+    {
+        // Resolved on use, because a host that only reads has no cloud.
+        var waits = services.GetService<CloudEndpoint>() is { } cloud
+            ? await RunMarks.WaitsAsync(folder, cloud, run.Id, cancellationToken) : [];
+        if (waits.Count == 0 || Operation.Find(run.DefinitionId) is not { } operation)
+            return 0;
+        var scope = new OperationScope(services, RunInput.Of(run.CorrelationId ?? ""), cancellationToken);
+        return Math.Round(await operation.WaitChainAsync(scope, waits), 1);
+    }
+}

@@ -1,0 +1,95 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
+
+namespace Masterplan.Host.Clusters.Steering;
+
+/// <summary>Starts the operations that workflows ask for, with the rights of an operator.</summary>
+internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowInstances instances, AuditLog audit)
+    : IOperations
+{
+    public static Operation Named(string id)
+    {
+        if (Operation.Find(id) is { } operation)
+            return operation;
+
+        var ids = string.Join(", ", Operation.Ids);
+        throw new ConfigurationException("The step", "operation", $"'{id}' is no operation; use one of {ids}.");
+    }
+
+    public async Task<OperationStart> StartAsync(OperationRequest request, CancellationToken cancellationToken)
+    {
+        var earlier = await instances.ListAsync(new() { IdempotencyKey = request.Key }, cancellationToken);
+        if (earlier.Items is [var known])
+            return new(known.Id);
+
+        var operation = Named(request.Operation);
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken)
+            ?? throw new ConfigurationException("The step", "operation", $"No version of '{operation.Id}' is published.");
+
+        var declared = published.Document["inputs"] as JsonArray;
+        var input = RunInputReader.Read(operation, declared, request.Inputs, request.Cluster);
+        try
+        {
+            return new(await StartAsync(request, input, cancellationToken));
+        }
+        catch (AlreadyRunningException busy)
+        {
+            return new(null, busy.Message);
+        }
+    }
+
+    public async Task<OperationResult> ReadAsync(string run, CancellationToken cancellationToken)
+    {
+        var instance = await instances.GetAsync(run, cancellationToken);
+        var isOver = instance.FinishedAt is not null;
+        if (!isOver && !await HasOpenIncidentAsync(run, cancellationToken))
+            return new(IsOver: false, IsSuspended: false, "");
+
+        var history = services.GetRequiredService<IRunHistory>();
+        var tree = await RunDetail.ReadTreeAsync(history, run, cancellationToken);
+        var detail = RunDetail.Of(tree, changes: []);
+        return new(isOver, IsSuspended: !isOver, FailureOf(run, detail));
+    }
+
+    public bool Disrupts(string operation) => Named(operation).Disrupts;
+
+    private static string FailureOf(string run, RunDetail detail)
+    {
+        if (detail.Run.Status == "succeeded")
+            return "";
+        if (detail.Missed is { } missed)
+            return missed;
+
+        var incident = detail.Open.FirstOrDefault() ?? detail.Incidents.Reverse().FirstOrDefault();
+        if (incident is null)
+            return $"Run '{run}' has ended as {detail.Run.Status}.";
+
+        return $"Step '{incident.DisplayName}' failed: {incident.Message}";
+    }
+
+    private async Task<bool> HasOpenIncidentAsync(string run, CancellationToken cancellationToken)
+    {
+        var incidents = await instances.OpenIncidentsAsync(cancellationToken);
+        return incidents.Any(incident => incident.RootInstanceId == run);
+    }
+
+    private async Task<string> StartAsync(OperationRequest request, RunInput input, CancellationToken cancellationToken)
+    {
+        var runs = services.GetRequiredService<ClusterRuns>();
+        await runs.CheckAsync(request.Operation, input, isAdmin: false, cancellationToken);
+
+        var start = new StartRequest(request.Operation) { Input = input.Values, IdempotencyKey = request.Key };
+        return await audit.AroundStartAsync(
+            request.Caller,
+            $"Start '{request.Operation}'",
+            request.Cluster,
+            () => runs.StartAsync(start, isAdmin: false, cancellationToken));
+    }
+}

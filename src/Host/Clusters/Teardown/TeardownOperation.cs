@@ -1,0 +1,122 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.LoadBalancers;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Teardown;
+using Masterplan.Host.Setup;
+using Masterplan.Rehearsal.Latencies;
+
+[assembly: Operation(typeof(TeardownOperation))]
+
+namespace Masterplan.Host.Clusters.Teardown;
+
+internal sealed class TeardownOperation : Operation
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    public static OperationInput DeleteVolumes { get; } = new(
+        "DeleteVolumes",
+        InputKind.Flag,
+        "Delete the volumes and snapshots too, with their data. Without it they stay, and are named.")
+    {
+        IsLater = true,
+        Label = "Delete the volumes and snapshots too, with their data",
+        FormName = "volumes",
+    };
+
+    public override string Id => WorkflowIds.Teardown;
+
+    public override string Command => "teardown";
+
+    public override string Summary => "Delete everything that a cluster holds, and prove that nothing is left.";
+
+    public override string Label => "Tear down";
+
+    public override int Rank => int.MaxValue;
+
+    public override IReadOnlyList<OperationInput> Inputs => [DeleteVolumes];
+
+    public override bool NeedsSecrets => false;
+
+    public override Footprint Footprint => new(Reach.Final);
+
+    public override Consent Consent => Consent.LossesByName;
+
+    public override IReadOnlyList<string> AlsoExcludes => [ServiceWatch.DefinitionId];
+
+    public override async Task CheckAsync(OperationScope scope) =>
+        Protection.Guard((await scope.KnownAsync()).ReadSpec().Spec, "A teardown");
+
+    public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
+        [.. (await scope.PlanAsync()).AllNodes.Select(node => node.Name)];
+
+    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    {
+        var plan = await scope.PlanAsync();
+        var held = await scope.Get<ResourceLedger>().ListAsync(plan.Name, scope.CancellationToken);
+        var instances = held.Count(entry => entry.Kind == ResourceKinds.Instance);
+        var backups = (await scope.Get<BackupHistory>().ListAsync(plan.Name, scope.CancellationToken)).Count;
+
+        List<string> losses =
+        [
+            $"Every instance of cluster '{plan.Name}' is deleted with its disk ({instances} in all).",
+            $"Its addresses, keys and backups ({backups}) are deleted too. This cannot be undone.",
+        ];
+        var place = scope.Input.Flag(DeleteVolumes) ? 0 : losses.Count;
+        losses.InsertRange(place, await VolumesAsync(scope, plan));
+        if (plan.Spec.Backup.Bucket.Length > 0)
+            losses.Add($"The copies in bucket '{plan.Spec.Backup.Bucket}' stay.");
+
+        return losses;
+    }
+
+    /// <summary>It is only asked about a cluster that is known.</summary>
+    public override Task<string?> MissedAsync(OperationScope scope) =>
+        Task.FromResult<string?>($"cluster '{scope.Cluster}' is still known");
+
+    public override void OnEnded(OperationScope scope)
+    {
+        var kubeconfig = scope.Get<DataFolder>().KubeconfigOf(scope.Cluster);
+        if (File.Exists(kubeconfig))
+            File.Delete(kubeconfig);
+    }
+
+    public override string? ClosingText(RunSummary summary) => summary switch
+    {
+        { IsSuccess: false } => null,
+        { Warnings.Count: > 0 } => $"Cluster '{summary.Cluster}' is gone, but for what the warnings name.",
+        _ => $"Cluster '{summary.Cluster}' is gone; neither the ledger nor the cloud lists anything of it.",
+    };
+
+    public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits)
+    {
+        string[] prefixes = [$"{scope.Cluster}-master-", $"{scope.Cluster}-worker-"];
+        var nodes = waits.Select(wait => wait.Subject)
+            .Where(name => prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
+        return Task.FromResult(WaitChain.OfTeardown([.. nodes], waits));
+    }
+
+    /// <summary>A broken cluster must not prevent its repair, so a failed look becomes a sentence.</summary>
+    private static async Task<IReadOnlyList<string>> VolumesAsync(OperationScope scope, ClusterPlan plan)
+    {
+        using var limit = new CancellationTokenSource(Patience, scope.Get<TimeProvider>());
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, scope.CancellationToken);
+        try
+        {
+            var fate = scope.Input.Flag(DeleteVolumes) ? "is deleted with its data" : "stays, and costs money";
+            var zone = scope.Get<IClouds>().Zone(plan.Spec.Zone);
+            var volumes = await ClusterVolumes.ListAsync(zone, plan, either.Token);
+            return [.. volumes.Select(volume => $"The {volume} {fate}.")];
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
+        {
+            var why = limit.IsCancellationRequested
+                ? $"No answer came within {Patience.TotalSeconds:0} s."
+                : exception.Message;
+            return [$"The volumes could not be listed, so more may be lost: {why}"];
+        }
+    }
+}

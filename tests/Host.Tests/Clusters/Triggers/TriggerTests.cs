@@ -1,0 +1,81 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Tests;
+using Masterplan.Host.Clusters.Triggers;
+
+namespace Masterplan.Host.Tests.Clusters.Triggers;
+
+public sealed class TriggerTests
+{
+    private const string Zone = "Europe/Zurich";
+    private static readonly DateTimeOffset Noon = new(2027, 1, 4, 12, 0, 0, TimeSpan.Zero);
+    private static readonly TriggerSpec Evening = new() { Cron = "0 20 * * *" };
+
+    [Theory]
+    [InlineData("inputs: {}", "cron")]
+    [InlineData("cron: '@daily', finding: disk", "cron")]
+    [InlineData("cron: '0 0 3 * * *'", "cron")]
+    [InlineData("cron: '0 3 30 2 *'", "cron")]
+    [InlineData("cron: '@daily', perDay: 1", "perDay")]
+    [InlineData("finding: presure", "finding")]
+    [InlineData("finding: pressure/NODE", "finding")]
+    [InlineData("finding: disk, perDay: 0", "perDay")]
+    [InlineData("finding: disk, inputs: {cluster: prod}", "inputs['cluster']")]
+    [InlineData("finding: disk, inputs: {Token: '${secret:a}'}", "inputs['Token']")]
+    public void A_bad_trigger_is_refused_with_its_path(string fields, string path)
+    {
+        var yaml = $"triggers: [{{name: a, workflow: b, {fields}}}]";
+
+        var refusal = Should.Throw<ConfigurationException>(() => ClusterSpecReader.Read(yaml, "demo"));
+
+        refusal.Faults.ShouldHaveSingleItem().Path.ShouldBe($"triggers[0].{path}");
+    }
+
+    [Fact]
+    public void Every_documented_finding_can_start_a_workflow()
+    {
+        var page = File.ReadAllText(Repository.PathOf("docs/reference/findings.md"));
+        var keys =
+            from row in page.Split("## Findings")[1].Split('\n')
+            where row.StartsWith("| `", StringComparison.Ordinal) && !row.Contains("could not be read")
+            from key in Regex.Matches(row.Split('|')[1], "`([a-z-]+)")
+            select key.Groups[1].Value;
+
+        keys.Except(["key"]).ShouldBe(TriggerRules.Findings, ignoreOrder: true);
+    }
+
+    [Fact]
+    public void The_last_missed_time_replaces_the_others_unless_the_trigger_was_paused()
+    {
+        var state = new TriggerState().At(Noon, Evening, Zone);
+
+        var late = state.At(Noon.AddDays(3), Evening, Zone);
+        var paused = (state with { PausedAt = Noon }).At(Noon.AddDays(3), Evening, Zone);
+
+        state.FindDue().ShouldBeNull();
+        late.Occurrences.ShouldHaveSingleItem().At.ShouldBe(Noon.AddDays(2).AddHours(7));
+        (paused with { PausedAt = null }).FindDue().ShouldBeNull();
+    }
+
+    /// <summary>Each letter is one look: the part fails, is unknown, or works.</summary>
+    [Theory]
+    [InlineData("fwfwf", 0)]
+    [InlineData("fffff", 1)]
+    [InlineData("ffuff", 1)]
+    [InlineData("ffwff", 2)]
+    public void A_finding_is_due_once_for_each_time_that_it_lasts(string looks, int runs)
+    {
+        var state = new TriggerState();
+        foreach (var (minute, look) in looks.Index())
+        {
+            var now = Noon.AddMinutes(minute);
+            Occurrence[] seen = look == 'f' ? [new(now, "disk/demo-master-1")] : [];
+            state = state.Seeing(seen, isOver: _ => look == 'w', tolerance: TimeSpan.FromMinutes(1));
+            if (state.FindDue() is { } due)
+                state = state.Started(due, $"run {minute}", now);
+        }
+
+        state.Starts.Count.ShouldBe(runs);
+    }
+}

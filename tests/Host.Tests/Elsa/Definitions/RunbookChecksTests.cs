@@ -1,0 +1,61 @@
+using System.Text.Json.Nodes;
+using Masterplan.Host.Tests.Web;
+using Masterplan.Runtime.Definitions;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Host.Tests.Elsa.Definitions;
+
+public sealed class RunbookChecksTests(SharedServer shared) : IClassFixture<SharedServer>
+{
+    [Theory]
+    [InlineData("ListNodes", "nodes", "worker-1", "no input 'nodes'")]
+    [InlineData("ListNodes", "role", "workers", "one of worker, master, any")]
+    [InlineData("ListNodes", "deadline", "300", "has no unit")]
+    [InlineData("ListNodes", "cluster", "${input:Text}", "takes no reference")]
+    [InlineData("ForEachNode", "role", "worker", "body is empty")]
+    [InlineData("RunCommand", "command", "echo \"${input:Nope}\"", "no input 'Nope'")]
+    [InlineData("RunCommand", "command", "echo \"${secrets:db}\"", "misspelt")]
+    [InlineData("RunCommand", "command", "echo '${secret:db}'", "single quotes")]
+    [InlineData("ApplyObjects", "manifest", "a: [", "not valid YAML")]
+    [InlineData("RunOperation", "operation", "worker-replace", "this loop's lock")]
+    public void A_mistake_in_the_file_prevents_publishing(string type, string input, string value, string fault) =>
+        FaultsOf(Step(type, input, value)).ShouldHaveSingleItem().ShouldContain(fault);
+
+    [Fact]
+    public void Quotes_and_defaults_of_the_shell_are_no_mistakes() =>
+        FaultsOf(Step("RunCommand", "command", "echo \"it's ${input:Text}, isn't it\" ${input:-a} 'b'")).ShouldBeEmpty();
+
+    [Fact]
+    public void A_callers_value_is_never_the_command() =>
+        FaultsOf(Step("RunCommand", "command", "Text", "Input")).ShouldHaveSingleItem().ShouldContain("must be plain text");
+
+    [Fact]
+    public void An_open_endpoint_starts_no_command()
+    {
+        const string Endpoint = """
+            {"id": "In", "type": "Elsa.HttpEndpoint", "customProperties": {"canStartWorkflow": true},
+             "path": {"expression": {"type": "Literal", "value": "open"}}},
+            """;
+
+        FaultsOf(Step("RunCommand", "command", "true"), Endpoint).ShouldContain(fault => fault.Contains("Anybody"));
+    }
+
+    private static JsonObject Step(string type, string input, string value, string syntax = "Literal") => new()
+    {
+        ["id"] = "Work",
+        ["type"] = $"Masterplan.{type}",
+        [input] = new JsonObject { ["expression"] = new JsonObject { ["type"] = syntax, ["value"] = value } },
+    };
+
+    private List<string> FaultsOf(JsonObject body, string before = "")
+    {
+        var definition = $$"""
+            {"definitionId": "mine", "inputs": [{"name": "Text", "type": "String"}],
+             "root": {"id": "All", "type": "Elsa.Sequence", "activities": [{{before}}
+              {"id": "Each", "type": "Masterplan.ForEachNode", "body": {{body}},
+               "cluster": {"expression": {"type": "Literal", "value": "demo"} } }]} }
+            """;
+        var faults = shared.Server.Services.GetRequiredService<IWorkflowDefinitions>().Validate(definition);
+        return [.. faults.Select(fault => fault.Message)];
+    }
+}
