@@ -6,6 +6,7 @@ using Elsa.Workflows.Management;
 using Elsa.Workflows.Runtime;
 using Elsa.Workflows.Runtime.Requests;
 using Elsa.Workflows.Runtime.Stimuli;
+using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Composition.ElsaServer;
 

@@ -6,6 +6,7 @@ using Elsa.Workflows.Management.Filters;
 using Elsa.Workflows.Runtime.Notifications;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Composition.ElsaServer;

@@ -1,6 +1,7 @@
 using Elsa.Features.Services;
 using Elsa.Workflows.Management.Options;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
