@@ -90,7 +90,7 @@ public sealed class RunningRehearsal : IAsyncDisposable
         MemoryServer.UseIfVirtual(builder.Services, registration.Addresses.Endpoint);
         builder.Services.AddRoutingCore();
         builder.Services.Configure<HostOptions>(h => h.ShutdownTimeout = TimeSpan.FromSeconds(3));
-        RehearsalServices.Add(builder.Services, options, folder, registration);
+        AddServices(builder.Services, options, folder, registration);
         module.AddServices(builder.Services);
         var app = builder.Build();
         app.UseRouting();
@@ -111,11 +111,12 @@ public sealed class RunningRehearsal : IAsyncDisposable
         queue.Resume(services.GetServices<IResource>());
         await app.StartAsync(cancellationToken);
     }
-}
 
-internal static class RehearsalServices
-{
-    internal static void Add(IServiceCollection services, RehearsalOptions options, StateFolder folder, RehearsalRegistration registration)
+    private static void AddServices(
+        IServiceCollection services,
+        RehearsalOptions options,
+        StateFolder folder,
+        RehearsalRegistration registration)
     {
         var (clock, description) = (Surroundings.Current.Clock, registration.Description);
         services.AddSingleton(clock).AddSingleton(options).AddSingleton(folder).AddSingleton(registration);

@@ -53,7 +53,10 @@ internal static class AddOnInstaller
             }
 
             var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
-            if (live is not null && !live.IsAppliedByUs() && scope.Preview is { Stored: { } stored } preview && !addOn.IsWanted(stored))
+            if (live is not null
+                && !live.IsAppliedByUs()
+                && scope.Preview is { Stored: { } stored } preview
+                && !addOn.IsWanted(stored))
                 preview.Losses.Enqueue($"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
             if (handover is not null)
             {
@@ -130,7 +133,9 @@ internal static class AddOnInstaller
 
         foreach (var path in paths.AsEnumerable().Reverse())
         {
-            if (await api.GetAsync(path, scope.CancellationToken) is { } live && live.IsAppliedByUs() && !await HoldsOthersAsync(scope, api, live))
+            if (await api.GetAsync(path, scope.CancellationToken) is { } live
+                && live.IsAppliedByUs()
+                && !await HoldsOthersAsync(scope, api, live))
                 await scope.ChangeAsync(
                     [Change.Of(Verbs.Delete, Subjects.ApiPath, path)],
                     () => api.DeleteAsync(path, scope.CancellationToken),
@@ -149,7 +154,10 @@ internal static class AddOnInstaller
         foreach (var (group, kind) in KindsOfUsers)
         {
             var items = await api.ItemsAsync($"{group}/namespaces/{space}/{kind}", scope.CancellationToken);
-            others.AddRange(items.Where(item => !item.AsObject().IsAppliedByUs()).Select(item => $"{kind}/{item["metadata"]!["name"]}"));
+            others.AddRange(
+                items
+                    .Where(item => !item.AsObject().IsAppliedByUs())
+                    .Select(item => $"{kind}/{item["metadata"]!["name"]}"));
         }
 
         others.Remove("configmaps/kube-root-ca.crt");

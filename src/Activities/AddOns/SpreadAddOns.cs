@@ -40,6 +40,16 @@ public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
         return waiting ?? Progress.Done;
     }
 
+    /// <summary>The newest pod of the fullest node, if that node has several and a worker has none.</summary>
+    private static V1Pod? Crowded(IReadOnlyList<V1Pod> pods, IReadOnlyList<string> workers)
+    {
+        var byNode = pods.Where(pod => pod.Spec?.NodeName is not null).ToLookup(pod => pod.Spec.NodeName);
+        var fullest = byNode.MaxBy(together => together.Count());
+        if (fullest is null || fullest.Count() < 2 || workers.All(byNode.Contains))
+            return null;
+        return fullest.OrderBy(pod => pod.Metadata.CreationTimestamp).Last();
+    }
+
     private static async Task<Progress?> SpreadAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment, List<string> workers)
     {
         var name = $"{deployment["metadata"]!["name"]}";
@@ -51,7 +61,7 @@ public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
         if (pods.DistinctBy(pod => pod.GetLabel("pod-template-hash")).Count() > 1)
             return Progress.NotYet($"The pods of '{name}' are being replaced");
 
-        var crowded = Spreading.Crowded(pods, workers);
+        var crowded = Crowded(pods, workers);
         if (crowded is null && evictions == 0)
             return null;
         // An eviction must leave a replica that serves.

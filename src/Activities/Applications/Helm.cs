@@ -1,6 +1,7 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
@@ -116,7 +117,8 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
 
     private async Task<string> RunAsync(List<NodeFile> files, string[][] commands)
     {
-        var archive = await NodeBinaries.ArtifactAsync(scope, NodeArtifacts.HelmUrl(scope.Plan.Spec), $"{Program}.tar.gz");
+        var archive = await NodeBinaries.ArtifactAsync(
+            scope, NodeArtifacts.HelmUrl(scope.Plan.Spec), $"{Program}.tar.gz");
         await using var node = await OpenMasterAsync();
         await RequireIdleAsync(node);
         await node.FetchAsync(archive with { Mode = "0644" }, scope.CancellationToken);

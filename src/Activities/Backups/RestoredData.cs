@@ -3,8 +3,11 @@ using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Backups;
 
-/// <summary>The new data is built beside the data in use. Marker files show a repeat how far the run came.</summary>
-internal sealed class RestoredData(INode node, EtcdCluster etcd, string run, CancellationToken cancellationToken)
+/// <summary>
+/// The new data is built beside the data in use. Marker files show a repeat how far the run came.
+/// </summary>
+internal sealed class RestoredData(
+    INode node, EtcdCluster etcd, string run, CancellationToken cancellationToken)
 {
     private NodeFile Staged { get; } = TextFile.Secret($"{etcd.DataFolder}.staged", $"{run}\n");
 
@@ -14,7 +17,10 @@ internal sealed class RestoredData(INode node, EtcdCluster etcd, string run, Can
 
     /// <summary>A master that a restore has ever reached has one of these files.</summary>
     public static IReadOnlyList<string> Marks { get; } =
-        [.. EtcdCluster.All.SelectMany(etcd => new[] { $"{etcd.DataFolder}.staged", $"{etcd.DataFolder}.restored" })];
+    [
+        .. EtcdCluster.All.SelectMany(etcd =>
+            new[] { $"{etcd.DataFolder}.staged", $"{etcd.DataFolder}.restored" }),
+    ];
 
     public EtcdCluster Etcd => etcd;
 
@@ -27,7 +33,8 @@ internal sealed class RestoredData(INode node, EtcdCluster etcd, string run, Can
     public Task<bool> IsDoneAsync() => HasAsync(Done);
 
     /// <summary>The run whose staged data waits beside the data in use, or null.</summary>
-    public static async Task<string?> WaitingRunAsync(INode node, EtcdCluster etcd, CancellationToken cancellationToken)
+    public static async Task<string?> WaitingRunAsync(
+        INode node, EtcdCluster etcd, CancellationToken cancellationToken)
     {
         var data = new RestoredData(node, etcd, "", cancellationToken);
         var beside = await data.BesideAsync();

@@ -9,7 +9,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
 
-/// <summary>Looks at the cloud, the nodes and the Kubernetes objects. It changes and stores nothing.</summary>
+/// <summary>
+/// Looks at the cloud, the nodes and the Kubernetes objects. It changes and stores nothing.
+/// </summary>
 public sealed class BootstrapPlanner(IServiceProvider services)
 {
     /// <summary>Throws <see cref="ConfigurationException"/> for what a bootstrap refuses.</summary>
@@ -20,10 +22,12 @@ public sealed class BootstrapPlanner(IServiceProvider services)
     }
 
     /// <summary>Previews the published workflow.</summary>
-    public async Task<BootstrapPlan> PlanAsync(ClusterPlan plan, bool startsEmpty, CancellationToken cancellationToken)
+    public async Task<BootstrapPlan> PlanAsync(
+        ClusterPlan plan, bool startsEmpty, CancellationToken cancellationToken)
     {
         var walk = services.GetService<IWorkflowWalk>()
-            ?? throw new ConfigurationException("The plan", "", "Only Masterplan's own server previews workflows.");
+            ?? throw new ConfigurationException(
+                "The plan", "", "Only Masterplan's own server previews workflows.");
 
         var preview = await Preview.OfAsync(services, plan, Footprint.Routine, cancellationToken);
         var input = new Dictionary<string, object?> { ["Cluster"] = plan.Name, ["StartEmpty"] = startsEmpty };

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Diagnosis;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;

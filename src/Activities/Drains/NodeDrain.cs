@@ -8,7 +8,9 @@ using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Drains;
 
-/// <summary>Evicts only the pods that it finds at its start. A pod that tolerates the cordon would return without end.</summary>
+/// <summary>
+/// Evicts only the pods that it finds at its start. A pod that tolerates the cordon would return without end.
+/// </summary>
 internal static class NodeDrain
 {
     private const string FoundProperty = "FoundPods";
@@ -94,7 +96,9 @@ internal static class NodeDrain
     {
         var evicted = new List<V1Pod>();
         string? refusal = null;
-        var backends = pods.Exists(Workload.IsReady) ? await WebhookBackend.LastAsync(api, scope.CancellationToken) : [];
+        var backends = pods.Exists(Workload.IsReady)
+            ? await WebhookBackend.LastAsync(api, scope.CancellationToken)
+            : [];
         foreach (var pod in pods)
         {
             if (backends.Count > 0 && backends.TryGetValue(pod.Uid(), out var webhook))
@@ -118,7 +122,10 @@ internal static class NodeDrain
         return (evicted, refusal);
     }
 
-    /// <summary>Notes the pods once. With losses, it returns a wait, so that the warnings are stored before the first eviction.</summary>
+    /// <summary>
+    /// Notes the pods once.
+    /// With losses, it returns a wait, so that the warnings are stored before the first eviction.
+    /// </summary>
     private static async Task<Progress?> BeginAsync(
         ClusterScope scope, KubernetesApi api, string node, IReadOnlyList<V1Pod> pods, bool forGood)
     {
@@ -139,7 +146,8 @@ internal static class NodeDrain
         return Progress.NotYet($"The drain of '{node}' begins. {warnings}", TimeSpan.Zero);
     }
 
-    private static void ReportStaying(ActivityExecutionContext context, string node, IReadOnlyList<V1Pod> pods)
+    private static void ReportStaying(
+        ActivityExecutionContext context, string node, IReadOnlyList<V1Pod> pods)
     {
         if (pods.Count == 0 || context.GetProperty<bool>(ReportedProperty))
             return;

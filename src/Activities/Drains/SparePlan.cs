@@ -5,7 +5,9 @@ using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Drains;
 
-/// <summary>The spare workers for some drains. The shortage says why there are fewer than the spec asks for.</summary>
+/// <summary>
+/// The spare workers for some drains. The shortage says why there are fewer than the spec asks for.
+/// </summary>
 internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Shortage = null)
 {
     /// <summary>A node's name is also the value of a label.</summary>
@@ -33,7 +35,10 @@ internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Sho
 
     /// <summary>A spare worker that an earlier run has left needs no more quota.</summary>
     public static SparePlan Of(
-        ClusterPlan plan, IReadOnlyCollection<string> drained, IReadOnlyCollection<string> existing, long quota)
+        ClusterPlan plan,
+        IReadOnlyCollection<string> drained,
+        IReadOnlyCollection<string> existing,
+        long quota)
     {
         var wanted = Wanted(plan, drained);
         var named = wanted.FindAll(spare => spare.Name.Length <= LongestName);
@@ -64,7 +69,9 @@ internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Sho
     /// <summary>Every pool gets its first one before any gets a second.</summary>
     private static List<PlannedNode> Wanted(ClusterPlan plan, IReadOnlyCollection<string> drained) =>
     [
-        .. from pool in plan.Workers.Where(worker => drained.Contains(worker.Name)).CountBy(worker => worker.PoolName)
+        .. from pool in plan.Workers
+            .Where(worker => drained.Contains(worker.Name))
+            .CountBy(worker => worker.PoolName)
            from number in Enumerable.Range(1, Math.Min(pool.Value, plan.Spec.Maintenance.MaxSurge))
            orderby number
            select plan.Spare(pool.Key, number),

@@ -4,7 +4,8 @@ using Masterplan.Activities.Workloads;
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 /// <summary>What drains do to a workload. The outcome is moves, interrupted or blocks.</summary>
-public sealed record WorkloadForecast(string Kind, string Namespace, string Name, string Outcome, string Reason)
+public sealed record WorkloadForecast(
+    string Kind, string Namespace, string Name, string Outcome, string Reason)
 {
     public const string Moves = "moves";
     public const string Interrupted = "interrupted";

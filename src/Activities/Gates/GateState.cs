@@ -1,4 +1,4 @@
-using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 
 namespace Masterplan.Activities.Gates;
 

@@ -108,7 +108,9 @@ internal sealed class ClusterObserver(ClusterScope scope)
 
         var instances = await Observed.ReadAsync(scope, "The instances", Patience,
             own => own.Cloud.Instances.ListAsync(cancellationToken: own.CancellationToken));
-        var absent = instances.Value is { } listed ? AbsentMachines.Of(scope.Plan, snapshot.Held, listed) : [];
+        var absent = instances.Value is { } listed
+            ? AbsentMachine.AllOf(scope.Plan, snapshot.Held, listed)
+            : [];
         return snapshot with { Instances = instances, Absent = absent };
     }
 

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Masterplan.Activities.Claims;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Health;

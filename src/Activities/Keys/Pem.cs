@@ -4,7 +4,8 @@ namespace Masterplan.Activities.Keys;
 
 internal static class Pem
 {
-    public static string Write(string label, byte[] content) => PemEncoding.WriteString(label, content) + "\n";
+    public static string Write(string label, byte[] content) =>
+        PemEncoding.WriteString(label, content) + "\n";
 
     public static X509Certificate ReadCertificate(string pem)
     {

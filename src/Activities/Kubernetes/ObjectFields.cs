@@ -32,7 +32,9 @@ internal static class ObjectFields
     /// <summary>Objects without fields have no manager, so add-ons label theirs.</summary>
     public static bool IsAppliedByUs(this JsonObject? live) =>
         (live?["metadata"]?["managedFields"] as JsonArray ?? [])
-            .Any(entry => entry?["manager"]?.ToString() == KubernetesApi.FieldManager && entry["operation"]?.ToString() == "Apply");
+            .Any(entry =>
+                entry?["manager"]?.ToString() == KubernetesApi.FieldManager
+                && entry["operation"]?.ToString() == "Apply");
 
     public static string Described(string kind, JsonObject item)
     {

@@ -51,9 +51,13 @@ internal static class NodeBinaries
         // Pinning downloads the file.
         var checksum = "";
         if (scope.Preview is null)
-            checksum = await scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, url, scope.CancellationToken);
+            checksum = await scope.Service<ArtifactPins>().ResolveAsync(
+                scope.Plan, url, scope.CancellationToken);
 
-        return new(NodeArtifacts.Download(scope.Plan.Spec, url), checksum, path) { Login = scope.MirrorLogin() };
+        return new(NodeArtifacts.Download(scope.Plan.Spec, url), checksum, path)
+        {
+            Login = scope.MirrorLogin(),
+        };
     }
 
     public static async Task FetchAsync(ClusterScope scope, INode node, NodeArtifact artifact)
@@ -67,7 +71,8 @@ internal static class NodeBinaries
         }
 
         var download = Change.Of(Verbs.Write, Subjects.File, artifact.Path, node.Name);
-        await scope.ChangeAsync([download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
+        await scope.ChangeAsync(
+            [download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
     }
 
     /// <summary>Returns the unit that runs the binary, if any.</summary>

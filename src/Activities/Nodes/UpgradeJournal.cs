@@ -68,7 +68,7 @@ internal static class UpgradeJournal
             if (version <= current)
                 return false;
 
-            await WaitingUpgrade.CancelSoakAsync(scope);
+            await CancelSoakAsync(scope);
             record = Begun(scope, record, current, version);
             scope.Save(record);
         }
@@ -90,6 +90,20 @@ internal static class UpgradeJournal
             var now = scope.Clock.GetUtcNow();
             scope.Save(new(UpgradePhase.Upgraded, $"{from}", $"{version}", now) { HasLeftSoak = true });
         }
+    }
+
+    /// <summary>
+    /// An upgrade that soaks must not continue after another run has decided the cluster's fate.
+    /// </summary>
+    public static async Task CancelSoakAsync(ClusterScope scope)
+    {
+        if (scope.Preview is not null)
+            return;
+
+        var runs = scope.Service<IClusterRuns>();
+        if (await runs.FindSoakingAsync(scope.Cluster, scope.CancellationToken) is { } soaking
+            && soaking != scope.Run)
+            await runs.CancelAsync(soaking, scope.CancellationToken);
     }
 
     /// <summary>The masters that come later keep the control plane that they have.</summary>

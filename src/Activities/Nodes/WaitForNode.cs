@@ -83,7 +83,8 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
     private static async Task<string> DownloadAsync(ClusterScope scope, INode node)
     {
         foreach (var url in NodeArtifacts.Urls(scope.Plan.Spec, await scope.VersionAsync(node.Name), scope.Plan.Node(node.Name).Role))
-            await NodeBinaries.FetchAsync(scope, node, await NodeBinaries.ArtifactAsync(scope, url, NodeArtifacts.Path(url)));
+            await NodeBinaries.FetchAsync(
+                scope, node, await NodeBinaries.ArtifactAsync(scope, url, NodeArtifacts.Path(url)));
         // The unit of a machine that an earlier release launched does not create the folder.
         await node.MustRunAsync(scope.CancellationToken, "mkdir", "-p", NodePaths.CniBinaries);
         await node.MustRunAsync(scope.CancellationToken, "systemctl", "start", NodeArtifacts.UnpackUnit);

@@ -14,7 +14,8 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
-        var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
+        var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(
+            node => node.Metadata.Name, StringComparer.Ordinal);
         await LabelAsync(scope, api, nodes);
         return await InstanceLinks.AdvanceAsync(scope, api, nodes) ?? Progress.Done;
     }
@@ -23,10 +24,13 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
-        var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(node => node.Metadata.Name, StringComparer.Ordinal);
+        var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(
+            node => node.Metadata.Name, StringComparer.Ordinal);
         DrainPreview.Of(scope).AddMarks(scope, nodes);
         await InstanceLinks.PreviewAsync(scope, api, nodes);
-        var planned = scope.Plan.AllNodes.Select(node => node.Name).Union(scope.Preview!.AllNodes.Where(scope.IsAssumed));
+        var planned = scope.Plan.AllNodes
+            .Select(node => node.Name)
+            .Union(scope.Preview!.AllNodes.Where(scope.IsAssumed));
         foreach (var name in planned.Where(name => !nodes.ContainsKey(name)).ToList())
         {
             await WaitForNodesReady.RegisterAgainAsync(scope, name);
@@ -42,10 +46,19 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
     {
         var changes = scope.Plan.AllNodes.Concat(scope.Plan.SparesAmong(nodes.Keys))
             .Select(planned => (planned.Name,
-                Patch: nodes.TryGetValue(planned.Name, out var node) ? NodeMarks.Compare(planned, node) : null))
+                Patch: nodes.TryGetValue(planned.Name, out var node)
+                    ? NodeMarks.Compare(planned, node)
+                    : null))
             .Where(change => change.Patch is not null).ToList();
         return scope.ChangeAsync([.. changes.Select(change => Labelling(change.Name))], () =>
-            Parallel.ForEachAsync(changes, new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = scope.CancellationToken },
-                async (change, token) => await api.PatchAsync($"/api/v1/nodes/{change.Name}", change.Patch!, token)));
+            Parallel.ForEachAsync(
+                changes,
+                new ParallelOptions
+                {
+                    MaxDegreeOfParallelism = 8,
+                    CancellationToken = scope.CancellationToken,
+                },
+                async (change, token) => await api.PatchAsync(
+                    $"/api/v1/nodes/{change.Name}", change.Patch!, token)));
     }
 }

@@ -75,7 +75,9 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         return instance.State switch
         {
             InstanceState.Running when (instance.PublicIp ?? privateAddress) is { Length: > 0 } =>
-                entry?.Address is null ? CloudStep.Settled : await InstanceGroups.AdvanceAsync(scope, node, instance),
+                entry?.Address is null
+                    ? CloudStep.Settled
+                    : await ReconcileGroupsAsync(scope, node, instance),
             InstanceState.Stopped when network is not null && instance.PrivateNetworks.All(one => one.Id != network.Id) =>
                 await AttachPrivateNetworks.AttachAsync(scope, node, network, instance.Id),
             InstanceState.Stopped => await StartAsync(scope, node, instance.Id),
@@ -194,5 +196,30 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
             Types.AddOrUpdate(scope.Plan, types = await scope.Cloud.InstanceTypes.ListAsync(scope.CancellationToken));
         return types.FirstOrDefault(type => type.Name == name)?.Id
             ?? throw new ConfigurationException("The instance type", "instanceType", $"The zone has no '{name}'.");
+    }
+
+    /// <summary>
+    /// The security groups of an existing instance.
+    /// Its own is attached again, and those of others are reported.
+    /// </summary>
+    private static async Task<CloudStep> ReconcileGroupsAsync(
+        ClusterScope scope, PlannedNode node, Instance instance)
+    {
+        var name = ClusterPlan.GroupName(scope.Cluster, node.Role);
+        if (instance.IsPrivate
+            || await scope.FindAsync(ResourceKinds.SecurityGroup, name) is not { ResourceId: { } id })
+            return CloudStep.Settled;
+        var own = Guid.Parse(id);
+        foreach (var other in instance.SecurityGroups.Where(group => group.Id != own))
+            scope.ReportDrift(
+                $"Instance '{node.Name}' is also in the security group {other.Id}, which may open more ports. It stays.");
+        if (instance.SecurityGroups.Any(group => group.Id == own))
+            return CloudStep.Settled;
+
+        scope.Preview?.Closed.TryAdd(
+            node.Name,
+            "Its instance has left its security group. A run compares its files after its return.");
+        return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Return, Subjects.Instance, node.Name),
+            () => scope.Cloud.SecurityGroups.AttachAsync(own, instance.Id, scope.CancellationToken));
     }
 }

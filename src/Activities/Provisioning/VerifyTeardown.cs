@@ -39,7 +39,7 @@ public sealed class VerifyTeardown : ClusterActivity, IUnplanned
         if (scope.Plan.Spec.Backup.Bucket is { Length: > 0 } bucket)
             scope.Context.AddExecutionLogEntry("Warning",
                 $"The backups in bucket '{bucket}' stay. Delete them there when nobody needs them.");
-        await WaitingUpgrade.CancelSoakAsync(scope);
+        await UpgradeJournal.CancelSoakAsync(scope);
         await scope.Registry.ForgetAsync(scope.Cluster, scope.CancellationToken);
         scope.Secrets.DeleteAll(scope.Cluster);
         return Progress.Done;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Ignition;
 using Masterplan.Activities.Records;

@@ -64,7 +64,9 @@ internal static class MachineChanges
 
     public static string FolderOf(string cluster) => $"clusters/{cluster}/due/";
 
-    public static string TypeNameOf(string cluster, string node, string instanceId) => $"{FolderOf(cluster)}{node}/type-of-{instanceId}";
+    public static string TypeNameOf(string cluster, string node, string instanceId) =>
+        $"{FolderOf(cluster)}{node}/type-of-{instanceId}";
 
-    public static string NameOf(string cluster, string node, MachineChange change) => $"{FolderOf(cluster)}{node}/{change}";
+    public static string NameOf(string cluster, string node, MachineChange change) =>
+        $"{FolderOf(cluster)}{node}/{change}";
 }

@@ -63,4 +63,10 @@ internal static class ScopeClaims
         await scope.Service<IClusterRuns>().CancelAsync(run.Id, scope.CancellationToken);
         return Progress.NotYet($"Run '{run.Id}' of '{run.Workflow}' is being cancelled");
     }
+
+    public static Task<IReadOnlyList<ActiveRun>> ActiveRunsAsync(this ClusterScope scope) =>
+        scope.Service<IClusterRuns>().ActiveAsync(scope.Cluster, scope.CancellationToken);
+
+    public static async Task<IReadOnlyList<ActiveRun>> OtherRunsAsync(this ClusterScope scope) =>
+        [.. (await scope.ActiveRunsAsync()).Where(run => run.Id != scope.Run)];
 }

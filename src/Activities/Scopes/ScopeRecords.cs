@@ -80,24 +80,36 @@ internal static class ScopeRecords
     {
         var folder = $"{MachineChanges.FolderOf(scope.Cluster)}{node}/";
         var rows = await scope.Databases.UseAsync(
-            async database => await RecordQueries.Of(database).Documents(database, folder).ToListAsync(scope.CancellationToken),
+            async database => await RecordQueries.Of(database)
+                .Documents(database, folder)
+                .ToListAsync(scope.CancellationToken),
             scope.CancellationToken);
         if (rows.Count == 0 && scope.Preview is null)
             return [];
-        if (await scope.FindInstanceAsync(node) is not { ResourceId: { } id } || scope.Preview?.IsAssumed(id) == true)
+        if (await scope.FindInstanceAsync(node) is not { ResourceId: { } id }
+            || scope.Preview?.IsAssumed(id) == true)
             return [];
-        return [.. Enum.GetValues<MachineChange>().Where(change => scope.Preview?.Due.Contains((node, change)) == true
-            || rows.Exists(row => row.Name == MachineChanges.NameOf(scope.Cluster, node, change) && row.Json == JsonSerializer.Serialize(id)))];
+        return
+        [
+            .. Enum.GetValues<MachineChange>().Where(change =>
+                scope.Preview?.Due.Contains((node, change)) == true
+                    || rows.Exists(row =>
+                        row.Name == MachineChanges.NameOf(scope.Cluster, node, change)
+                        && row.Json == JsonSerializer.Serialize(id))),
+        ];
     }
 
     /// <summary>A machine that waits for its replacement still has its earlier type.</summary>
-    public static async Task<string> InstanceTypeAsync(this ClusterScope scope, PlannedNode node, string instanceId)
+    public static async Task<string> InstanceTypeAsync(
+        this ClusterScope scope, PlannedNode node, string instanceId)
     {
         if (!(await scope.DueAsync(node.Name)).Contains(MachineChange.Replacement))
             return node.Pool.FullInstanceType();
         var name = MachineChanges.TypeNameOf(scope.Cluster, node.Name, instanceId);
         var built = await scope.Databases.UseAsync(
-            database => database.Documents.AsNoTracking().FirstOrDefaultAsync(row => row.Name == name, scope.CancellationToken),
+            database => database.Documents
+                .AsNoTracking()
+                .FirstOrDefaultAsync(row => row.Name == name, scope.CancellationToken),
             scope.CancellationToken);
         return built is null
             ? (await scope.Registry.PlanAsync(scope.Cluster, scope.CancellationToken)).Node(node.Name).Pool.FullInstanceType()
@@ -108,7 +120,9 @@ internal static class ScopeRecords
     {
         var name = MachineChanges.NameOf(scope.Cluster, node, change);
         return scope.Preview is not null ? Task.CompletedTask : scope.Databases.UseAsync(
-            database => database.Documents.Where(row => row.Name == name).ExecuteDeleteAsync(scope.CancellationToken),
+            database => database.Documents
+                .Where(row => row.Name == name)
+                .ExecuteDeleteAsync(scope.CancellationToken),
             scope.CancellationToken);
     }
 }

@@ -1,6 +1,8 @@
 namespace Masterplan.Activities.Specs;
 
-/// <summary>What the rules of a spec need to know about an add-on. The records are in the folder AddOns.</summary>
+/// <summary>
+/// What the rules of a spec need to know about an add-on. The records are in the folder AddOns.
+/// </summary>
 internal interface IAddOn
 {
     AddOnPlacement Placement { get; }
@@ -35,7 +37,8 @@ internal static class AddOnCatalog
         foreach (var manifest in manifests.Order(StringComparer.Ordinal))
         {
             var record = Path.GetFileNameWithoutExtension(manifest).Replace("-", "", StringComparison.Ordinal) + "AddOn";
-            var type = assembly.GetType($"Masterplan.Activities.AddOns.{record}", throwOnError: false, ignoreCase: true)
+            var type = assembly.GetType(
+                $"Masterplan.Activities.AddOns.{record}", throwOnError: false, ignoreCase: true)
                 ?? throw new InvalidOperationException($"The manifest {manifest} has no record named {record}.");
             addOns.Add((IAddOn)Activator.CreateInstance(type)!);
         }

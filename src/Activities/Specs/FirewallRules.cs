@@ -36,7 +36,7 @@ internal static partial class FirewallRules
     /// <summary>Each port or range takes one rule for each network.</summary>
     private const int MostRules = 100;
 
-    private static readonly int[] ClosedOnWorkers = [IngressPorts.Http, IngressPorts.Https];
+    private static readonly int[] ClosedOnWorkers = [IngressRules.HttpNodePort, IngressRules.HttpsNodePort];
     private static readonly int[] ClosedOnMasters = [2379, 2380, 12379, 12380, .. ClosedOnWorkers];
 
     /// <summary>With its first egress rule, a group blocks all other outgoing traffic, unless it has these.</summary>

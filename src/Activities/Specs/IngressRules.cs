@@ -4,6 +4,10 @@ namespace Masterplan.Activities.Specs;
 
 internal static class IngressRules
 {
+    /// <summary>The ingress controller's NodePorts, to which haproxy speaks the PROXY protocol.</summary>
+    public const int HttpNodePort = 30080;
+    public const int HttpsNodePort = 30443;
+
     public const string Nginx = "nginx";
     public const string Traefik = "traefik";
     public const string None = "none";

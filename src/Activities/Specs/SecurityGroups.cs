@@ -29,7 +29,7 @@ internal static class SecurityGroups
     /// <summary>NodePorts and pods on the host's network may use any port, so only the ports that must stay closed are listed.</summary>
     private static PlannedGroup[] Connected(ClusterPlan plan, string master, string worker)
     {
-        int[] proxy = [IngressPorts.Http, IngressPorts.Https];
+        int[] proxy = [IngressRules.HttpNodePort, IngressRules.HttpsNodePort];
         int[] etcd = plan.Spec.Network.IsFlannel() ? [2380, 12379, 12380] : [2379, 2380, 12379, 12380];
         return
         [
@@ -116,13 +116,6 @@ internal static class SecurityGroups
             new($"HTTP from {cidr}", "tcp", 80, 80, Network: cidr),
             new($"HTTPS from {cidr}", "tcp", 443, 443, Network: cidr),
         });
-}
-
-/// <summary>The ingress controller's NodePorts, to which haproxy speaks the PROXY protocol.</summary>
-internal static class IngressPorts
-{
-    public const int Http = 30080;
-    public const int Https = 30443;
 }
 
 public enum NodeRole

@@ -32,6 +32,10 @@ internal static class EmptyInputs
     public static ConfigurationException Refusal(string request) =>
         new($"The request '{request}'", "", "A name in it is empty, so it was not sent.");
 
+    /// <summary>The definition contains the value. Any other value may come from a caller.</summary>
+    public static bool IsWritten(this Input? input) =>
+        input?.Expression?.Type is null or "Literal" or "Object";
+
     private static PropertyInfo[] FindRequiredTexts(Type activity) => Array.FindAll(
         activity.GetProperties(),
         property => property.PropertyType == typeof(Input<string>) && property.IsDefined(typeof(RequiredAttribute)));

@@ -20,9 +20,3 @@ internal static class Turn
         return owner.GetProperty<string>(key) ?? Find(owner, key);
     }
 }
-
-internal static class WrittenInputs
-{
-    /// <summary>The definition contains the value. Any other value may come from a caller.</summary>
-    public static bool IsWritten(this Input? input) => input?.Expression?.Type is null or "Literal" or "Object";
-}

@@ -31,7 +31,7 @@ public sealed class BeginRollback : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        await WaitingUpgrade.CancelSoakAsync(scope);
+        await UpgradeJournal.CancelSoakAsync(scope);
         if (await scope.SupersedeAsync() is { } cancelling)
             return cancelling;
         await BeginAsync(scope);

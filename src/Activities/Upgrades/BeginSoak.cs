@@ -29,7 +29,7 @@ public sealed class BeginSoak : ClusterActivity, IPreviewed
         var (version, earlier) = (scope.Context.Get(TargetVersion) ?? "", scope.FindUpgrade());
         if (SoakRules.Check(cluster, earlier, version, scope.Context.Get(Duration) ?? "").ToList() is { Count: > 0 } faults)
             throw new ConfigurationException($"The soak of cluster '{scope.Cluster}'", faults);
-        await WaitingUpgrade.CancelSoakAsync(scope);
+        await UpgradeJournal.CancelSoakAsync(scope);
         var record = new UpgradeRecord(UpgradePhase.Soaking, cluster.Version, version, scope.Clock.GetUtcNow());
         record = earlier is { Phase: UpgradePhase.Soaking }
             ? record with { Builds = earlier.BuildsOf(scope.Plan), Baseline = earlier.Baseline }

@@ -8,7 +8,10 @@ public static class DrainPlan
 
     public static IReadOnlyList<V1Pod> Leaving(IEnumerable<V1Pod> pods) => [.. pods.Where(Leaves)];
 
-    /// <summary>What a drain of these pods destroys for good, one sentence each. The caches of Masterplan's add-ons do not count.</summary>
+    /// <summary>
+    /// What a drain of these pods destroys for good, one sentence each.
+    /// The caches of Masterplan's add-ons do not count.
+    /// </summary>
     public static IEnumerable<string> Losses(IEnumerable<V1Pod> pods)
     {
         foreach (var pod in Leaving(pods).Where(pod => !IsAddOnWithCache(pod)))

@@ -26,7 +26,7 @@ internal sealed class ErrorHandler(TimeProvider clock) : DelegatingHandler
 
     private static ExoscaleException Unreachable(HttpRequestMessage request, Exception e)
     {
-        var unknown = !SafeCalls.Contains(request.Method) && !WasNotSent(e);
+        var unknown = !RetryHandler.IsSafeToRepeat(request.Method) && !WasNotSent(e);
         var advice = unknown ? "It may have taken effect: check before you repeat it." : "Check the endpoint and the network.";
         return new(
             ExoscaleErrorKind.Unreachable, $"{request.Method} {request.RequestUri} got no response: {e.Message.TrimEnd('.')}. {advice}", e)
@@ -47,7 +47,7 @@ internal sealed class ErrorHandler(TimeProvider clock) : DelegatingHandler
     {
         var status = response.StatusCode;
         var isServer = (int)status >= 500 && status != HttpStatusCode.NotImplemented;
-        var unknown = isServer && !SafeCalls.Contains(request.Method);
+        var unknown = isServer && !RetryHandler.IsSafeToRepeat(request.Method);
         var text = ErrorText.Of(body);
         var advice = ClockAdvice(response) ?? ErrorText.Advice(status, unknown, text);
         return new(
@@ -100,7 +100,7 @@ internal sealed class ParseHandler(TimeSpan timeout, TimeProvider clock) : Deleg
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         // SocketsHttpHandler resends a request without content if its pooled connection was closed. Changes must not be sent twice.
-        if (!SafeCalls.Contains(request.Method))
+        if (!RetryHandler.IsSafeToRepeat(request.Method))
             request.Content ??= new ByteArrayContent([]);
 
         using var timer = new CancellationTokenSource(timeout, clock);
@@ -116,12 +116,6 @@ internal sealed class ParseHandler(TimeSpan timeout, TimeProvider clock) : Deleg
             throw new HttpRequestException(HttpRequestError.Unknown, $"timed out after {timeout}", e);
         }
     }
-}
-
-/// <summary>Calls that are safe to repeat. Deleting a resource that no longer exists counts as success.</summary>
-internal static class SafeCalls
-{
-    internal static bool Contains(HttpMethod method) => method == HttpMethod.Get || method == HttpMethod.Delete;
 }
 
 /// <summary>Finds the message in an error response. The API has five formats: message, message with errors, error, RFC 9457 and plain

@@ -109,7 +109,7 @@ public sealed class ExoscaleRequests : IDisposable
         {
             var response = await ExecuteAsync(request, cancellationToken);
             Surprises.UnknownValue = null;
-            var parsed = AnswerParser.Parse<T>(response);
+            var parsed = Parse<T>(response);
             _observer?.Invoke(new(method, request.Resource, (int)response.StatusCode, body, response.Content ?? "")
             {
                 Unexpected = Surprises.Of(parsed!),
@@ -138,6 +138,30 @@ public sealed class ExoscaleRequests : IDisposable
 
         return response;
     }
+
+    private static T Parse<T>(RestResponse response)
+    {
+        var what = $"{response.Request.Method.ToString().ToUpperInvariant()} {response.ResponseUri}";
+        try
+        {
+            return JsonSerializer.Deserialize<T>(response.RawBytes ?? [], ExoscaleJson.Options)
+                ?? throw Unexpected(what, response, null);
+        }
+        catch (JsonException e)
+        {
+            throw Unexpected(what, response, e);
+        }
+    }
+
+    private static ExoscaleException Unexpected(string what, RestResponse response, JsonException? inner) =>
+        new(
+            ExoscaleErrorKind.Answer,
+            $"{what} returned something other than the API's JSON: '{ErrorText.Of(response.Content ?? "")}'. Check the endpoint.",
+            inner)
+        {
+            StatusCode = response.StatusCode,
+            IsOutcomeUnknown = response.Request.Method is not (Method.Get or Method.Delete),
+        };
 }
 
 /// <summary>Unknown members are ignored.</summary>
@@ -178,30 +202,4 @@ internal sealed class TolerantEnumConverter : JsonConverterFactory
 
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(Names[value]);
     }
-}
-
-internal static class AnswerParser
-{
-    internal static T Parse<T>(RestResponse response)
-    {
-        var what = $"{response.Request.Method.ToString().ToUpperInvariant()} {response.ResponseUri}";
-        try
-        {
-            return JsonSerializer.Deserialize<T>(response.RawBytes ?? [], ExoscaleJson.Options) ?? throw Unexpected(what, response, null);
-        }
-        catch (JsonException e)
-        {
-            throw Unexpected(what, response, e);
-        }
-    }
-
-    private static ExoscaleException Unexpected(string what, RestResponse response, JsonException? inner) =>
-        new(
-            ExoscaleErrorKind.Answer,
-            $"{what} returned something other than the API's JSON: '{ErrorText.Of(response.Content ?? "")}'. Check the endpoint.",
-            inner)
-        {
-            StatusCode = response.StatusCode,
-            IsOutcomeUnknown = response.Request.Method is not (Method.Get or Method.Delete),
-        };
 }

@@ -31,7 +31,7 @@ internal sealed class RetryHandler(int maxRetries, RetryWaits waits, TimeProvide
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var repeats = SafeCalls.Contains(request.Method) ? maxRetries : 0;
+        var repeats = IsSafeToRepeat(request.Method) ? maxRetries : 0;
         for (var repeat = 0; ; repeat++)
         {
             TimeSpan wait;
@@ -49,6 +49,12 @@ internal sealed class RetryHandler(int maxRetries, RetryWaits waits, TimeProvide
             await Task.Delay(wait, clock, cancellationToken);
         }
     }
+
+    /// <summary>
+    /// Calls that are safe to repeat. Deleting a resource that no longer exists counts as success.
+    /// </summary>
+    internal static bool IsSafeToRepeat(HttpMethod method) =>
+        method == HttpMethod.Get || method == HttpMethod.Delete;
 }
 
 /// <summary>Waits between attempts, in real time. They double from <c>First</c> on, or are what the API asked for, but never exceed

@@ -44,6 +44,9 @@ public interface IOperationApi
 
 public sealed record Operation
 {
+    private static readonly HashSet<string> PermanentReasons =
+        ["incorrect", "forbidden", "not-found", "unsupported"];
+
     public static Operation NothingToDo { get; } = new() { State = OperationState.Success };
 
     public Guid Id { get; init; }
@@ -68,28 +71,26 @@ public sealed record Operation
 
     /// <summary>Throws if the operation failed. <c>what</c> names the change in the message, such as <c>Creating instance
     /// 'prod-master-1'</c>.</summary>
-    public Operation EnsureSuccess(string what) => State is OperationState.Success ? this : throw OperationFailure.Of(this, what);
+    public Operation EnsureSuccess(string what) =>
+        State is OperationState.Success ? this : throw FailureOf(what);
+
+    private ExoscaleException FailureOf(string what)
+    {
+        var reason = Reason is null ? "" : $", reason '{Reason}'";
+        var message = Message is null ? "" : $": {Message}";
+        return new(
+            ExoscaleErrorKind.Operation,
+            $"{what} ended in state '{State}'{reason}{message} (operation '{Id}').")
+        {
+            IsTransient = Reason is null || !PermanentReasons.Contains(Reason),
+        };
+    }
 }
 
 internal sealed class OperationApi(ExoscaleRequests requests) : IOperationApi
 {
     public Task<Operation> GetAsync(Guid id, CancellationToken cancellationToken) =>
         requests.GetAsync<Operation>($"operation/{id}", cancellationToken);
-}
-
-internal static class OperationFailure
-{
-    private static readonly HashSet<string> Permanent = ["incorrect", "forbidden", "not-found", "unsupported"];
-
-    internal static ExoscaleException Of(Operation operation, string what)
-    {
-        var reason = operation.Reason is null ? "" : $", reason '{operation.Reason}'";
-        var message = operation.Message is null ? "" : $": {operation.Message}";
-        return new(ExoscaleErrorKind.Operation, $"{what} ended in state '{operation.State}'{reason}{message} (operation '{operation.Id}').")
-        {
-            IsTransient = operation.Reason is null || !Permanent.Contains(operation.Reason),
-        };
-    }
 }
 
 /// <summary>The polling intervals of Exoscale's own tools (egoscale v3, python-exoscale).</summary>

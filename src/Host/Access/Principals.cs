@@ -57,6 +57,16 @@ internal static class Principals
         principal.FindFirstValue(ClaimTypes.Expiration) is { } expires ? now < DateTimeOffset.Parse(expires, CultureInfo.InvariantCulture)
             : principal.HasClaim(claim => claim.Type == Owner) || IsListed(principal, accounts);
 
+    /// <summary>Gives each request the role that its user has now.</summary>
+    public static void UseCurrentUsers(this IApplicationBuilder app) => app.Use((context, next) =>
+    {
+        if (context.User.HasStamp())
+            context.User = context.User.User(context.RequestServices.GetRequiredService<Accounts>()) is { } user
+                ? Of(user, context.User.Identity!.AuthenticationType!, context.User.Session())
+                : new ClaimsPrincipal(new ClaimsIdentity());
+        return next(context);
+    });
+
     private static bool IsListed(ClaimsPrincipal principal, Accounts accounts) => principal.FindFirstValue(KeyHash) is { } hash
         ? accounts.List.Keys.Any(key => key.Hash == hash)
         : principal.User(accounts) is { } user && principal.IsInRole(user.Role.ToString());
@@ -68,17 +78,4 @@ internal static class Principals
 
     private static ClaimsPrincipal Of(string name, AccessRole role, string scheme, params Claim[] more) =>
         new(new ClaimsIdentity([new Claim(ClaimTypes.Name, name), new Claim(ClaimTypes.Role, role.ToString()), .. more], scheme));
-}
-
-/// <summary>Gives each request the role that its user has now.</summary>
-internal static class CurrentUsers
-{
-    public static void UseCurrentUsers(this IApplicationBuilder app) => app.Use((context, next) =>
-    {
-        if (context.User.HasStamp())
-            context.User = context.User.User(context.RequestServices.GetRequiredService<Accounts>()) is { } user
-                ? Principals.Of(user, context.User.Identity!.AuthenticationType!, context.User.Session())
-                : new ClaimsPrincipal(new ClaimsIdentity());
-        return next(context);
-    });
 }

@@ -172,7 +172,12 @@ internal static class ClusterEndpoints
         });
     }
 
-    private static async Task<IResult> PlanAsync(string name, PlanRequest request, HttpContext context, BootstrapPreviews previews,
+    private static async Task<IResult> PlanAsync(
+        string name,
+        PlanRequest request,
+        HttpContext context,
+        ClusterChecks checks,
+        BootstrapPreviews previews,
         [Description("Whether to skip the look at a cluster whose spec stays the same.")] bool? onlyChanged,
         CancellationToken cancellationToken)
     {
@@ -182,7 +187,7 @@ internal static class ClusterEndpoints
             (BootstrapOperation.AdoptDefaults, request.AdoptDefaults),
             (BootstrapOperation.StartEmpty, request.StartEmpty));
         if (!context.User.IsAtLeast(AccessRole.Admin))
-            await new ClusterChecks(context.RequestServices, input, cancellationToken).GuardedEarlyAsync();
+            await checks.GuardedEarlyAsync(input, cancellationToken);
         return Results.Ok(await previews.ReadAsync(input, onlyChanged == true, cancellationToken));
     }
 

@@ -31,11 +31,10 @@ internal static class DoctorEndpoint
         var spec = SpecRevision.Revise(known, name, BootstrapOperation.RequestOf(input)).Spec;
 
         // The checks send the bucket's key to the address in the spec.
-        var guards = new ClusterChecks(services, input, token);
+        var guards = services.GetRequiredService<ClusterChecks>();
         if (!context.User.IsAtLeast(AccessRole.Admin))
-            await guards.GuardedAsync();
-        await guards.SameCloudAsync();
-        await guards.SecretsAsync();
+            await guards.GuardedAsync(input, token);
+        await guards.UsableAsync(input.Cluster, token);
 
         var scope = new ClusterScope(services, "", new(spec) { CreatedAt = known?.CreatedAt }, token);
         var sources = new SourceChecks(scope).RunAsync();

@@ -81,9 +81,8 @@ internal static class NodeEndpoints
     public static async Task<(ClusterScope, PlannedNode)> FindAsync(string cluster, string node, HttpContext context)
     {
         var (services, input, token) = (context.RequestServices, RunInput.Of(cluster), context.RequestAborted);
-        var guards = new ClusterChecks(services, input, token);
-        await guards.SameCloudAsync();
-        await guards.SecretsAsync();
+        var guards = services.GetRequiredService<ClusterChecks>();
+        await guards.UsableAsync(input.Cluster, token);
 
         var scope = await new OperationScope(services, input, token).OfClusterAsync();
         return (scope, scope.NodeNamed(node));

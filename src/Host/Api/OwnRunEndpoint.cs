@@ -55,9 +55,8 @@ internal static class OwnRunEndpoint
         var workflow = await FindAsync(services, request.Workflow ?? "", token);
         var inputs = OwnInputs.Read(workflow, name, request.Inputs ?? []);
         await new OperationScope(services, RunInput.Of(name), token).KnownAsync();
-        var checks = new ClusterChecks(services, RunInput.Of(name), token);
-        await checks.SameCloudAsync();
-        await checks.SecretsAsync();
+        var checks = services.GetRequiredService<ClusterChecks>();
+        await checks.UsableAsync(name, token);
         return (workflow, inputs);
     }
 

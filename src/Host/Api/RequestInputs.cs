@@ -100,9 +100,8 @@ internal sealed partial class RequestInputs(
         try
         {
             await new OperationScope(services, RunInput.Of(cluster), token).KnownAsync();
-            var checks = new ClusterChecks(services, RunInput.Of(cluster), token);
-            await checks.SameCloudAsync();
-            await checks.SecretsAsync();
+            var checks = services.GetRequiredService<ClusterChecks>();
+            await checks.UsableAsync(cluster, token);
         }
         catch (MasterplanException refusal) when (refusal is ConfigurationException or SecretException)
         {

@@ -16,7 +16,8 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Api;
 
 /// <summary>Starts a trigger's workflow with the checks of `run`, or an operation as an operator.</summary>
-internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit) : ITriggerStarter
+internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks checks, AuditLog audit)
+    : ITriggerStarter
 {
     public async Task CheckAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken)
     {
@@ -52,9 +53,7 @@ internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit) 
             return await Get<IOperations>().StartAsync(request, cancellationToken);
         }
 
-        var checks = new ClusterChecks(services, RunInput.Of(cluster), cancellationToken);
-        await checks.SameCloudAsync();
-        await checks.SecretsAsync();
+        await checks.UsableAsync(cluster, cancellationToken);
 
         var start = await PrepareAsync(trigger.Spec, cluster, occurrence, cancellationToken);
         var what = $"Start '{trigger.Spec.Workflow}'";

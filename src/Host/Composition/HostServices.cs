@@ -115,6 +115,7 @@ internal static class HostServices
 
     private static IServiceCollection AddRuns(this IServiceCollection services) => services
         .AddSingleton<ClusterRuns>()
+        .AddSingleton<ClusterChecks>()
         .AddSingleton<UsersRuns>()
         .AddSingleton<IUsersRuns>(provider => provider.GetRequiredService<UsersRuns>())
         .AddSingleton<ActiveRuns>()

@@ -9,6 +9,7 @@ using Masterplan.Host.Pages.Nodes;
 using Masterplan.Host.Pages.Runs;
 using Masterplan.Host.Pages.Schedules;
 using Masterplan.Runtime.Authoring;
+using Microsoft.AspNetCore.OpenApi;
 
 namespace Masterplan.Host.Pages;
 
@@ -43,6 +44,17 @@ internal static class PageEndpoints
 
     public static string Route(this HttpContext context, string name) => (string)context.Request.RouteValues[name]!;
 
+    public static void MapReference(this IEndpointRouteBuilder app)
+    {
+        app.MapOpenApi("/api/{documentName}.json").Demand(AccessRole.Viewer);
+        app.MapGet("/api", ShowReferenceAsync).Demand(AccessRole.Viewer);
+    }
+
+    private static async Task<IResult> ShowReferenceAsync(
+        [FromKeyedServices(ApiDocument.Name)] IOpenApiDocumentProvider provider,
+        CancellationToken cancellationToken) =>
+        View.Of<ReferencePage>(await provider.GetOpenApiDocumentAsync(cancellationToken)).Answer();
+
     private static async Task<IResult> ActAsync(RunAction action, string id, HttpContext context)
     {
         var page = $"/runs/{Uri.EscapeDataString(id)}";
@@ -51,7 +63,7 @@ internal static class PageEndpoints
         {
             var run = await context.Service<RunSteering>().ActAsync(action, id, context.User, context.RequestAborted);
             context.Concerns(run.Cluster, id);
-            return SeeOther.To(page, context);
+            return View.SeeOther(page, context);
         }
         catch (Exception exception) when (exception is RunStateException or RunNotFoundException or AdminOnlyException)
         {

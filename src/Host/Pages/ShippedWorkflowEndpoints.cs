@@ -33,7 +33,7 @@ internal static class ShippedWorkflowEndpoints
             return await ShowAsync(id, context, exception.Message);
         }
 
-        return SeeOther.To($"{Base}/{id}", context);
+        return View.SeeOther($"{Base}/{id}", context);
     }
 
     private static async Task<IResult> ShowAsync(string id, HttpContext context, string? fault)

@@ -30,6 +30,12 @@ internal sealed record View(Type Page, object Model)
         builder.CloseComponent();
     };
 
+    public static IResult SeeOther(string path, HttpContext context)
+    {
+        context.Response.Headers.Location = path;
+        return Results.StatusCode(StatusCodes.Status303SeeOther);
+    }
+
     private async Task<string> RenderAsync(HttpContext context, RenderFragment content)
     {
         var services = context.RequestServices;
@@ -75,13 +81,4 @@ internal sealed record Message(string Title, string Text)
     public static IResult NotFound() => new Message("Not found", "There is nothing at this address.").Answer(StatusCodes.Status404NotFound);
 
     public IResult Answer(int status) => View.Of<MessagePage>(this).Answer(status);
-}
-
-internal static class SeeOther
-{
-    public static IResult To(string path, HttpContext context)
-    {
-        context.Response.Headers.Location = path;
-        return Results.StatusCode(StatusCodes.Status303SeeOther);
-    }
 }

@@ -85,7 +85,7 @@ internal sealed class Forwarder(string address, HealthCheckRecord check, Pace pa
             }
 
             using (server)
-                await Relay.RunAsync(client, server, cancellationToken);
+                await RelayAsync(client, server, cancellationToken);
         }
     }
 
@@ -110,14 +110,8 @@ internal sealed class Forwarder(string address, HealthCheckRecord check, Pace pa
             return [.. healthy.Skip(first), .. healthy.Take(first)];
         }
     }
-}
 
-/// <summary>The health check's port is also the port of the traffic.</summary>
-internal sealed record ForwarderSpec(Guid Id, string Address, HealthCheckRecord Check, IReadOnlyList<ForwarderTarget> Targets);
-
-internal static class Relay
-{
-    internal static async Task RunAsync(Socket a, Socket b, CancellationToken cancellationToken)
+    private static async Task RelayAsync(Socket a, Socket b, CancellationToken cancellationToken)
     {
         using var broken = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         a.NoDelay = true;
@@ -138,3 +132,7 @@ internal static class Relay
         }
     }
 }
+
+/// <summary>The health check's port is also the port of the traffic.</summary>
+internal sealed record ForwarderSpec(
+    Guid Id, string Address, HealthCheckRecord Check, IReadOnlyList<ForwarderTarget> Targets);

@@ -88,13 +88,11 @@ internal sealed class Forwarders(CloudState state, OperationQueue queue, Pace pa
     private IEnumerable<ForwarderTarget> Targets(Guid elasticIp, int port) => state.Instances.All
         .Where(i => i.State == InstanceStates.Running && i.ElasticIps.Contains(elasticIp))
         .Select(i => new ForwarderTarget(i.Id, i.Address,
-            Firewall.Admits(i.SecurityGroups.Select(state.SecurityGroups.Find).OfType<SecurityGroupRecord>(), port)));
-}
+            Admits(i.SecurityGroups.Select(state.SecurityGroups.Find).OfType<SecurityGroupRecord>(), port)));
 
-/// <summary>Loopback has no outside addresses, so any rule that names a network admits traffic.</summary>
-internal static class Firewall
-{
-    internal static bool Admits(IEnumerable<SecurityGroupRecord> groups, int port) => groups.SelectMany(g => g.Rules).Any(r =>
-        r is { FlowDirection: "ingress", Network: not null }
-        && (r.Protocol == "all" || (r.Protocol == "tcp" && r.StartPort <= port && port <= r.EndPort)));
+    /// <summary>Loopback has no outside addresses, so any rule that names a network admits traffic.</summary>
+    private static bool Admits(IEnumerable<SecurityGroupRecord> groups, int port) =>
+        groups.SelectMany(g => g.Rules).Any(r =>
+            r is { FlowDirection: "ingress", Network: not null }
+            && (r.Protocol == "all" || (r.Protocol == "tcp" && r.StartPort <= port && port <= r.EndPort)));
 }

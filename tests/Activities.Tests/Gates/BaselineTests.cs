@@ -1,5 +1,5 @@
 using Masterplan.Activities.Gates;
-using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
 
 namespace Masterplan.Activities.Tests.Gates;

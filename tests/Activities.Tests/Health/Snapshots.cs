@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using k8s.Models;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
 

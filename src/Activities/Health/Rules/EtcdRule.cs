@@ -1,5 +1,6 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Health.Rules;

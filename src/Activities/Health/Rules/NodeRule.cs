@@ -1,5 +1,6 @@
 using k8s.Models;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Files;

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Settings;

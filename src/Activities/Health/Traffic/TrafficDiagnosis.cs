@@ -1,3 +1,4 @@
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Specs;
 using static Masterplan.Activities.Health.Traffic.TrafficParts;
 

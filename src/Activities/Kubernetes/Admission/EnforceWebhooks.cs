@@ -55,7 +55,8 @@ public sealed class EnforceWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
     }
 
     private static Task<bool> IsReadyAsync(ClusterScope scope, KubernetesApi api, JsonNode? backend) => backend?["service"] is { } service
-        ? WebhookConfiguration.HasEndpointAsync(api, $"{service["namespace"]}", $"{service["name"]}", scope.CancellationToken)
+        ? WebhookConfiguration.HasEndpointAsync(
+            api, $"{service["namespace"]}", $"{service["name"]}", scope.CancellationToken)
         : AnswersAsync(scope, $"{backend?["url"]}");
 
     /// <summary>Asks from a master, as the API server does. Any HTTP status counts, and nothing secret is sent.</summary>

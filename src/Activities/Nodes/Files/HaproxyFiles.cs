@@ -65,10 +65,10 @@ internal static class HaproxyFiles
                 default_backend kubernetes
 
             backend ingress-http
-                server node {Word(context.Address)}:{IngressPorts.Http} send-proxy-v2{option}
+                server node {Word(context.Address)}:{IngressRules.HttpNodePort} send-proxy-v2{option}
 
             backend ingress-https
-                server node {Word(context.Address)}:{IngressPorts.Https} send-proxy-v2{option}
+                server node {Word(context.Address)}:{IngressRules.HttpsNodePort} send-proxy-v2{option}
 
             backend kubernetes
                 option httpchk GET /readyz

@@ -42,6 +42,29 @@ internal static class NetworkFiles
             Mirror(mirror.Key, new(mirror.Value), context.RegistryLogins))),
     ];
 
+    /// <summary>Sets nftables mode, because the default is still iptables.</summary>
+    public static IEnumerable<NodeFile> RenderKubeProxy(NodeContext context)
+    {
+        var configuration =
+            $"""
+            apiVersion: kubeproxy.config.k8s.io/v1alpha1
+            kind: KubeProxyConfiguration
+            bindAddress: 0.0.0.0
+            clientConnection:
+              kubeconfig: {NodePaths.Kubeconfig("kube-proxy")}
+            clusterCIDR: {YamlText.Scalar(context.Spec.Network.PodCidr)}
+            healthzBindAddress: 127.0.0.1:10256
+            hostnameOverride: {YamlText.Scalar(context.Node.Name)}
+            metricsBindAddress: 127.0.0.1:10249
+            mode: nftables
+            nodePortAddresses:
+            - primary
+
+            """;
+        var own = SettingsFiles.KubeProxyFields(context.Settings.KubeProxy);
+        yield return TextFile.Readable(NodePaths.KubeProxyConfig, SettingsFiles.Merge(configuration, own));
+    }
+
     /// <summary>Named after its content, so that removed mirrors are no longer read.</summary>
     private static string? MirrorFolder(ArtifactsSpec artifacts) => artifacts.Registries.Count == 0
         ? null

@@ -85,10 +85,10 @@ public static class NodeConfigurationRenderer
         List<NodeFile> files =
         [
             .. PkiFiles.Render(context),
-            .. KubeconfigFiles.Render(context),
+            .. PkiFiles.RenderKubeconfigs(context),
             .. NetworkFiles.Render(context),
             .. KubeletFiles.Render(context),
-            .. KubeProxyFiles.Render(context),
+            .. NetworkFiles.RenderKubeProxy(context),
             .. context.IsMaster ? ControlPlaneFiles.Render(context) : HaproxyFiles.Render(context),
         ];
         files.AddRange(SettingsFiles.Render(context.Settings));

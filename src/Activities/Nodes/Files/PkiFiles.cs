@@ -1,5 +1,4 @@
 using Masterplan.Activities.Pki;
-using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes.Files;
 
@@ -24,6 +23,29 @@ internal static class PkiFiles
         ];
         return context.IsMaster ? files.Concat(Master(context)) : files;
     }
+
+    public static IEnumerable<NodeFile> RenderKubeconfigs(NodeContext context)
+    {
+        IEnumerable<NodeFile> files =
+        [
+            KubeconfigOf(context, "kubelet", CertificateProfiles.KubeletClient),
+            KubeconfigOf(context, "kube-proxy", CertificateProfiles.KubeProxy),
+        ];
+        return context.IsMaster
+            ? [.. files, KubeconfigOf(context, "controller-manager", CertificateProfiles.ControllerManager),
+                KubeconfigOf(context, "scheduler", CertificateProfiles.Scheduler)]
+            : files;
+    }
+
+    private static NodeFile KubeconfigOf(NodeContext context, string component, string profile) =>
+        TextFile.Secret(
+            NodePaths.Kubeconfig(component),
+            Kubeconfig.Render(
+                context.Plan.Name,
+                context.LocalApiServer,
+                context.Authorities[CertificateAuthorityName.Kubernetes],
+                component,
+                context.Certificates[profile]));
 
     private static IEnumerable<NodeFile> Flanneld(NodeContext context) =>
     [
@@ -68,53 +90,6 @@ internal static class PkiFiles
         TextFile.Readable($"{path}.crt", context.Certificates[profile].Certificate),
         TextFile.Secret($"{path}.key", context.Certificates[profile].PrivateKey),
     ];
-}
-
-/// <summary>Sets nftables mode, because the default is still iptables.</summary>
-internal static class KubeProxyFiles
-{
-    public static IEnumerable<NodeFile> Render(NodeContext context)
-    {
-        var configuration =
-            $"""
-            apiVersion: kubeproxy.config.k8s.io/v1alpha1
-            kind: KubeProxyConfiguration
-            bindAddress: 0.0.0.0
-            clientConnection:
-              kubeconfig: {NodePaths.Kubeconfig("kube-proxy")}
-            clusterCIDR: {YamlText.Scalar(context.Spec.Network.PodCidr)}
-            healthzBindAddress: 127.0.0.1:10256
-            hostnameOverride: {YamlText.Scalar(context.Node.Name)}
-            metricsBindAddress: 127.0.0.1:10249
-            mode: nftables
-            nodePortAddresses:
-            - primary
-
-            """;
-        var own = SettingsFiles.KubeProxyFields(context.Settings.KubeProxy);
-        yield return TextFile.Readable(NodePaths.KubeProxyConfig, SettingsFiles.Merge(configuration, own));
-    }
-}
-
-internal static class KubeconfigFiles
-{
-    public static IEnumerable<NodeFile> Render(NodeContext context)
-    {
-        IEnumerable<NodeFile> files =
-        [
-            File(context, "kubelet", CertificateProfiles.KubeletClient),
-            File(context, "kube-proxy", CertificateProfiles.KubeProxy),
-        ];
-        return context.IsMaster
-            ? [.. files, File(context, "controller-manager", CertificateProfiles.ControllerManager),
-                File(context, "scheduler", CertificateProfiles.Scheduler)]
-            : files;
-    }
-
-    private static NodeFile File(NodeContext context, string component, string profile) => TextFile.Secret(
-        NodePaths.Kubeconfig(component),
-        Kubeconfig.Render(context.Plan.Name, context.LocalApiServer, context.Authorities[CertificateAuthorityName.Kubernetes], component,
-            context.Certificates[profile]));
 }
 
 internal static class TextFile

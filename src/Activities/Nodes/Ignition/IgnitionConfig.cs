@@ -47,7 +47,9 @@ public static class IgnitionConfig
 
     /// <summary>flatcar-update moves the server to the last line.</summary>
     internal static string UpdateConfig(bool isPinned) =>
-        isPinned ? "REBOOT_STRATEGY=off\n# Pinned by the cluster's spec.\nSERVER=disabled\n" : "REBOOT_STRATEGY=off\n";
+        isPinned
+            ? "REBOOT_STRATEGY=off\n# Pinned by the cluster's spec.\nSERVER=disabled\n"
+            : "REBOOT_STRATEGY=off\n";
 
     private static JsonArray Files(
         ClusterPlan plan, PlannedNode node, KubernetesVersion version, IReadOnlyDictionary<string, string>? checksums) =>

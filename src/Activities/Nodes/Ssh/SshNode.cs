@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes.Ssh;

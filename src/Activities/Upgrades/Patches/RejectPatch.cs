@@ -82,12 +82,17 @@ public sealed class RejectPatch : PatchActivity
     /// <summary>A second failure of a version is evidence by itself, but no version powers a machine off.</summary>
     private async Task<string?> FindExcuseAsync(ClusterScope scope, PatchRecord known, UpgradeRecord upgrade)
     {
-        if (await PatchEvidence.AbsentAsync(scope) is [var absent, ..])
+        var cloud = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Cloud);
+        if (cloud.Absent is [var absent, ..])
             return $"{absent}";
         if (known.Excused is { } earlier && earlier.Version == upgrade.To && earlier.Run != scope.Run)
             return null;
 
         var baseline = HealthReport.Parse(scope.Context.Get(Baseline), "baseline");
-        return await PatchEvidence.FindExcuseAsync(scope, upgrade, baseline);
+        if (upgrade.Phase == UpgradePhase.Upgraded)
+            return null;
+
+        var health = HealthReport.Of(await new ClusterObserver(scope).TakeAsync(SnapshotParts.Live));
+        return health.WorseThan(baseline).Count == 0 ? "The cluster is healthy with it." : null;
     }
 }

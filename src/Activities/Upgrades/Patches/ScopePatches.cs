@@ -14,6 +14,7 @@ internal static class ScopePatches
         if (scope.Preview is not null)
             return change(await scope.PatchesAsync());
 
-        return await scope.Service<PatchRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
+        return await scope.Service<PatchRecords>().ChangeAsync(
+            scope.Cluster, change, scope.CancellationToken);
     }
 }

@@ -111,7 +111,8 @@ internal sealed class ApplyOperation : Operation, IOwnPreview
     public async Task<RunPreview> PreviewAsync(
         IServiceProvider services, RunInput input, CancellationToken cancellationToken)
     {
-        // The checks of a start have judged the role for a spec in the input, but not for one in a saved plan.
+        // The checks of a start have judged the role for a spec in the input, but not for one in a saved
+        // plan.
         var isChecked = input.Text(Spec).Length > 0;
         var scope = new OperationScope(services, input, cancellationToken) { IsAdmin = isChecked };
         var (spec, reviewed) = ApplyRequest.Of(scope);

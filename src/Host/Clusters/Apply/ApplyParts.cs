@@ -14,7 +14,8 @@ internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances i
     : IWorkflowCancellationHandler
 {
     public async Task<bool> IsPartAsync(WorkflowInstance run, CancellationToken cancellationToken) =>
-        ClusterWorkflows.MayBePart(run) && ClusterWorkflows.IsPart(run, [await instances.GetAsync(run.RootInstanceId, cancellationToken)]);
+        ClusterWorkflows.MayBePart(run)
+        && ClusterWorkflows.IsPart(run, [await instances.GetAsync(run.RootInstanceId, cancellationToken)]);
 
     /// <summary>An edited workflow may have left one out.</summary>
     public async Task<ApplyRun?> FirstUndoneAsync(
@@ -25,7 +26,8 @@ internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances i
 
         var children = await instances.DescendantsAsync(apply, cancellationToken);
         var done = children
-            .Where(child => ClusterWorkflows.MayBePart(child) && child.SubStatus == WorkflowSubStatus.Finished)
+            .Where(child =>
+                ClusterWorkflows.MayBePart(child) && child.SubStatus == WorkflowSubStatus.Finished)
             .Select(child => child.DefinitionId)
             .ToList();
         return expected.FirstOrDefault(run => !done.Remove(run.Workflow));

@@ -55,7 +55,7 @@ internal sealed class ApplyPlanner(OperationScope scope, string spec)
         var steps = await StepsAsync();
         var last = steps[^1];
         if (!scope.IsAdmin)
-            await new ClusterChecks(scope.Services, last.Input, Token).GuardedAsync();
+            await scope.Get<ClusterChecks>().GuardedAsync(last.Input, Token);
 
         var previews = scope.Get<BootstrapPreviews>();
         var plan = await previews.ReadAsync(last.Input, onlyChanged: false, after => WalkAsync(steps, after), Token);

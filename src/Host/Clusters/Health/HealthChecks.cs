@@ -75,7 +75,11 @@ internal sealed class HealthRequests : IHealthRequests, IDisposable
 }
 
 /// <summary>Deletes the Jobs of health checks when their run is cancelled.</summary>
-internal sealed class HealthJobCleanup(IServiceProvider services, ClusterRegistry registry, ResourceLedger ledger)
+internal sealed class HealthJobCleanup(
+    IWorkflowInstances instances,
+    IKubernetesClients kubernetes,
+    ClusterRegistry registry,
+    ResourceLedger ledger)
     : IWorkflowCancellationHandler
 {
     private static readonly string[] Starters =
@@ -83,7 +87,7 @@ internal sealed class HealthJobCleanup(IServiceProvider services, ClusterRegistr
 
     public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        var steps = await services.GetRequiredService<IWorkflowInstances>()
+        var steps = await instances
             .ExecutionsAsync(instance.Id, isCompleted: false, cancellationToken: cancellationToken);
         if (!steps.Any(step => Starters.Contains(step.ActivityType.Split('.')[^1])))
             return;
@@ -108,7 +112,6 @@ internal sealed class HealthJobCleanup(IServiceProvider services, ClusterRegistr
             return;
 
         var held = await ledger.ListAsync(plan.Name, cancellationToken);
-        var kubernetes = services.GetRequiredService<IKubernetesClients>();
         if (await kubernetes.FindReadyAsync(plan, held, cancellationToken) is { } api)
             await CheckHealth.DeleteJobsAsync(api, instance, cancellationToken);
     }

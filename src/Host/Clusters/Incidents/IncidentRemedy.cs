@@ -184,7 +184,7 @@ internal static class IncidentRemedy
             "Start the backends of the named webhooks, or delete their configurations.",
             RepairWebhook),
         [nameof(PrepareNodes)] = Downloads,
-        [nameof(PrepareNode)] = Downloads,
+        ["PrepareNode"] = Downloads,
         [nameof(PinOperatingSystem)] = new(
             $"Check that the pinned version exists, and that the nodes reach Flatcar's update server. {SilentNode.Text}",
             SilentNode.Ways),

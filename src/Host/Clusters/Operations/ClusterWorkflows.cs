@@ -46,7 +46,8 @@ internal static class ClusterWorkflows
 
     /// <summary>Whether it is a part of an apply among these runs.</summary>
     public static bool IsPart(WorkflowInstance run, IEnumerable<WorkflowInstance> among) =>
-        MayBePart(run) && among.Any(root => root.Id == run.RootInstanceId && root.DefinitionId == WorkflowIds.Apply);
+        MayBePart(run)
+        && among.Any(root => root.Id == run.RootInstanceId && root.DefinitionId == WorkflowIds.Apply);
 
     /// <summary>The ids of a run and of its parts, oldest first.</summary>
     public static IEnumerable<string> WithParts(RunTree tree) =>
@@ -56,7 +57,8 @@ internal static class ClusterWorkflows
         select run.Id;
 
     public static bool MayBePart(WorkflowInstance run) =>
-        run is { ParentInstanceId: not null, CorrelationId: not null } && Operation.Ids.Contains(run.DefinitionId);
+        run is { ParentInstanceId: not null, CorrelationId: not null }
+        && Operation.Ids.Contains(run.DefinitionId);
 }
 
 /// <summary>The active runs of one cluster.</summary>

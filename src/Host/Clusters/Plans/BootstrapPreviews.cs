@@ -19,6 +19,7 @@ internal sealed class BootstrapPreviews(
     ResourceLedger ledger,
     IKubernetesClients kubernetes,
     IWorkflowWalk walk,
+    ClusterChecks checks,
     RunPreviews previews)
 {
     private const string Incomparable =
@@ -37,9 +38,7 @@ internal sealed class BootstrapPreviews(
     public async Task<BootstrapPreview> ReadAsync(
         RunInput input, bool onlyChanged, Func<ClusterPlan, Task<BootstrapPlan>> look, CancellationToken cancellationToken)
     {
-        var checks = new ClusterChecks(services, input, cancellationToken);
-        await checks.SameCloudAsync();
-        await checks.SecretsAsync();
+        await checks.UsableAsync(input.Cluster, cancellationToken);
 
         var cluster = input.Cluster;
         var plan = await BootstrapOperation.CheckedPlanAsync(new(services, input, cancellationToken));

@@ -89,7 +89,11 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         IWorkflowInstances instances, InstanceFilter filter, CancellationToken cancellationToken)
     {
         var runs = await instances.ListAsync(
-            filter with { RootsOnly = true, ExceptDefinitionId = filter.DefinitionId is null ? WorkflowIds.Webhook : null },
+            filter with
+            {
+                RootsOnly = true,
+                ExceptDefinitionId = filter.DefinitionId is null ? WorkflowIds.Webhook : null,
+            },
             cancellationToken);
         if (runs.Items.Count == 0)
             return new([], runs.TotalCount);

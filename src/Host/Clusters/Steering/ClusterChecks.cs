@@ -1,4 +1,3 @@
-using Masterplan.Activities.Composition;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -9,20 +8,25 @@ using Masterplan.Host.Setup;
 namespace Masterplan.Host.Clusters.Steering;
 
 /// <summary>These checks precede the start of every operation, so that bad input changes nothing.</summary>
-internal sealed class ClusterChecks(IServiceProvider services, RunInput input, CancellationToken cancellationToken)
+internal sealed class ClusterChecks(
+    HostSetup host,
+    ClusterRegistry registry,
+    ResourceLedger ledger,
+    ClusterSecrets secrets)
 {
-    private readonly string _cluster = input.Cluster;
-
-    private ClusterRegistry Registry => services.GetRequiredService<ClusterRegistry>();
-
-    private SpecRequest Request => BootstrapOperation.RequestOf(input) with { FollowsOtherRuns = true };
+    /// <summary>Refuses a cluster that this host cannot work on.</summary>
+    public async Task UsableAsync(string cluster, CancellationToken cancellationToken)
+    {
+        await SameCloudAsync(cluster, cancellationToken);
+        await SecretsAsync(cluster, cancellationToken);
+    }
 
     /// <summary>In another cloud than its own, a cluster would be built a second time.</summary>
-    public async Task SameCloudAsync()
+    public async Task SameCloudAsync(string cluster, CancellationToken cancellationToken)
     {
-        var entries = await services.GetRequiredService<ResourceLedger>().ListAsync(_cluster, cancellationToken);
+        var entries = await ledger.ListAsync(cluster, cancellationToken);
         var held = entries.Select(entry => entry.Address).FirstOrDefault(address => address is not null);
-        var cloud = services.GetRequiredService<CloudEndpoint>();
+        var cloud = await host.Cloud!.Endpoint;
         var isRehearsal = cloud.IsRehearsal || cloud.Address is { IsLoopback: true };
         if (held is null || isRehearsal == CloudChoice.IsRehearsalAddress(held))
             return;
@@ -31,32 +35,33 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
             + "Set EXOSCALE_API_KEY and EXOSCALE_API_SECRET, and leave out `--cloud rehearsal`.";
         const string inRehearsal = "It lives in a rehearsal, and Exoscale's credentials are set. "
             + "Add `--cloud rehearsal`.";
-        throw new ConfigurationException($"Cluster '{_cluster}'", "", isRehearsal ? onExoscale : inRehearsal);
+        throw new ConfigurationException($"Cluster '{cluster}'", "", isRehearsal ? onExoscale : inRehearsal);
     }
 
     /// <summary>New keys would lock out the nodes, and make the cluster's Secrets unreadable.</summary>
-    public async Task SecretsAsync()
+    public async Task SecretsAsync(string cluster, CancellationToken cancellationToken)
     {
-        var nodes = await Registry.NodesAsync(_cluster, cancellationToken);
+        var nodes = await registry.NodesAsync(cluster, cancellationToken);
         if (!nodes.Any(node => node.ConfiguredAt is not null))
             return;
-        if (services.GetRequiredService<ClusterSecrets>().Missing(_cluster) is not { Count: > 0 } missing)
+        if (secrets.Missing(cluster) is not { Count: > 0 } missing)
             return;
 
         var names = string.Join(", ", missing);
-        throw new SecretException($"Cluster '{_cluster}' was built with secrets that are missing now: {names}. "
-            + "Nothing was changed. Restore Masterplan's database from a backup.");
+        throw new SecretException(
+            $"Cluster '{cluster}' was built with secrets that are missing now: {names}. "
+                + "Nothing was changed. Restore Masterplan's database from a backup.");
     }
 
     /// <summary>
     /// A look at manifests and charts downloads their files, and tries their objects as the cluster's admin.
     /// So others' changes of them are refused before any other check, also in a plan.
     /// </summary>
-    public async Task GuardedEarlyAsync()
+    public async Task GuardedEarlyAsync(RunInput input, CancellationToken cancellationToken)
     {
         try
         {
-            var paths = await ForAdminsAsync();
+            var paths = await ForAdminsAsync(input, cancellationToken);
             if (!paths.Any(path => path is "manifests" or "charts"))
                 return;
         }
@@ -66,28 +71,30 @@ internal sealed class ClusterChecks(IServiceProvider services, RunInput input, C
             return;
         }
 
-        await GuardedAsync();
+        await GuardedAsync(input, cancellationToken);
     }
 
     /// <summary>Refuses changes of the fields that only an admin may change.</summary>
-    public async Task GuardedAsync()
+    public async Task GuardedAsync(RunInput input, CancellationToken cancellationToken)
     {
-        var paths = await ForAdminsAsync();
+        var paths = await ForAdminsAsync(input, cancellationToken);
         var faults = paths.Select(path => new ConfigurationFault(path, "Only an admin may change this.")).ToList();
         if (faults.Count > 0)
-            throw new ConfigurationException($"The spec of cluster '{_cluster}'", faults);
+            throw new ConfigurationException($"The spec of cluster '{input.Cluster}'", faults);
     }
 
-    private async Task<IReadOnlyList<string>> ForAdminsAsync()
+    private async Task<IReadOnlyList<string>> ForAdminsAsync(
+        RunInput input, CancellationToken cancellationToken)
     {
-        if (Request.Yaml.Length == 0)
+        var request = BootstrapOperation.RequestOf(input) with { FollowsOtherRuns = true };
+        if (request.Yaml.Length == 0)
             return [];
 
-        var known = await Registry.FindAsync(_cluster, cancellationToken);
+        var known = await registry.FindAsync(input.Cluster, cancellationToken);
         var stored = known?.ReadSpec();
         // A cluster with an unreadable spec keeps the defaults of its own release.
         var current = stored?.LastKnown ?? stored?.Replace("").Spec ?? new();
-        var next = SpecRevision.Revise(known, _cluster, Request);
+        var next = SpecRevision.Revise(known, input.Cluster, request);
         return SpecChanges.ForAdmins(current, next.Spec);
     }
 }

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Composition;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
@@ -18,6 +17,8 @@ internal sealed class ClusterRuns(
     IServiceProvider services,
     IWorkflowRuntime runtime,
     IWorkflowInstances instances,
+    HostSetup host,
+    ClusterChecks checks,
     WebhookAddress webhooks,
     ActiveRuns active)
 {
@@ -43,17 +44,16 @@ internal sealed class ClusterRuns(
         if (operation.NeedsAdmin && !isAdmin)
             Refuse(operation.Id, [new("", "Only an admin may start it.")]);
 
-        var checks = new ClusterChecks(services, input, cancellationToken);
         if (!isAdmin)
-            await checks.GuardedEarlyAsync();
+            await checks.GuardedEarlyAsync(input, cancellationToken);
 
-        await checks.SameCloudAsync();
+        await checks.SameCloudAsync(input.Cluster, cancellationToken);
         if (operation.NeedsSecrets)
-            await checks.SecretsAsync();
+            await checks.SecretsAsync(input.Cluster, cancellationToken);
 
         await CheckInputAsync(operation, new(services, input, cancellationToken));
         if (!isAdmin)
-            await checks.GuardedAsync();
+            await checks.GuardedAsync(input, cancellationToken);
     }
 
     /// <summary>Refuses what a start would refuse, whichever runs are active.</summary>
@@ -81,9 +81,8 @@ internal sealed class ClusterRuns(
         var ofCluster = await OfClusterAsync(request, isAdmin, cancellationToken);
         var run = await runtime.StartAsync(ofCluster, cancellationToken);
 
-        var folder = services.GetRequiredService<DataFolder>();
-        var cloud = services.GetRequiredService<CloudEndpoint>();
-        await RunMarks.WriteAsync(folder, cloud, run, cancellationToken);
+        var cloud = await host.Cloud!.Endpoint;
+        await RunMarks.WriteAsync(host.Folder, cloud, run, cancellationToken);
         return run;
     }
 
@@ -98,7 +97,7 @@ internal sealed class ClusterRuns(
         var version = await operation.VersionAsync(scope);
         AuditTrail.Describe(await DescribeAsync(request, operation, scope));
 
-        var cloud = CloudName.Of(services.GetRequiredService<HostSetup>().Cloud?.IsRehearsal);
+        var cloud = CloudName.Of(host.Cloud?.IsRehearsal);
         return request with
         {
             CorrelationId = cluster,

@@ -2,6 +2,7 @@ using k8s.Models;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
@@ -14,7 +15,9 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Steering;
 
-/// <summary>Turns a goal into conditions. The cause of a false one says what the run has left undone.</summary>
+/// <summary>
+/// Turns a goal into conditions. The cause of a false one says what the run has left undone.
+/// </summary>
 internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
 {
     private const int MachinesAtOnce = 64;
@@ -22,7 +25,8 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private static readonly Condition Goal = new("goal", "goal");
 
-    private readonly ClusterScope _cluster = new(scope.Get<IServiceProvider>(), scope.Run, plan, scope.CancellationToken);
+    private readonly ClusterScope _cluster = new(
+        scope.Get<IServiceProvider>(), scope.Run, plan, scope.CancellationToken);
 
     public async Task<IReadOnlyList<Condition>> CheckAsync(LiveGoal goal)
     {
@@ -100,7 +104,8 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
             .ToHashSet();
         var machines = listed.Where(machine => ids.Contains($"{machine.Id}") && !machine.IsLeaving).ToList();
 
-        if (goal.Replaced is { } name && !machines.Exists(machine => machine.Name == name && IsOfThisRun(machine)))
+        if (goal.Replaced is { } name
+            && !machines.Exists(machine => machine.Name == name && IsOfThisRun(machine)))
             return $"node '{name}' has no new machine";
 
         if (goal.Shrunk is not { } role)
@@ -158,7 +163,8 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
     }
 
     /// <summary>The nodes that were built before the run, and that no other run is changing.</summary>
-    private async Task<IEnumerable<string>> EarlierNodesAsync(Func<string, bool> isBusy, CancellationToken token)
+    private async Task<IEnumerable<string>> EarlierNodesAsync(
+        Func<string, bool> isBusy, CancellationToken token)
     {
         var rows = await scope.Registry.NodesAsync(plan.Name, token);
         return rows
@@ -168,5 +174,6 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
 
     private bool IsOfThisRun(Instance machine) => LabelOf(machine, Labels.Run) == scope.Run;
 
-    private static string? LabelOf(Instance machine, string label) => machine.Labels?.GetValueOrDefault(label);
+    private static string? LabelOf(Instance machine, string label) =>
+        machine.Labels?.GetValueOrDefault(label);
 }

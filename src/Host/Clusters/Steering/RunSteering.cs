@@ -11,10 +11,12 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Steering;
 
-internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflowRuntime runtime, WorkflowAccess access, ActiveRuns active)
+internal sealed partial class RunSteering(
+    IWorkflowInstances instances, IWorkflowRuntime runtime, WorkflowAccess access, ActiveRuns active)
 {
     /// <summary>Returns the run as it was before.</summary>
-    public async Task<RunLine> ActAsync(RunAction action, string id, ClaimsPrincipal user, CancellationToken cancellationToken)
+    public async Task<RunLine> ActAsync(
+        RunAction action, string id, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         var run = RunLine.Of(await instances.GetAsync(id, cancellationToken),
             (await instances.IncidentsAsync(id, cancellationToken: cancellationToken)).Count);
@@ -47,8 +49,10 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
 
             foreach (var run in concerned)
             {
-                if ((await active.ReadAsync(run.CorrelationId!, cancellationToken)).ObstacleToContinue(run.Id) is { } other)
-                    throw new AlreadyRunningException(run.DefinitionId, run.CorrelationId, other.Id, other.Workflow);
+                if ((await active.ReadAsync(run.CorrelationId!, cancellationToken)).ObstacleToContinue(
+                    run.Id) is { } other)
+                    throw new AlreadyRunningException(
+                        run.DefinitionId, run.CorrelationId, other.Id, other.Workflow);
             }
         }
     }
@@ -57,7 +61,9 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
     {
         var open = await instances.OpenIncidentsAsync(cancellationToken);
         var causes = open.Where(incident => incident.RootInstanceId == id).Select(Cause).ToHashSet();
-        return open.Where(incident => causes.Contains(Cause(incident))).Select(incident => incident.RootInstanceId)
+        return open
+            .Where(incident => causes.Contains(Cause(incident)))
+            .Select(incident => incident.RootInstanceId)
             .Distinct(StringComparer.Ordinal);
     }
 
@@ -76,6 +82,9 @@ internal sealed partial class RunSteering(IWorkflowInstances instances, IWorkflo
     private static partial Regex Details();
 
     private static string How(RunLine run) =>
-        run.FinishedAt is { } finished ? $"has {(run.Status == "cancelled" ? "been cancelled" : run.Status)} at {finished:u}"
-            : run.IsPaused ? "is paused" : run.Incidents == 0 ? "is under way and has no open incident" : "is under way";
+        run.FinishedAt is { } finished
+            ? $"has {(run.Status == "cancelled" ? "been cancelled" : run.Status)} at {finished:u}"
+            : run.IsPaused
+                ? "is paused"
+                : run.Incidents == 0 ? "is under way and has no open incident" : "is under way";
 }

@@ -11,8 +11,16 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Steering;
 
-internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances instances, IRunHistory history, ChangeLog changes,
-    WebhookRuns webhooks, DataFolder folder, RunClouds clouds)
+internal sealed class RunSummaries(
+    IServiceProvider services,
+    IWorkflowInstances instances,
+    IRunHistory history,
+    ClusterRegistry registry,
+    DrillReports reports,
+    ChangeLog changes,
+    WebhookRuns webhooks,
+    DataFolder folder,
+    RunClouds clouds)
 {
     public async Task<RunSummary> ReadAsync(string id, CancellationToken cancellationToken)
     {
@@ -25,14 +33,14 @@ internal sealed class RunSummaries(IServiceProvider services, IWorkflowInstances
         {
             Cloud = (await clouds.CompleteAsync(detail.Run, cancellationToken)).Cloud,
             Version = run.DefinitionId is WorkflowIds.Patch or WorkflowIds.Upgrade or WorkflowIds.Rollback
-                ? (await services.GetRequiredService<ClusterRegistry>().FindAsync(run.CorrelationId ?? "", cancellationToken))?.Version
+                ? (await registry.FindAsync(run.CorrelationId ?? "", cancellationToken))?.Version
                 : null,
             Blocked = detail.Blocked,
             Missed = detail.Missed,
             IsIdle = detail.Run.IsIdle,
             Warnings = detail.Warnings,
             Report = Operation.Find(run.DefinitionId) is ReportingOperation reporting
-                ? await reporting.ReportAsync(services.GetRequiredService<DrillReports>(), run.CorrelationId ?? "", id, cancellationToken)
+                ? await reporting.ReportAsync(reports, run.CorrelationId ?? "", id, cancellationToken)
                 : null,
             Webhook = await webhooks.SettleAsync(id, cancellationToken),
         };

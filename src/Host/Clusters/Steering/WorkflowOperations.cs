@@ -10,7 +10,12 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Clusters.Steering;
 
 /// <summary>Starts the operations that workflows ask for, with the rights of an operator.</summary>
-internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowInstances instances, AuditLog audit)
+internal sealed class WorkflowOperations(
+    IWorkflowDefinitions definitions,
+    IWorkflowInstances instances,
+    IRunHistory history,
+    ClusterRuns runs,
+    AuditLog audit)
     : IOperations
 {
     public static Operation Named(string id)
@@ -29,7 +34,6 @@ internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowIns
             return new(known.Id);
 
         var operation = Named(request.Operation);
-        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
         var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken)
             ?? throw new ConfigurationException("The step", "operation", $"No version of '{operation.Id}' is published.");
 
@@ -52,7 +56,6 @@ internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowIns
         if (!isOver && !await HasOpenIncidentAsync(run, cancellationToken))
             return new(IsOver: false, IsSuspended: false, "");
 
-        var history = services.GetRequiredService<IRunHistory>();
         var tree = await RunDetail.ReadTreeAsync(history, run, cancellationToken);
         var detail = RunDetail.Of(tree, changes: []);
         return new(isOver, IsSuspended: !isOver, FailureOf(run, detail));
@@ -82,7 +85,6 @@ internal sealed class WorkflowOperations(IServiceProvider services, IWorkflowIns
 
     private async Task<string> StartAsync(OperationRequest request, RunInput input, CancellationToken cancellationToken)
     {
-        var runs = services.GetRequiredService<ClusterRuns>();
         await runs.CheckAsync(request.Operation, input, isAdmin: false, cancellationToken);
 
         var start = new StartRequest(request.Operation) { Input = input.Values, IdempotencyKey = request.Key };

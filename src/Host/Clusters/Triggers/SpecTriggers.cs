@@ -33,7 +33,8 @@ internal interface ITriggerStarter
 /// afterwards, so neither a crash nor a second host loses or doubles a run.
 /// </summary>
 internal sealed class SpecTriggers(
-    IServiceProvider services,
+    ActiveRuns activeRuns,
+    Notifier notifier,
     IDbContextFactory<ClusterDatabase> databases,
     ClusterRegistry registry,
     IWorkflowInstances instances,
@@ -177,7 +178,7 @@ internal sealed class SpecTriggers(
         if (isFrozen && Operation.Find(trigger.Spec.Workflow) is { Disrupts: true })
             return true;
 
-        var runs = await services.GetRequiredService<ActiveRuns>().ListAsync(plan.Name, cancellationToken);
+        var runs = await activeRuns.ListAsync(plan.Name, cancellationToken);
         return runs.Any(run => run.DefinitionId == WorkflowIds.Teardown || IsFirstBootstrap(run));
 
         bool IsFirstBootstrap(WorkflowInstance run) =>
@@ -197,7 +198,7 @@ internal sealed class SpecTriggers(
 
         var subject = $"The trigger '{trigger.Id}' has started no run";
         var notice = new Notice(subject, problem) { Cluster = trigger.Plan.Name };
-        await services.GetRequiredService<Notifier>().AnnounceAsync(notice, token);
+        await notifier.AnnounceAsync(notice, token);
         await ChangeAsync(trigger, state => state with { Problem = problem }, token);
     }
 

@@ -52,8 +52,8 @@ internal sealed class WebhookRuns(IWorkflowInstances instances, IRunEvents event
         var began = clock.GetTimestamp();
         while (true)
         {
-            var notices = (await instances.ListAsync(new() { DefinitionId = WorkflowIds.Webhook, CorrelationId = run },
-                cancellationToken)).Items;
+            var notices = (await instances.ListAsync(
+                new() { DefinitionId = WorkflowIds.Webhook, CorrelationId = run }, cancellationToken)).Items;
             if (notices.All(one => one.Status == WorkflowStatus.Finished))
                 return notices.Any(one => one.SubStatus == WorkflowSubStatus.Finished) ? WebhookState.Notified : null;
             var left = Patience - clock.GetElapsedTime(began);

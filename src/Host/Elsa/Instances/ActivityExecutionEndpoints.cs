@@ -61,7 +61,9 @@ internal static class ActivityExecutionModel
 {
     public static JsonObject Summary(ActivityExecutionRecord record) => ElsaJson.Of(
         record with { Inputs = null, Outputs = null, Payload = null, Outcomes = null, Exception = null },
-        ("workflowInstanceId", record.InstanceId), ("activityNodeId", record.NodeId), ("metadata", ObjectMap.Empty()),
+        ("workflowInstanceId", record.InstanceId),
+        ("activityNodeId", record.NodeId),
+        ("metadata", EmptyMap()),
         ("activityName", record.ActivityName ?? record.DisplayName),
         ("aggregateFaultCount", record.Status == ActivityStatus.Faulted ? 1 : 0));
 
@@ -71,7 +73,7 @@ internal static class ActivityExecutionModel
         model["activityState"] = Parsed(record.Inputs) ?? new JsonObject();
         model["outputs"] = Parsed(record.Outputs) ?? new JsonObject();
         model["payload"] = Payload(record);
-        model["properties"] = ObjectMap.Empty();
+        model["properties"] = EmptyMap();
         model["callStackDepth"] = record.NodeId.Count(character => character == ':');
         if (Parsed(record.Exception) is { } exception)
             model["exception"] = exception;
@@ -84,7 +86,7 @@ internal static class ActivityExecutionModel
         return model;
     }
 
-    public static JsonObject Stats(ActivityStats stats) => ElsaJson.Of(stats, ("metadata", ObjectMap.Empty()));
+    public static JsonObject Stats(ActivityStats stats) => ElsaJson.Of(stats, ("metadata", EmptyMap()));
 
     private static JsonObject Payload(ActivityExecutionRecord record)
     {
@@ -95,10 +97,7 @@ internal static class ActivityExecutionModel
     }
 
     private static JsonNode? Parsed(string? json) => json is null ? null : JsonNode.Parse(json);
-}
 
-/// <summary>Elsa's clients expect a type name in maps.</summary>
-internal static class ObjectMap
-{
-    public static JsonObject Empty() => new() { ["_type"] = "ObjectMap" };
+    /// <summary>Elsa's clients expect a type name in maps.</summary>
+    private static JsonObject EmptyMap() => new() { ["_type"] = "ObjectMap" };
 }

@@ -29,12 +29,12 @@ internal static class InstanceEndpoints
         InstanceListRequest request, IWorkflowInstances instances, CancellationToken cancellationToken)
     {
         var page = await instances.ListAsync(request.ToFilter(), cancellationToken);
-        return ElsaJson.Json(new { Items = page.Items.Select(InstanceModel.Summary), page.TotalCount });
+        return ElsaJson.Json(new { Items = page.Items.Select(Summary), page.TotalCount });
     }
 
     private static async Task<IResult> FindAsync(string id, IWorkflowInstances instances, CancellationToken cancellationToken) =>
         await instances.FindAsync(id, cancellationToken) is { } found && await instances.StateAsync(id, cancellationToken) is { } state
-            ? ElsaJson.Json(InstanceModel.Whole(found, state))
+            ? ElsaJson.Json(Whole(found, state))
             : Results.NotFound();
 
     public static async Task<IResult> VariablesAsync(string id, IWorkflowInstances instances, IWorkflowDefinitions definitions,
@@ -73,6 +73,29 @@ internal static class InstanceEndpoints
             : null;
 
     private static string NameOf(string id) => $"workflow-instance-{id}.json";
+
+    private static object Summary(WorkflowInstance instance) => new
+    {
+        instance.Id,
+        instance.DefinitionId,
+        instance.DefinitionVersionId,
+        instance.Version,
+        instance.Status,
+        instance.SubStatus,
+        instance.CorrelationId,
+        instance.Name,
+        instance.IncidentCount,
+        instance.CreatedAt,
+        instance.UpdatedAt,
+        instance.FinishedAt,
+    };
+
+    private static JsonObject Whole(WorkflowInstance instance, JsonObject state) =>
+        ElsaJson.Of(
+            Summary(instance),
+            ("isExecuting", instance.SubStatus == WorkflowSubStatus.Executing),
+            ("isSystem", false),
+            ("workflowState", state));
 }
 
 /// <summary>Elsa's instance files have a <c>$id</c> in each object, and the items of lists in <c>$values</c>.</summary>
@@ -94,28 +117,6 @@ internal sealed class ReferencedJson
                 copy[name] = Copy(value);
         return copy;
     }
-}
-
-internal static class InstanceModel
-{
-    public static object Summary(WorkflowInstance instance) => new
-    {
-        instance.Id,
-        instance.DefinitionId,
-        instance.DefinitionVersionId,
-        instance.Version,
-        instance.Status,
-        instance.SubStatus,
-        instance.CorrelationId,
-        instance.Name,
-        instance.IncidentCount,
-        instance.CreatedAt,
-        instance.UpdatedAt,
-        instance.FinishedAt,
-    };
-
-    public static JsonObject Whole(WorkflowInstance instance, JsonObject state) => ElsaJson.Of(Summary(instance),
-        ("isExecuting", instance.SubStatus == WorkflowSubStatus.Executing), ("isSystem", false), ("workflowState", state));
 }
 
 internal sealed record InstanceListRequest(

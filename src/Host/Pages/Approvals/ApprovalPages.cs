@@ -32,7 +32,7 @@ internal static class ApprovalPages
         {
             var form = context.Request.HasFormContentType ? await context.Request.ReadFormAsync(context.RequestAborted) : null;
             var approval = await context.Service<ApprovalDesk>().DecideAsync(id, decision, form?["reason"], context);
-            return SeeOther.To($"/runs/{approval.Run}", context);
+            return View.SeeOther($"/runs/{approval.Run}", context);
         }
         catch (Exception exception) when (exception is MasterplanException or RunStateException or InvalidDataException)
         {

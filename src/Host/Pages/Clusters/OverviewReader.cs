@@ -42,7 +42,9 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
     {
         var filter = new InstanceFilter
         {
-            RootsOnly = true, Idle = new(IsIdle: false, RunLine.MayIdle), ExceptDefinitionId = WorkflowIds.Webhook,
+            RootsOnly = true,
+            Idle = new(IsIdle: false, RunLine.MayIdle),
+            ExceptDefinitionId = WorkflowIds.Webhook,
         };
         var recent = new List<NamedRun>();
         foreach (var run in (await instances.ListAsync(filter, cancellationToken)).Items)

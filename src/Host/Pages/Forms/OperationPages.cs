@@ -129,7 +129,7 @@ internal static class OperationPages
             var run = await runs.StartAsync(start, isAdmin, context.RequestAborted);
             RunOrigin.Explain(form[Reason]);
             context.Concerns(subject.Cluster, run);
-            return SeeOther.To($"/runs/{run}", context);
+            return View.SeeOther($"/runs/{run}", context);
         }
         catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
         {

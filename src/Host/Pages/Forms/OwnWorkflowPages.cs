@@ -31,7 +31,7 @@ internal static class OwnWorkflowPages
         try
         {
             var started = await OwnRunEndpoint.StartAsync(name, workflow.Read(form), context);
-            return SeeOther.To($"/runs/{started.Run}", context);
+            return View.SeeOther($"/runs/{started.Run}", context);
         }
         catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
         {

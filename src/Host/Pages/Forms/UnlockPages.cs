@@ -37,7 +37,7 @@ internal static class UnlockPages
         {
             AuditTrail.Describe($"Release a lock: {Printable.Line(holder.Value)}");
             await context.Service<ClusterLocks>().ReleaseAsync(name, holder.Value.Trim(), context.RequestAborted);
-            return SeeOther.To(ClusterPath.Of(name), context);
+            return View.SeeOther(ClusterPath.Of(name), context);
         }
         catch (MasterplanException refused)
         {

@@ -98,7 +98,12 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
         var run = await names.NameAsync(await clouds.CompleteAsync(detail.Run, cancellationToken), cancellationToken);
         if (run.Cluster is null && detail.Root is not null)
             run = run with { Cluster = RunDetail.Input(tree.Instances[0], "Cluster") };
-        var webhooks = new InstanceFilter { DefinitionId = WorkflowIds.Webhook, CorrelationId = id, Ascending = true };
+        var webhooks = new InstanceFilter
+        {
+            DefinitionId = WorkflowIds.Webhook,
+            CorrelationId = id,
+            Ascending = true,
+        };
         return View.Of<RunPage>(new RunView(run, detail, tree, now)
         {
             Origin = await starters.FindAsync(tree.Instances[0], cancellationToken),

@@ -64,7 +64,7 @@ internal static class SchedulePages
     {
         try
         {
-            return SeeOther.To(await act(context.Service<ScheduleBoard>()), context);
+            return View.SeeOther(await act(context.Service<ScheduleBoard>()), context);
         }
         catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
         {

@@ -15,8 +15,10 @@ internal sealed class ElasticIpResource(
     public IEnumerable<Route> Routes =>
     [
         new("GET elastic-ip", call =>
-            Json.Of(("elastic-ips", Json.Array(state.ElasticIps.All.Where(e => call.Sees(e.Zone)).Select(ElasticIpShape.Of))))),
-        new("GET elastic-ip/*", call => ElasticIpShape.Of(Find(call))),
+            Json.Of(
+                ("elastic-ips", Json.Array(
+                    state.ElasticIps.All.Where(e => call.Sees(e.Zone)).Select(ShapeOf))))),
+        new("GET elastic-ip/*", call => ShapeOf(Find(call))),
         new("POST elastic-ip", Create),
         new("PUT elastic-ip/*", Update),
         new("DELETE elastic-ip/*", Delete),
@@ -45,7 +47,7 @@ internal sealed class ElasticIpResource(
     {
         if (call.Body.OneOf("addressfamily", "inet4", "inet6") == "inet6")
             throw Refusal.Bad("The rehearsal has IPv4 only");
-        var healthCheck = HealthCheckBody.Read(call.Body);
+        var healthCheck = ReadHealthCheck(call.Body);
         quota.Demand(QuotaLimits.ElasticIps);
         var elasticIp = new ElasticIpRecord(Surroundings.Current.NewId(), addresses.ElasticIp(), call.Zone)
         {
@@ -63,7 +65,7 @@ internal sealed class ElasticIpResource(
         var change = elasticIp with
         {
             Description = call.Body.Text("description") ?? elasticIp.Description,
-            HealthCheck = HealthCheckBody.Read(call.Body) ?? elasticIp.HealthCheck,
+            HealthCheck = ReadHealthCheck(call.Body) ?? elasticIp.HealthCheck,
             Labels = call.Body.Labels() ?? elasticIp.Labels,
         };
         var arguments = JsonSerializer.SerializeToElement(change, StateJson.Options);
@@ -99,12 +101,9 @@ internal sealed class ElasticIpResource(
     }
 
     private static string Name(ElasticIpRecord elasticIp) => elasticIp.Description ?? elasticIp.Address;
-}
 
-/// <summary>The API does not show which instances hold an elastic IP.</summary>
-internal static class ElasticIpShape
-{
-    internal static JsonObject Of(ElasticIpRecord elasticIp) => Json.Of(
+    /// <summary>The API does not show which instances hold an elastic IP.</summary>
+    private static JsonObject ShapeOf(ElasticIpRecord elasticIp) => Json.Of(
         ("id", elasticIp.Id),
         ("ip", elasticIp.Address),
         ("addressfamily", "inet4"),
@@ -113,11 +112,7 @@ internal static class ElasticIpShape
         ("healthcheck", elasticIp.HealthCheck is { } check ? Reply.Of(check) : null),
         ("labels", elasticIp.Labels.Count > 0 ? Reply.Texts(elasticIp.Labels) : null));
 
-}
-
-internal static class HealthCheckBody
-{
-    internal static HealthCheckRecord? Read(Body body)
+    private static HealthCheckRecord? ReadHealthCheck(Body body)
     {
         if (body.Nested("healthcheck") is not { } check)
             return null;

@@ -1,5 +1,5 @@
 using k8s.Models;
-using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Specs;
 

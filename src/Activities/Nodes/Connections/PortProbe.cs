@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Nodes.FirstContact;
+namespace Masterplan.Activities.Nodes.Connections;
 
 internal static class PortProbe
 {

@@ -11,7 +11,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Diagnosis;
 
 /// <summary>Reads the logs of units and static pods that do not run, on the nodes for which a step waits.</summary>
 internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis

@@ -10,12 +10,9 @@ internal sealed record AbsentMachine(PlannedNode Node, bool IsDeleted)
 
     public override string ToString() =>
         $"The instance of '{Node.Name}' is {(IsDeleted ? "deleted" : "powered off")}.";
-}
 
-/// <summary>The nodes that were launched, and whose machines the cloud no longer runs.</summary>
-internal static class AbsentMachines
-{
-    public static IReadOnlyList<AbsentMachine> Of(
+    /// <summary>The nodes that were launched, and whose machines the cloud no longer runs.</summary>
+    public static IReadOnlyList<AbsentMachine> AllOf(
         ClusterPlan plan, IEnumerable<LedgerEntry> held, IEnumerable<Instance> instances)
     {
         var byId = instances.Where(instance => !instance.IsLeaving).ToDictionary(instance => $"{instance.Id}");

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Notifications;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Health.Findings;
 
 /// <summary>Whether one part of a cluster works. The key is the same in every snapshot.</summary>
 /// <param name="Key">For example, <c>disk/prod-master-1</c>.</param>

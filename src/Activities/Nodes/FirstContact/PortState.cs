@@ -1,8 +1,0 @@
-namespace Masterplan.Activities.Nodes;
-
-public enum PortState
-{
-    Silent,
-    Refused,
-    Open,
-}
