@@ -6,7 +6,9 @@ using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.AddOns;
 
-/// <summary>Applies the objects of a wanted add-on, and deletes those of an add-on that is switched off.</summary>
+/// <summary>
+/// Applies the objects of a wanted add-on, and deletes those of an add-on that is switched off.
+/// </summary>
 internal static class AddOnInstaller
 {
     /// <summary>The API server's words for a field that cannot change.</summary>
@@ -15,9 +17,15 @@ internal static class AddOnInstaller
 
     private static readonly (string Group, string Kind)[] KindsOfUsers =
     [
-        ("/api/v1", "secrets"), ("/api/v1", "configmaps"), ("/api/v1", "persistentvolumeclaims"), ("/api/v1", "services"),
-        ("/apis/apps/v1", "deployments"), ("/apis/apps/v1", "statefulsets"), ("/apis/apps/v1", "daemonsets"),
-        ("/apis/gateway.networking.k8s.io/v1", "gateways"), ("/apis/gateway.networking.k8s.io/v1", "httproutes"),
+        ("/api/v1", "secrets"),
+        ("/api/v1", "configmaps"),
+        ("/api/v1", "persistentvolumeclaims"),
+        ("/api/v1", "services"),
+        ("/apis/apps/v1", "deployments"),
+        ("/apis/apps/v1", "statefulsets"),
+        ("/apis/apps/v1", "daemonsets"),
+        ("/apis/gateway.networking.k8s.io/v1", "gateways"),
+        ("/apis/gateway.networking.k8s.io/v1", "httproutes"),
     ];
 
     public static async Task<Progress> AdvanceAsync(ClusterScope scope, AddOn addOn) =>
@@ -53,11 +61,7 @@ internal static class AddOnInstaller
             }
 
             var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
-            if (live is not null
-                && !live.IsAppliedByUs()
-                && scope.Preview is { Stored: { } stored } preview
-                && !addOn.IsWanted(stored))
-                preview.Losses.Enqueue($"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
+            NoteOverwrite(scope, addOn, expected, live);
             if (handover is not null)
             {
                 await CheckAsync(scope, api, handover, expected);
@@ -76,6 +80,16 @@ internal static class AddOnInstaller
         }
 
         return progress;
+    }
+
+    private static void NoteOverwrite(ClusterScope scope, AddOn addOn, JsonObject expected, JsonObject? live)
+    {
+        if (live is not null
+            && !live.IsAppliedByUs()
+            && scope.Preview is { Stored: { } stored } preview
+            && !addOn.IsWanted(stored))
+            preview.Losses.Enqueue(
+                $"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
     }
 
     /// <summary>
@@ -162,7 +176,11 @@ internal static class AddOnInstaller
 
         others.Remove("configmaps/kube-root-ca.crt");
         if (others.Count > 0)
-            scope.Warn($"The namespace '{space}' stays, because it holds other objects: {string.Join(", ", others)}.");
+        {
+            var names = string.Join(", ", others);
+            scope.Warn($"The namespace '{space}' stays, because it holds other objects: {names}.");
+        }
+
         return others.Count > 0;
     }
 }

@@ -27,10 +27,12 @@ public static class AddOnManifests
 
     public static IReadOnlyList<string> All { get; } = [.. AddOn.All.Select(addOn => addOn.Name)];
 
-    public static IReadOnlyList<JsonObject> Render(string name, ClusterPlan plan, IReadOnlyDictionary<string, string>? secrets = null) =>
+    public static IReadOnlyList<JsonObject> Render(
+        string name, ClusterPlan plan, IReadOnlyDictionary<string, string>? secrets = null) =>
         IsWanted(name, plan) ? RenderAll(name, plan, secrets) : [];
 
-    public static IReadOnlyList<JsonObject> RenderAll(string name, ClusterPlan plan, IReadOnlyDictionary<string, string>? secrets = null) =>
+    public static IReadOnlyList<JsonObject> RenderAll(
+        string name, ClusterPlan plan, IReadOnlyDictionary<string, string>? secrets = null) =>
         AddOn.Named(name).Render(plan, secrets);
 
     public static bool IsWanted(string name, ClusterPlan plan) => AddOn.Named(name).IsWanted(plan.Spec);

@@ -5,7 +5,8 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.AddOns;
 
-internal sealed record ClusterAutoscalerAddOn() : AddOn(AddOnManifests.ClusterAutoscaler, "cluster-autoscaler")
+internal sealed record ClusterAutoscalerAddOn()
+    : AddOn(AddOnManifests.ClusterAutoscaler, "cluster-autoscaler")
 {
     public override AddOnPlacement Placement => AddOnPlacement.AnyNode;
 
@@ -22,13 +23,15 @@ internal sealed record ClusterAutoscalerAddOn() : AddOn(AddOnManifests.ClusterAu
         if (!IsWanted(plan.Spec))
             return null;
         var commonName = CertificateProfiles.AutoscalerOf(plan.Name);
-        return CertificateProfile.ForClient(CertificateProfiles.ClusterAutoscaler, CertificateAuthorityName.Kubernetes, commonName);
+        return CertificateProfile.ForClient(
+            CertificateProfiles.ClusterAutoscaler, CertificateAuthorityName.Kubernetes, commonName);
     }
 
     protected override string? TextOf(string placeholder, AddOnValues values)
     {
         var server = values.Spec.AddOns.Autoscaler;
-        var (certificate, authority) = (values.Secret(AddOnManifests.Certificate), values.Secret(AddOnManifests.Authority));
+        var certificate = values.Secret(AddOnManifests.Certificate);
+        var authority = values.Secret(AddOnManifests.Authority);
         return placeholder switch
         {
             "quotedAutoscaler" => YamlText.DoubleQuoted(server),

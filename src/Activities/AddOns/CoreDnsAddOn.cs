@@ -18,7 +18,10 @@ internal sealed record CoreDnsAddOn() : AddOn(AddOnManifests.CoreDns, "CoreDNS")
 
     public override bool IsWanted(ClusterSpec spec) => spec.AddOns.CoreDns;
 
-    /// <summary>Follows the number of workers, and leaves every other difference to a bootstrap. Returns whether it scaled.</summary>
+    /// <summary>
+    /// Follows the number of workers, and leaves every other difference to a bootstrap.
+    /// Returns whether it scaled.
+    /// </summary>
     public static async Task<bool> ResizeAsync(ClusterScope scope, KubernetesApi api)
     {
         if (!scope.Plan.Spec.AddOns.CoreDns || !scope.Plan.Spec.ScalesDns())
@@ -60,12 +63,16 @@ internal sealed record CoreDnsAddOn() : AddOn(AddOnManifests.CoreDns, "CoreDNS")
     private static JsonObject DeploymentOf(IEnumerable<JsonObject> objects) =>
         objects.Single(item => (string?)item["kind"] == "Deployment");
 
-    /// <summary>The Corefile imports the ConfigMap coredns-custom, which belongs to the user. Its keys are those of AKS and k3s.</summary>
+    /// <summary>
+    /// The Corefile imports the ConfigMap coredns-custom, which belongs to the user.
+    /// Its keys are those of AKS and k3s.
+    /// </summary>
     private static void ImportZones(List<JsonObject> objects)
     {
         var files = objects.Single(item => (string?)item["kind"] == "ConfigMap")["data"]!;
         var serverWithoutEnd = $"{files["Corefile"]}".TrimEnd().TrimEnd('}');
-        files["Corefile"] = $"{serverWithoutEnd}    import {Folder}/*.override\n}}\nimport {Folder}/*.server\n";
+        files["Corefile"] = $"{serverWithoutEnd}    import {Folder}/*.override\n}}\n"
+            + $"import {Folder}/*.server\n";
 
         var pod = DeploymentOf(objects)["spec"]!["template"]!["spec"]!;
         var source = new JsonObject { ["name"] = Imports, ["optional"] = true };

@@ -6,7 +6,10 @@ using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.AddOns;
 
-/// <summary>The Gateway API's CRDs. Existing ones are never changed or deleted, because the user's routes would go with them.</summary>
+/// <summary>
+/// The Gateway API's CRDs.
+/// Existing ones are never changed or deleted, because the user's routes would go with them.
+/// </summary>
 internal static class GatewayDefinitions
 {
     private const string Release = "v1.6.1";
@@ -42,9 +45,12 @@ internal static class GatewayDefinitions
                 ["metadata"] = new JsonObject { ["name"] = $"{plural}.{Group}" },
             };
             if (await api.GetAsync(ObjectPath.Of(named), scope.CancellationToken) is not { } live)
-                missing.Add(scope.Preview is null ? await DownloadAsync(scope, UrlOf(plural), sha256) : named);
+                missing.Add(
+                    scope.Preview is null ? await DownloadAsync(scope, UrlOf(plural), sha256) : named);
             else if (live["spec"]!["versions"]!.AsArray().All(version => (string?)version!["name"] != "v1"))
-                scope.Warn($"The CRD {plural}.{Group} lacks the version v1, so Traefik may serve no routes. Apply that of {Release}.");
+                scope.Warn(
+                    $"The CRD {plural}.{Group} lacks the version v1, so Traefik may serve no routes. "
+                    + $"Apply that of {Release}.");
         }
 
         return missing;
@@ -55,7 +61,11 @@ internal static class GatewayDefinitions
         if (scope.Service<IArtifactSource>().Substitute(url) is not { } text)
         {
             var content = await scope.Service<PinnedDownloads>()
-                .ReadAsync(NodeArtifacts.Download(scope.Plan.Spec, url), sha256, scope.MirrorLogin(), scope.CancellationToken);
+                .ReadAsync(
+                    NodeArtifacts.Download(scope.Plan.Spec, url),
+                    sha256,
+                    scope.MirrorLogin(),
+                    scope.CancellationToken);
             text = Encoding.UTF8.GetString(content);
         }
 
@@ -65,5 +75,6 @@ internal static class GatewayDefinitions
     }
 
     private static string UrlOf(string plural) =>
-        $"https://raw.githubusercontent.com/kubernetes-sigs/gateway-api/{Release}/config/crd/standard/{Group}_{plural}.yaml";
+        $"https://raw.githubusercontent.com/kubernetes-sigs/gateway-api/{Release}"
+        + $"/config/crd/standard/{Group}_{plural}.yaml";
 }

@@ -14,7 +14,11 @@ internal sealed record IngressAddOn() : AddOn(AddOnManifests.Ingress, "the ingre
     public override IReadOnlyList<string> Ports => ["80/tcp", "443/tcp"];
 
     protected override IReadOnlyList<AddOnSecret> Secrets =>
-        [new(Token, scope => scope.Plan.Spec.GuardsIngress() ? scope.Secrets.IngressToken(scope.Cluster) : null)];
+    [
+        new(
+            Token,
+            scope => scope.Plan.Spec.GuardsIngress() ? scope.Secrets.IngressToken(scope.Cluster) : null),
+    ];
 
     public override bool IsWanted(ClusterSpec spec) => spec.AddOns.Runs(IngressRules.Nginx);
 
@@ -22,8 +26,9 @@ internal sealed record IngressAddOn() : AddOn(AddOnManifests.Ingress, "the ingre
         IngressHandover.BeforeNginxAsync(scope, api, kind);
 
     /// <summary>
-    /// The controller believes the client address in a PROXY header, and every pod can connect to it. So it serves only connections
-    /// whose header has the token of the workers' haproxy. Unlike a filter of addresses, this works with every pod network.
+    /// The controller believes the client address in a PROXY header, and every pod can connect to it.
+    /// So it serves only connections whose header has the token of the workers' haproxy.
+    /// Unlike a filter of addresses, this works with every pod network.
     /// </summary>
     protected override void Adjust(List<JsonObject> objects, AddOnValues values)
     {
@@ -39,8 +44,15 @@ internal sealed record IngressAddOn() : AddOn(AddOnManifests.Ingress, "the ingre
 
         var template = objects.Single(item => IsOfKind(item, "Deployment"))["spec"]!["template"]!;
         // NGINX does not notice a changed file.
-        template["metadata"]!["annotations"] = new JsonObject { ["masterplan/token"] = AddOnValues.Hash(token) };
-        var volume = new JsonObject { ["name"] = TokenSecret, ["secret"] = new JsonObject { ["secretName"] = TokenSecret } };
+        template["metadata"]!["annotations"] = new JsonObject
+        {
+            ["masterplan/token"] = AddOnValues.Hash(token),
+        };
+        var volume = new JsonObject
+        {
+            ["name"] = TokenSecret,
+            ["secret"] = new JsonObject { ["secretName"] = TokenSecret },
+        };
         var mount = new JsonObject { ["name"] = TokenSecret, ["mountPath"] = Folder, ["readOnly"] = true };
         template["spec"]!["volumes"] = new JsonArray(volume);
         template["spec"]!["containers"]![0]!["volumeMounts"] = new JsonArray(mount);
@@ -59,7 +71,10 @@ internal sealed record IngressAddOn() : AddOn(AddOnManifests.Ingress, "the ingre
             ["apiVersion"] = "v1",
             ["kind"] = "Secret",
             ["metadata"] = new JsonObject { ["name"] = TokenSecret, ["namespace"] = scope },
-            ["data"] = new JsonObject { ["token.conf"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(check)) },
+            ["data"] = new JsonObject
+            {
+                ["token.conf"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(check)),
+            },
         };
     }
 

@@ -7,7 +7,8 @@ namespace Masterplan.Activities.AddOns;
 
 /// <summary>
 /// Orders a move between the controllers. haproxy always connects to the same ports of its node.
-/// While NGINX's Service has them as NodePorts, kube-proxy takes the connections there. Otherwise, they reach Traefik's sockets.
+/// While NGINX's Service has them as NodePorts, kube-proxy takes the connections there.
+/// Otherwise, they reach Traefik's sockets.
 /// </summary>
 internal static class IngressHandover
 {
@@ -41,7 +42,8 @@ internal static class IngressHandover
             return null;
         if (scope.Plan.Spec.AddOns.Ingress == IngressRules.Nginx)
             return await TakeFromTraefikAsync(scope, api);
-        if (scope.Plan.Spec.AddOns.Ingress != IngressRules.Traefik || !await HasNginxThePortsAsync(scope, api))
+        if (scope.Plan.Spec.AddOns.Ingress != IngressRules.Traefik
+            || !await HasNginxThePortsAsync(scope, api))
             return null;
         if (scope.Preview is null)
             return await TraefikAddOn.StartingAsync(scope, api);
@@ -59,7 +61,9 @@ internal static class IngressHandover
         if (kind == "Service" && await HasNginxThePortsAsync(scope, api))
             return await TraefikAddOn.StartingAsync(scope, api) ?? "NGINX hands its ports to Traefik";
 
-        var isNeeded = kind is null && scope.Plan.Spec.AddOns.Ingress == IngressRules.Nginx && !await HasNginxThePortsAsync(scope, api);
+        var isNeeded = kind is null
+            && scope.Plan.Spec.AddOns.Ingress == IngressRules.Nginx
+            && !await HasNginxThePortsAsync(scope, api);
         return isNeeded ? "Traefik serves until NGINX is ready" : null;
     }
 
@@ -81,21 +85,27 @@ internal static class IngressHandover
     }
 
     private static async Task<bool> IsNginxReadyAsync(KubernetesApi api, CancellationToken token) =>
-        await api.GetAsync(NginxDeployment, token) is { } deployment && (await api.PodsOfAsync(deployment, token)).Any(Workload.IsReady);
+        await api.GetAsync(NginxDeployment, token) is { } deployment
+        && (await api.PodsOfAsync(deployment, token)).Any(Workload.IsReady);
 
     private static async Task ListUnservedAsync(ClusterScope scope, KubernetesApi api, string leaving)
     {
         var ingresses = await api.ItemsAsync(Ingresses, scope.CancellationToken);
-        var names = ingresses.Where(ingress => ClassOf(ingress) == leaving).Select(ingress => $"Ingress {NameOf(ingress)}").ToList();
+        var names = ingresses
+            .Where(ingress => ClassOf(ingress) == leaving)
+            .Select(ingress => $"Ingress {NameOf(ingress)}")
+            .ToList();
         if (leaving == IngressRules.Traefik)
         {
-            var routes = await api.ItemsAsync("/apis/gateway.networking.k8s.io/v1/httproutes", scope.CancellationToken);
+            var routes = await api.ItemsAsync(
+                "/apis/gateway.networking.k8s.io/v1/httproutes", scope.CancellationToken);
             names.AddRange(routes.Select(route => $"HTTPRoute {NameOf(route)}"));
             await IgnoredAnnotations.PreviewMoveAsync(scope, api);
         }
 
         foreach (var name in names)
-            scope.Preview!.Losses.Enqueue($"{name} belongs to {leaving}, which gets no more requests from outside.");
+            scope.Preview!.Losses.Enqueue(
+                $"{name} belongs to {leaving}, which gets no more requests from outside.");
     }
 
     public static string? ClassOf(JsonObject ingress) =>

@@ -6,7 +6,8 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 
-[Activity("Masterplan", "Kubernetes", "Applies the add-ons that the spec asks for, and removes those that it switches off.",
+[Activity("Masterplan", "Kubernetes",
+    "Applies the add-ons that the spec asks for, and removes those that it switches off.",
     DisplayName = "Install add-ons")]
 public sealed class InstallAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 {
@@ -20,10 +21,14 @@ public sealed class InstallAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         Description = "Those that workers need to join, all others, or those that have a certificate.")]
     public Input<string> AddOns { get; set; } = new(AfterWorkers);
 
-    /// <summary>An add-on that fails does not hold up the others, so that a skip of the step leaves out only that one.</summary>
+    /// <summary>
+    /// An add-on that fails does not hold up the others, so that a skip of the step leaves out only that one.
+    /// </summary>
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var done = (scope.Context.GetProperty<string>(DoneProperty) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).ToList();
+        var done = (scope.Context.GetProperty<string>(DoneProperty) ?? "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .ToList();
         var left = Chosen(scope).Where(addOn => !done.Contains(addOn.Name)).ToList();
         var api = await scope.AnyApiServerAsync();
         var (progress, faults) = (Progress.Done, new List<MasterplanException>());

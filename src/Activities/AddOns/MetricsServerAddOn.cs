@@ -16,8 +16,16 @@ internal sealed record MetricsServerAddOn() : AddOn(AddOnManifests.MetricsServer
 
     public override bool IsWanted(ClusterSpec spec) => spec.AddOns.MetricsServer;
 
-    /// <summary>Every cluster gets it, because its absence identifies the clusters of the first release.</summary>
+    /// <summary>
+    /// Every cluster gets it, because its absence identifies the clusters of the first release.
+    /// </summary>
     public override CertificateProfile CertificateFor(ClusterPlan plan) =>
-        new(CertificateProfiles.MetricsServer, CertificateAuthorityName.Kubernetes, Name, "", KeyPurposes.Server,
-            ["metrics-server.kube-system.svc"], []);
+        new(
+            CertificateProfiles.MetricsServer,
+            CertificateAuthorityName.Kubernetes,
+            Name,
+            "",
+            KeyPurposes.Server,
+            ["metrics-server.kube-system.svc"],
+            []);
 }

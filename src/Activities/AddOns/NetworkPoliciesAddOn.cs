@@ -10,5 +10,6 @@ internal sealed record NetworkPoliciesAddOn() : AddOn(AddOnManifests.NetworkPoli
     public override IReadOnlyList<string> Ports => ["9080/tcp"];
 
     /// <summary>Cilium enforces policies itself.</summary>
-    public override bool IsWanted(ClusterSpec spec) => spec.AddOns.NetworkPolicies && spec.Network.IsFlannel();
+    public override bool IsWanted(ClusterSpec spec) =>
+        spec.AddOns.NetworkPolicies && spec.Network.IsFlannel();
 }

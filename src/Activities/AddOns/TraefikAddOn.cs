@@ -23,7 +23,8 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
         var entry = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.IngressIpDescription);
         if (scope.Plan.Spec.AddOns.IngressElasticIp && entry?.Address is { } address)
         {
-            var pod = objects.Single(item => (string?)item["kind"] == "DaemonSet")["spec"]!["template"]!["spec"]!;
+            var set = objects.Single(item => (string?)item["kind"] == "DaemonSet");
+            var pod = set["spec"]!["template"]!["spec"]!;
             var arguments = pod["containers"]![0]!["args"]!.AsArray();
             arguments.Add((JsonNode)$"--providers.kubernetesingress.ingressendpoint.ip={address}");
             arguments.Add((JsonNode)$"--providers.kubernetesgateway.statusaddress.ip={address}");
@@ -36,23 +37,30 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
         IngressHandover.BeforeTraefikAsync(scope, api, kind);
 
     /// <summary>Null if it serves on that worker, or else on every worker that is Ready.</summary>
-    public static async Task<string?> StartingAsync(ClusterScope scope, KubernetesApi api, string? worker = null)
+    public static async Task<string?> StartingAsync(
+        ClusterScope scope, KubernetesApi api, string? worker = null)
     {
         var token = scope.CancellationToken;
-        if (await api.GetAsync($"/apis/apps/v1/namespaces/{Namespace}/daemonsets/traefik", token) is not { } set)
+        var set = await api.GetAsync($"/apis/apps/v1/namespaces/{Namespace}/daemonsets/traefik", token);
+        if (set is null)
             return "Traefik is not installed yet";
 
-        var serving = (await api.PodsOfAsync(set, token)).Where(Workload.IsReady).Select(pod => pod.Spec.NodeName);
+        var serving = (await api.PodsOfAsync(set, token))
+            .Where(Workload.IsReady)
+            .Select(pod => pod.Spec.NodeName);
         var lacking = (await api.NodesAsync(token))
             .Where(node => worker is null ? node.IsReady() : node.Metadata.Name == worker)
             .Where(node => node.Metadata.Labels.ContainsKey("node-role.kubernetes.io/worker"))
             .Select(node => node.Metadata.Name)
             .Except(serving)
             .FirstOrDefault();
-        return lacking is null ? null : $"Traefik is not ready on '{lacking}'{await WaitForAddOns.WhyAsync(scope, api, set)}";
+        return lacking is null
+            ? null
+            : $"Traefik is not ready on '{lacking}'{await WaitForAddOns.WhyAsync(scope, api, set)}";
     }
 
-    protected override string? TextOf(string placeholder, AddOnValues values) => placeholder == "healthPath" ? HealthPath : null;
+    protected override string? TextOf(string placeholder, AddOnValues values) =>
+        placeholder == "healthPath" ? HealthPath : null;
 
     protected override void Adjust(List<JsonObject> objects, AddOnValues values)
     {

@@ -9,7 +9,9 @@ internal sealed record TrafficProbeAddOn() : AddOn(Id, "the traffic probe")
 
     public override AddOnPlacement Placement => AddOnPlacement.AnyNode;
 
-    /// <summary>The pause image belongs to the nodes, so switching the probe on must not bring a newer one.</summary>
+    /// <summary>
+    /// The pause image belongs to the nodes, so switching the probe on must not bring a newer one.
+    /// </summary>
     public override IReadOnlyList<string> Images => [];
 
     public override bool IsWanted(ClusterSpec spec) => spec.AddOns.TrafficProbe;

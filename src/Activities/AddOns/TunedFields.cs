@@ -2,7 +2,9 @@ using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.AddOns;
 
-/// <summary>Replicas, resources and the choice of default classes keep the value that somebody else gave them.</summary>
+/// <summary>
+/// Replicas, resources and the choice of default classes keep the value that somebody else gave them.
+/// </summary>
 internal static class TunedFields
 {
     private static readonly string[] DefaultClasses =
@@ -28,16 +30,29 @@ internal static class TunedFields
             .Select(entry => entry?["fieldsV1"]?["f:spec"]).OfType<JsonObject>().ToList();
         // An add-on without replicas is broken, not tuned. The spec switches add-ons off.
         var isStopped = $"{live["spec"]?["replicas"]}" == "0";
-        if (!isStopped && others.Exists(spec => spec.ContainsKey("f:replicas")) && desired["spec"] is JsonObject wanted)
+        if (!isStopped
+            && others.Exists(spec => spec.ContainsKey("f:replicas"))
+            && desired["spec"] is JsonObject wanted)
             Copy(live["spec"], wanted, "replicas");
-        foreach (var container in ContainersOf(desired).Where(container => others.Exists(spec => SetsResources(spec, container))))
-            Copy(ContainersOf(live).FirstOrDefault(other => $"{other["name"]}" == $"{container["name"]}"), container, "resources");
+
+        foreach (var container in ContainersOf(desired))
+        {
+            if (!others.Exists(spec => SetsResources(spec, container)))
+                continue;
+
+            var tuned = ContainersOf(live).FirstOrDefault(one => $"{one["name"]}" == $"{container["name"]}");
+            Copy(tuned, container, "resources");
+        }
     }
 
-    private static bool IsStandby(JsonObject item) => item["metadata"]!["labels"]?[IngressHandover.StandbyLabel] is not null;
+    private static bool IsStandby(JsonObject item) =>
+        item["metadata"]!["labels"]?[IngressHandover.StandbyLabel] is not null;
 
-    private static bool SetsResources(JsonObject spec, JsonObject container) =>
-        spec["f:template"]?["f:spec"]?["f:containers"]?[$"k:{{\"name\":\"{container["name"]}\"}}"]?["f:resources"] is not null;
+    private static bool SetsResources(JsonObject spec, JsonObject container)
+    {
+        var key = $"k:{{\"name\":\"{container["name"]}\"}}";
+        return spec["f:template"]?["f:spec"]?["f:containers"]?[key]?["f:resources"] is not null;
+    }
 
     private static IEnumerable<JsonObject> ContainersOf(JsonObject workload) =>
         (workload["spec"]?["template"]?["spec"]?["containers"] as JsonArray ?? []).OfType<JsonObject>();

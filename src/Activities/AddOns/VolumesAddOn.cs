@@ -16,20 +16,28 @@ internal sealed record VolumesAddOn() : AddOn(AddOnManifests.Volumes, "the volum
 
     public override bool IsWanted(ClusterSpec spec) => spec.AddOns.Volumes;
 
-    /// <summary>The driver comes with the key that a bootstrap creates. A renewal of certificates installs nothing.</summary>
+    /// <summary>
+    /// The driver comes with the key that a bootstrap creates. A renewal of certificates installs nothing.
+    /// </summary>
     public override bool CanInstall(ClusterScope scope) => KeyOf(scope) is not null;
 
     /// <summary>Without the driver, nobody could use or delete existing volumes.</summary>
     public override async Task GuardRemovalAsync(ClusterScope scope, KubernetesApi api)
     {
         var volumes = await api.ItemsAsync("/api/v1/persistentvolumes", scope.CancellationToken);
-        var snapshots = await api.ItemsAsync("/apis/snapshot.storage.k8s.io/v1/volumesnapshotcontents", scope.CancellationToken);
-        var used = volumes.Where(IsOfDriver).Concat(snapshots).Select(item => $"{item["metadata"]!["name"]}").ToList();
+        var snapshots = await api.ItemsAsync(
+            "/apis/snapshot.storage.k8s.io/v1/volumesnapshotcontents", scope.CancellationToken);
+        var used = volumes
+            .Where(IsOfDriver)
+            .Concat(snapshots)
+            .Select(item => $"{item["metadata"]!["name"]}")
+            .ToList();
         if (used.Count == 0)
             return;
         var names = string.Join(", ", used);
         throw new ConfigurationException($"The volumes of cluster '{scope.Cluster}'", "addOns.volumes",
-            $"They cannot be switched off while some exist: {names}. Delete their claims and snapshots, then retry the step.");
+            $"They cannot be switched off while some exist: {names}. "
+            + "Delete their claims and snapshots, then retry the step.");
     }
 
     protected override string? TextOf(string placeholder, AddOnValues values) =>
@@ -43,5 +51,6 @@ internal sealed record VolumesAddOn() : AddOn(AddOnManifests.Volumes, "the volum
 
     private static VolumeKey? KeyOf(ClusterScope scope) => scope.Secrets.FindVolumeKey(scope.Cluster);
 
-    private static bool IsOfDriver(JsonObject volume) => volume["spec"]?["csi"]?["driver"]?.ToString() == AddOnManifests.VolumeDriver;
+    private static bool IsOfDriver(JsonObject volume) =>
+        volume["spec"]?["csi"]?["driver"]?.ToString() == AddOnManifests.VolumeDriver;
 }

@@ -6,7 +6,8 @@ using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Kubernetes;
 
-[Activity("Masterplan", "Kubernetes", "Waits until every Deployment of the add-ons has its replicas available.",
+[Activity("Masterplan", "Kubernetes",
+    "Waits until every Deployment of the add-ons has its replicas available.",
     DisplayName = "Wait for add-ons")]
 public sealed class WaitForAddOns : ClusterActivity, IPreviewed
 {
@@ -59,13 +60,15 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
         }
     }
 
-    private static async Task<List<string>> StartingAsync(ClusterScope scope, KubernetesApi api, IReadOnlyList<JsonObject> objects)
+    private static async Task<List<string>> StartingAsync(
+        ClusterScope scope, KubernetesApi api, IReadOnlyList<JsonObject> objects)
     {
         var starting = new List<string>();
         foreach (var desired in objects.Where(item => (string?)item["kind"] == "Deployment"))
         {
             var live = await api.GetAsync(ObjectPath.Of(desired), scope.CancellationToken);
-            var (available, replicas) = (Count(live?["status"]?["availableReplicas"]), Count((live ?? desired)["spec"]!["replicas"]));
+            var available = Count(live?["status"]?["availableReplicas"]);
+            var replicas = Count((live ?? desired)["spec"]!["replicas"]);
             if (available >= replicas)
                 continue;
             var (name, why) = (desired["metadata"]!["name"], await WhyAsync(scope, api, desired));
@@ -75,13 +78,16 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
         return starting;
     }
 
-    internal static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment) =>
+    internal static async Task<string> WhyAsync(
+        ClusterScope scope, KubernetesApi api, JsonObject deployment) =>
         Why(await api.ItemsAsync(KubernetesApi.PodsPath(deployment), scope.CancellationToken));
 
     internal static string Why(IEnumerable<JsonObject> pods)
     {
-        var obstacles = pods.SelectMany(pod => Items(pod, "conditions").Where(condition => $"{condition?["type"]}" == "PodScheduled")
-            .Concat(Items(pod, "containerStatuses").Select(container => container?["state"]?["waiting"])));
+        var obstacles = pods.SelectMany(pod =>
+            Items(pod, "conditions").Where(condition => $"{condition?["type"]}" == "PodScheduled")
+                .Concat(
+                    Items(pod, "containerStatuses").Select(container => container?["state"]?["waiting"])));
         return obstacles.FirstOrDefault(one => $"{one?["message"]}".Length > 0) is { } first
             ? $" ({first["reason"]}: {first["message"]})" : "";
 

@@ -59,7 +59,8 @@ internal sealed class RestoredData(
         if (!await IsStagedAsync())
         {
             throw new NodeException(
-                $"Node '{node.Name}' has no staged data for its {etcd.Id}-etcd member: the step that stages it was skipped. "
+                $"Node '{node.Name}' has no staged data for its {etcd.Id}-etcd member: "
+                + "the step that stages it was skipped. "
                 + "Cancel this run, then run the restore again.",
                 isTransient: false);
         }

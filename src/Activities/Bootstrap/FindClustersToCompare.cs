@@ -12,6 +12,9 @@ public sealed class FindClustersToCompare : FindClusters
     private protected override bool NeedsLock => false;
 
     protected override Task<bool> IsDueAsync(
-        ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken) =>
+        ActivityExecutionContext context,
+        ClusterPlan plan,
+        DateTimeOffset now,
+        CancellationToken cancellationToken) =>
         Task.FromResult(context.GetRequiredService<Notifier>().HasChannels);
 }

@@ -16,14 +16,18 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         Description = "The spec as YAML. Empty keeps the current spec. A new cluster needs one, such as {}.")]
     public Input<string> Spec { get; set; } = new("");
 
-    [Input(DisplayName = "Workers", Description = "The workers' total; 0 leaves it to the spec.", DefaultValue = 0)]
+    [Input(
+        DisplayName = "Workers",
+        Description = "The workers' total; 0 leaves it to the spec.",
+        DefaultValue = 0)]
     public Input<int> Workers { get; set; } = new(0);
 
     [Input(DisplayName = "Pool", Description = "The workers' pool; empty takes the pool 'worker'.")]
     public Input<string> Pool { get; set; } = new("");
 
     [Input(DisplayName = "Adopt defaults", DefaultValue = false,
-        Description = "Whether versions and images that the spec does not name become those of this release.")]
+        Description =
+            "Whether versions and images that the spec does not name become those of this release.")]
     public Input<bool> AdoptDefaults { get; set; } = new(false);
 
     [Output(DisplayName = "Masters", Description = "The masters' names.")]
@@ -39,7 +43,9 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     [Output(DisplayName = "Version", Description = "The Kubernetes version that the cluster runs or gets.")]
     public Output<string> KubernetesVersion { get; set; } = default!;
 
-    [Output(DisplayName = "Most unavailable", Description = "How many workers may be drained at the same time.")]
+    [Output(
+        DisplayName = "Most unavailable",
+        Description = "How many workers may be drained at the same time.")]
     public Output<int> MaxUnavailable { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(
@@ -55,7 +61,8 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (AsksForChange(context))
         {
             if (known?.ReadSpec().LastKnown is { } current)
-                await EtcdUpgrade.PrepareAsync(new(context, new ClusterPlan(current), cancellationToken), next.Spec);
+                await EtcdUpgrade.PrepareAsync(
+                    new(context, new ClusterPlan(current), cancellationToken), next.Spec);
             foreach (var doubt in SpecWarnings.Of(next.Spec))
                 context.AddExecutionLogEntry("Warning", doubt);
         }
@@ -122,7 +129,8 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         ActivityExecutionContext context, string cluster, CancellationToken cancellationToken)
     {
         var rows = await context.GetRequiredService<ClusterRegistry>().NodesAsync(cluster, cancellationToken);
-        var entries = await context.GetRequiredService<ResourceLedger>().ListAsync(cluster, cancellationToken);
+        var entries = await context.GetRequiredService<ResourceLedger>().ListAsync(
+            cluster, cancellationToken);
         var machines = entries
             .Where(entry => entry.Kind == ResourceKinds.Instance)
             .Select(entry => entry.Name);

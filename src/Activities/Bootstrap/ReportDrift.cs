@@ -57,7 +57,8 @@ public sealed class ReportDrift : ClusterActivity
         if (differences.Count > MostLines)
             lines.Add($"- and {differences.Count - MostLines} more");
 
-        lines.Add($"`masterplan plan {cluster}` lists all, and `masterplan bootstrap {cluster}` applies the spec.");
+        lines.Add(
+            $"`masterplan plan {cluster}` lists all, and `masterplan bootstrap {cluster}` applies the spec.");
         return string.Join('\n', lines);
     }
 }

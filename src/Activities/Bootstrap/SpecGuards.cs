@@ -43,7 +43,8 @@ internal static class SpecGuards
         throw new ConfigurationException($"The plan of cluster '{scope.Cluster}'", [.. faults]);
     }
 
-    private static IEnumerable<Func<Task>> ChecksOf(ClusterScope scope, ClusterSpec? current, bool startsEmpty)
+    private static IEnumerable<Func<Task>> ChecksOf(
+        ClusterScope scope, ClusterSpec? current, bool startsEmpty)
     {
         var plan = scope.Plan;
         yield return () => PreflightCloud.CheckMastersAsync(scope, startsEmpty);

@@ -10,19 +10,28 @@ public interface IClusterRuns
     async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken) =>
         !await IsAnyUnderWayAsync(cluster, cancellationToken);
 
-    /// <summary>The cluster's unfinished runs, oldest first. Empty on an engine that cannot describe them.</summary>
+    /// <summary>
+    /// The cluster's unfinished runs, oldest first. Empty on an engine that cannot describe them.
+    /// </summary>
     Task<IReadOnlyList<ActiveRun>> ActiveAsync(string cluster, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<ActiveRun>>([]);
 
     /// <summary>For an engine that cannot describe its runs.</summary>
-    internal Task<string?> WorkflowOfAsync(string run, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+    internal Task<string?> WorkflowOfAsync(string run, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(null);
 
-    /// <summary>This workflow's runs with an open incident, of all clusters. Empty on an engine that cannot describe them.</summary>
+    /// <summary>
+    /// This workflow's runs with an open incident, of all clusters.
+    /// Empty on an engine that cannot describe them.
+    /// </summary>
     Task<IReadOnlyList<SuspendedRun>> SuspendedAsync(string workflow, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<SuspendedRun>>([]);
 
-    /// <summary>The unfinished upgrade that waits for the end of the cluster's soak. It is not among the active runs.</summary>
-    Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+    /// <summary>
+    /// The unfinished upgrade that waits for the end of the cluster's soak. It is not among the active runs.
+    /// </summary>
+    Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(null);
 
     /// <summary>Whether a run of the first workflow must wait for a working run of the second.</summary>
     bool Excludes(string starting, string active) => true;
@@ -42,7 +51,9 @@ public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOn
 
     internal Footprint Footprint { get; init; } = Footprint.Routine;
 
-    /// <summary>Whether no step has begun for a while. At a master, such a run still counts as working.</summary>
+    /// <summary>
+    /// Whether no step has begun for a while. At a master, such a run still counts as working.
+    /// </summary>
     internal bool IsQuiet { get => field || Pace != RunPace.Working; init; }
 
     internal bool IsUsers => Footprint.Reach == Reach.Undeclared;
@@ -57,7 +68,9 @@ public enum RunPace
 {
     Working,
 
-    /// <summary>The run may continue at any moment, but takes the disruption lock again before it disrupts a master.</summary>
+    /// <summary>
+    /// The run may continue at any moment, but takes the disruption lock again before it disrupts a master.
+    /// </summary>
     Waiting,
 
     /// <summary>Suspended or paused.</summary>

@@ -15,7 +15,9 @@ internal sealed record AbsentMachine(PlannedNode Node, bool IsDeleted)
     public static IReadOnlyList<AbsentMachine> AllOf(
         ClusterPlan plan, IEnumerable<LedgerEntry> held, IEnumerable<Instance> instances)
     {
-        var byId = instances.Where(instance => !instance.IsLeaving).ToDictionary(instance => $"{instance.Id}");
+        var byId = instances
+            .Where(instance => !instance.IsLeaving)
+            .ToDictionary(instance => $"{instance.Id}");
         return
         [
             .. from node in plan.AllNodes

@@ -5,7 +5,8 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Clusters", "Removes the protection of the masters' instances, and writes protected: false into the spec.",
+[Activity("Masterplan", "Clusters",
+    "Removes the protection of the masters' instances, and writes protected: false into the spec.",
     DisplayName = "Lift protection")]
 public sealed class LiftProtection : ClusterActivity, IPreviewed
 {

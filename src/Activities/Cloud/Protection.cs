@@ -6,7 +6,10 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Cloud;
 
-/// <summary>Exoscale's API does not show whether an instance is protected, so a document lists those that Masterplan protected.</summary>
+/// <summary>
+/// Exoscale's API does not show whether an instance is protected, so a document lists those that Masterplan
+/// protected.
+/// </summary>
 internal static class Protection
 {
     /// <summary>The request is the subject of a sentence, such as "A teardown".</summary>
@@ -16,7 +19,8 @@ internal static class Protection
             return;
 
         throw new ConfigurationException($"Cluster '{spec.Name}'", "protected",
-            $"{request} is refused. An admin can lift the protection with `masterplan unprotect {spec.Name}`.");
+            $"{request} is refused. "
+            + $"An admin can lift the protection with `masterplan unprotect {spec.Name}`.");
     }
 
     public static async Task MatchSpecAsync(ClusterScope scope, PlannedNode node, Guid instance)
@@ -31,10 +35,13 @@ internal static class Protection
         await SetAsync(scope, node.Name, instance, isWanted);
     }
 
-    /// <summary>A person's own protection stays. Records from a bucket lack the document, so the spec counts too.</summary>
+    /// <summary>
+    /// A person's own protection stays. Records from a bucket lack the document, so the spec counts too.
+    /// </summary>
     public static async Task AllowDeletionAsync(ClusterScope scope, Instance instance)
     {
-        if (instance.IsLeaving || instance.Labels?.GetValueOrDefault(Labels.Role) != ClusterPlan.Word(NodeRole.Master))
+        if (instance.IsLeaving
+            || instance.Labels?.GetValueOrDefault(Labels.Role) != ClusterPlan.Word(NodeRole.Master))
             return;
 
         if (scope.Plan.Spec.Protected || await IsRecordedAsync(scope, instance.Id))
@@ -66,12 +73,14 @@ internal static class Protection
 
     private static async Task<bool> IsRecordedAsync(ClusterScope scope, Guid instance)
     {
-        var recorded = await Databases(scope).FindDocumentAsync<Guid[]>(DocumentOf(scope), scope.CancellationToken);
+        var recorded = await Databases(scope)
+            .FindDocumentAsync<Guid[]>(DocumentOf(scope), scope.CancellationToken);
         return recorded?.Contains(instance) == true;
     }
 
     private static IDbContextFactory<ClusterDatabase> Databases(ClusterScope scope) =>
         scope.Service<IDbContextFactory<ClusterDatabase>>();
 
-    private static string DocumentOf(ClusterScope scope) => $"{ClusterRegistry.FindingsOf(scope.Cluster)}protected";
+    private static string DocumentOf(ClusterScope scope) =>
+        $"{ClusterRegistry.FindingsOf(scope.Cluster)}protected";
 }

@@ -29,6 +29,7 @@ public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned
             return Progress.Done;
 
         return Progress.NotYet(
-            $"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, for {holding.Purpose}");
+            $"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, "
+            + $"for {holding.Purpose}");
     }
 }

@@ -5,8 +5,10 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Upgrades;
 
-[Activity("Masterplan", "Clusters", "Starts an operation as a run of its own, as soon as no other run of the cluster is in its way, and "
-    + "waits for its end. Choose a deadline that covers both.", DisplayName = "Run operation")]
+[Activity("Masterplan", "Clusters",
+    "Starts an operation as a run of its own, as soon as no other run of the cluster is in its way, "
+    + "and waits for its end. Choose a deadline that covers both.",
+    DisplayName = "Run operation")]
 public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
 {
     private const string RunProperty = "Started";
@@ -18,15 +20,20 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
     private static readonly TimeSpan SlowPause = TimeSpan.FromMinutes(2);
 
     [Required]
-    [Input(DisplayName = "Operation", Description = "The id of the operation's workflow, as cluster-upgrade.")]
+    [Input(
+        DisplayName = "Operation",
+        Description = "The id of the operation's workflow, as cluster-upgrade.")]
     public Input<string> Operation { get; set; } = default!;
 
-    [Input(DisplayName = "Inputs", Description = "The other inputs as a JSON object, as in {\"version\": \"v1.37.1\"}.",
+    [Input(
+        DisplayName = "Inputs",
+        Description = "The other inputs as a JSON object, as in {\"version\": \"v1.37.1\"}.",
         UIHint = InputUIHints.MultiLine)]
     public Input<object> Inputs { get; set; } = new("");
 
     [Input(DisplayName = "Cancel if suspended", DefaultValue = false,
-        Description = "Whether a suspended run is cancelled and counts as failed. Otherwise, the step waits for a person.")]
+        Description = "Whether a suspended run is cancelled and counts as failed. "
+            + "Otherwise, the step waits for a person.")]
     public Input<bool> CancelIfSuspended { get; set; } = new(false);
 
     [Output(DisplayName = "Succeeded", Description = "Whether the run has succeeded.")]
@@ -38,16 +45,23 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
     [Output(DisplayName = "Run", Description = "The run's id; empty if it was refused.")]
     public Output<string> RunId { get; set; } = default!;
 
-    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    protected override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
     {
         var operations = context.GetService<IOperations>()
-            ?? throw new ConfigurationException("The step", "", "Only Masterplan's own server starts operations. Use 'Execute Workflow'.");
+            ?? throw new ConfigurationException(
+                "The step", "", "Only Masterplan's own server starts operations. Use 'Execute Workflow'.");
         if (context.GetProperty<string>(RunProperty) is { } run)
-            return await FollowAsync(context, run, await operations.ReadAsync(run, cancellationToken), cancellationToken);
+            return await FollowAsync(
+                context, run, await operations.ReadAsync(run, cancellationToken), cancellationToken);
 
         var workflow = context.WorkflowExecutionContext;
         var request = new OperationRequest(
-            context.Get(Operation) ?? "", ClusterOf(context), InputsOf(context), $"{workflow.Id}/{context.Id}", $"run {workflow.Id}");
+            context.Get(Operation) ?? "",
+            ClusterOf(context),
+            InputsOf(context),
+            $"{workflow.Id}/{context.Id}",
+            $"run {workflow.Id}");
         var scope = await IsForNewClusterAsync(context, request, cancellationToken)
             ? null
             : await EnterAsync(context, cancellationToken);
@@ -77,7 +91,8 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
         var context = scope.Context;
         End(context, "", "");
         await scope.Service<IWorkflowWalk>()
-            .WalkOperationAsync(context.Get(Operation) ?? "", InputsOf(context), scope.Preview!, scope.CancellationToken);
+            .WalkOperationAsync(
+                context.Get(Operation) ?? "", InputsOf(context), scope.Preview!, scope.CancellationToken);
     }
 
     void ISucceedsInPreview.Succeed(ActivityExecutionContext context) => End(context, "", "");
@@ -93,7 +108,8 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
 
     private static string Working(string run) => $"Run '{run}' is under way";
 
-    private async Task<Progress> FollowAsync(ActivityExecutionContext context, string run, OperationResult result, CancellationToken token)
+    private async Task<Progress> FollowAsync(
+        ActivityExecutionContext context, string run, OperationResult result, CancellationToken token)
     {
         // A cancelled run no longer says why it was suspended, so the problem is stored before the cancel.
         var problem = context.GetProperty<string>(ProblemProperty);
@@ -134,7 +150,8 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
         }
         catch (JsonException)
         {
-            throw new ConfigurationException("The step", "inputs", "It is not a JSON object, such as {\"version\": \"v1.37.1\"}.");
+            throw new ConfigurationException(
+                "The step", "inputs", "It is not a JSON object, such as {\"version\": \"v1.37.1\"}.");
         }
     }
 }

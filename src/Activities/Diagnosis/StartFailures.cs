@@ -13,7 +13,9 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Diagnosis;
 
-/// <summary>Reads the logs of units and static pods that do not run, on the nodes for which a step waits.</summary>
+/// <summary>
+/// Reads the logs of units and static pods that do not run, on the nodes for which a step waits.
+/// </summary>
 internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
 {
     private const int MostNodes = 3;
@@ -22,7 +24,8 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly Regex Word = new("[a-z0-9-]+");
 
-    public async Task<string> ReadAsync(ActivityExecutionContext context, string waiting, CancellationToken cancellationToken)
+    public async Task<string> ReadAsync(
+        ActivityExecutionContext context, string waiting, CancellationToken cancellationToken)
     {
         if (!IsDiagnosed(context))
             return "";
@@ -33,7 +36,8 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
         try
         {
             var cluster = ((NamedClusterActivity)context.Activity).ClusterOf(context);
-            var scope = new ClusterScope(context, await registry.PlanAsync(cluster, either.Token), either.Token);
+            var scope = new ClusterScope(
+                context, await registry.PlanAsync(cluster, either.Token), either.Token);
             foreach (var node in Suspects(scope.Plan, waiting).Take(MostNodes))
             {
                 if (found.Count < MostLogs)
@@ -111,7 +115,10 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
         return ErrorLines.Describe(unit, node.Name, journal.Output, hasEnded);
     }
 
-    /// <summary>If a pod has no container, the kubelet knows why. An API server can run for minutes without becoming ready.</summary>
+    /// <summary>
+    /// If a pod has no container, the kubelet knows why.
+    /// An API server can run for minutes without becoming ready.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> PodsAsync(
         ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
     {

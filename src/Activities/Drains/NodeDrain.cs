@@ -155,7 +155,8 @@ internal static class NodeDrain
         context.SetProperty(ReportedProperty, true);
         foreach (var pod in pods)
         {
-            var warning = $"Pod '{pod.Namespace()}/{pod.Name()}' stays on '{node}', where it started during the drain. "
+            var warning = $"Pod '{pod.Namespace()}/{pod.Name()}' stays on '{node}', "
+                + "where it started during the drain. "
                 + "It tolerates the cordon or names the node.";
             context.AddExecutionLogEntry("Warning", warning);
         }

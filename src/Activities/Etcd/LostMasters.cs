@@ -6,17 +6,24 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Etcd;
 
-/// <summary>New machines in the place of most masters would start an empty cluster, or wait for a quorum that never comes.</summary>
+/// <summary>
+/// New machines in the place of most masters would start an empty cluster, or wait for a quorum that never
+/// comes.
+/// </summary>
 internal static class LostMasters
 {
-    /// <summary>The masters that were configured once, and those of them that no longer have etcd's data.</summary>
-    public static async Task<(IReadOnlyList<string> Built, IReadOnlyList<string> Lost)> FindAsync(ClusterScope scope)
+    /// <summary>
+    /// The masters that were configured once, and those of them that no longer have etcd's data.
+    /// </summary>
+    public static async Task<(IReadOnlyList<string> Built, IReadOnlyList<string> Lost)> FindAsync(
+        ClusterScope scope)
     {
         var built = await MembersAsync(scope);
         var lost = new List<string>();
         foreach (var row in built)
         {
-            if (!await ExistsAsync(scope, row.Name) || (row.ConfiguredAt is null && !await MayHaveDataAsync(scope, row)))
+            if (!await ExistsAsync(scope, row.Name)
+                || (row.ConfiguredAt is null && !await MayHaveDataAsync(scope, row)))
                 lost.Add(row.Name);
         }
 
@@ -33,11 +40,16 @@ internal static class LostMasters
             .ToList();
     }
 
-    /// <summary>The masters that are lost, or have yet to join. No wait makes their members healthy.</summary>
+    /// <summary>
+    /// The masters that are lost, or have yet to join. No wait makes their members healthy.
+    /// </summary>
     public static async Task<IReadOnlyList<string>> OutOfServiceAsync(ClusterScope scope)
     {
         var absent = new List<string>();
-        foreach (var name in scope.Plan.Masters.Select(master => master.Name).Where(name => !scope.IsAssumed(name)))
+        var existing = scope.Plan.Masters
+            .Select(master => master.Name)
+            .Where(name => !scope.IsAssumed(name));
+        foreach (var name in existing)
         {
             var row = await scope.NodeAsync(name);
             if (row.ConfiguredAt is null || !await ExistsAsync(scope, name))
@@ -47,8 +59,12 @@ internal static class LostMasters
         return absent;
     }
 
-    /// <summary>A master that is away may be replaced beside others that are out of service, if all the rest are healthy.</summary>
-    public static async Task<bool> MayReplaceTogetherAsync(ClusterScope scope, EtcdCluster cluster, string replaced)
+    /// <summary>
+    /// A master that is away may be replaced beside others that are out of service, if all the rest are
+    /// healthy.
+    /// </summary>
+    public static async Task<bool> MayReplaceTogetherAsync(
+        ClusterScope scope, EtcdCluster cluster, string replaced)
     {
         var absent = await OutOfServiceAsync(scope);
         var held = await scope.HeldAsync();
@@ -58,7 +74,12 @@ internal static class LostMasters
             return false;
 
         var health = await EtcdObserver.ObserveAsync(
-            cluster, serving, name => scope.OpenAsync(name), held: null, except: null, scope.CancellationToken);
+            cluster,
+            serving,
+            name => scope.OpenAsync(name),
+            held: null,
+            except: null,
+            scope.CancellationToken);
         var others = serving.Select(master => master.Key).Where(name => name != replaced);
         return health.HasQuorum && !health.Healthy.Contains(replaced) && others.All(health.Healthy.Contains);
     }
@@ -66,12 +87,16 @@ internal static class LostMasters
     public static async Task<bool> HasDataAsync(ClusterScope scope, string master)
     {
         await using var node = await MovedMachines.OpenAsync(scope, master);
-        return (await node.RunAsync(new("test", "-e", EtcdCluster.Infra.DataFolder), scope.CancellationToken)).Succeeded;
+        var test = new NodeCommand("test", "-e", EtcdCluster.Infra.DataFolder);
+        var result = await node.RunAsync(test, scope.CancellationToken);
+        return result.Succeeded;
     }
 
     public static ConfigurationException Refusal(string cluster, string found, bool mayStartEmpty = true)
     {
-        var empty = mayStartEmpty ? $" To start without its objects, run `masterplan bootstrap {cluster} --start-empty`." : "";
+        var empty = mayStartEmpty
+            ? $" To start without its objects, run `masterplan bootstrap {cluster} --start-empty`."
+            : "";
         return new($"Cluster '{cluster}'", "", $"{found} A bootstrap cannot bring back etcd's data. "
             + $"`masterplan recover {cluster}` keeps the newest data that is left. "
             + $"Run `masterplan restore {cluster}` to return to the latest backup.{empty}");
@@ -80,10 +105,14 @@ internal static class LostMasters
     /// <summary>The launch deletes an instance in the state error.</summary>
     private static async Task<bool> ExistsAsync(ClusterScope scope, string master) =>
         await scope.FindInstanceAsync(master) is { ResourceId: { } id }
-        && await scope.Cloud.Instances.FindAsync(Guid.Parse(id), scope.CancellationToken) is { IsLeaving: false } instance
+        && await scope.Cloud.Instances.FindAsync(Guid.Parse(id), scope.CancellationToken)
+            is { IsLeaving: false } instance
         && instance.State != Exoscale.Instances.InstanceState.Error;
 
-    /// <summary>A restore takes masters out of service that keep their data. One that does not answer is checked when it starts.</summary>
+    /// <summary>
+    /// A restore takes masters out of service that keep their data.
+    /// One that does not answer is checked when it starts.
+    /// </summary>
     private static async Task<bool> MayHaveDataAsync(ClusterScope scope, NodeRow master)
     {
         try

@@ -4,15 +4,17 @@ using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Kubernetes;
 
-// Exoscale sends the traffic of a managed elastic IP to the workers' own addresses. kube-proxy accepts it there for a second Service with
-// the same pods, whose status lists these addresses. So all Services share the workers' ports.
+// Exoscale sends the traffic of a managed elastic IP to the workers' own addresses. kube-proxy accepts it
+// there for a second Service with the same pods, whose status lists these addresses.
+// So all Services share the workers' ports.
 public static class ExposedServices
 {
     private const string Class = "masterplan/workers";
     private const string Suffix = "-workers";
     private const int LongestName = 63;
 
-    public static async Task<IReadOnlyList<JsonObject>> ListAsync(KubernetesApi api, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<JsonObject>> ListAsync(
+        KubernetesApi api, CancellationToken cancellationToken)
     {
         var services = await api.ItemsAsync("/api/v1/services", cancellationToken);
         // The items of a list do not state their kind.
@@ -21,20 +23,30 @@ public static class ExposedServices
         return services;
     }
 
-    /// <summary>A Service keeps the ports of its companion while it asks for them. The oldest Service gets a free port.</summary>
+    /// <summary>
+    /// A Service keeps the ports of its companion while it asks for them.
+    /// The oldest Service gets a free port.
+    /// </summary>
     public static IReadOnlyList<ExposedService> Decide(ClusterPlan plan, IReadOnlyList<JsonObject> services)
     {
         if (!plan.Spec.AddOns.LoadBalancers)
             return [];
         var taken = TakenPorts(plan);
-        foreach (var holder in Exposed(services).Where(service => IsOurs(service.Companion)).OrderByDescending(IsListening))
+        var holders = Exposed(services)
+            .Where(service => IsOurs(service.Companion))
+            .OrderByDescending(IsListening);
+        foreach (var holder in holders)
             foreach (var port in holder.Ports.Intersect(new ExposedService(holder.Companion!).Ports))
                 taken.TryAdd(port, holder.Title);
         var isReachable = plan.Workers.Count == 0 || plan.Workers.Any(worker => worker.HasPublicAddress);
         var decided = new List<ExposedService>();
         foreach (var service in Exposed(services))
         {
-            decided.Add(service with { Refusal = isReachable ? Refusal(service, taken) : "No worker has a public address." });
+            decided.Add(
+                service with
+                {
+                    Refusal = isReachable ? Refusal(service, taken) : "No worker has a public address.",
+                });
             if (decided[^1].Refusal is null)
                 foreach (var port in service.Ports)
                     taken[port] = service.Title;
@@ -44,17 +56,28 @@ public static class ExposedServices
     }
 
     public static IEnumerable<ServiceChange> Changes(
-        IReadOnlyList<JsonObject> services, IReadOnlyList<ExposedService> decided, IReadOnlyDictionary<string, string> elasticIps,
-        IReadOnlyList<string> workers, DateTimeOffset now)
+        IReadOnlyList<JsonObject> services,
+        IReadOnlyList<ExposedService> decided,
+        IReadOnlyDictionary<string, string> elasticIps,
+        IReadOnlyList<string> workers,
+        DateTimeOffset now)
     {
         // With load balancers off, another controller may have written the status.
-        foreach (var former in Exposed(services).ExceptBy(decided.Select(service => service.Id), service => service.Id))
+        var withdrawn = Exposed(services)
+            .ExceptBy(decided.Select(service => service.Id), service => service.Id);
+        foreach (var former in withdrawn)
             if (IsOurs(former.Companion) || (former.Live["status"]?["conditions"] is JsonArray and [{ } only]
                 && (string?)only["type"] == "ElasticIp"))
                 yield return new(ObjectPath.Of(former.Live), Status([]), IsStatus: true);
-        foreach (var stale in services.Where(service => IsOurs(service) && decided.All(owner => owner.Companion != service)))
+
+        var orphans = services.Where(service =>
+            IsOurs(service) && decided.All(owner => owner.Companion != service));
+        foreach (var stale in orphans)
             yield return new(ObjectPath.Of(stale), null);
-        foreach (var service in decided.Where(service => service.Refusal is null && elasticIps.ContainsKey(service.Id)))
+
+        var published = decided.Where(service =>
+            service.Refusal is null && elasticIps.ContainsKey(service.Id));
+        foreach (var service in published)
         {
             var (companion, live) = (Companion(service), service.Companion);
             if (!ObjectDrift.IsAsDesired(companion, live))
@@ -65,50 +88,69 @@ public static class ExposedServices
 
             if (Status(workers) is var listening && !ObjectDrift.IsAsDesired(listening, live?["status"]))
                 yield return new(ObjectPath.Of(companion), listening, IsStatus: true);
-            if (Status([elasticIps[service.Id]]) is var status && !ObjectDrift.IsAsDesired(status, service.Live["status"]))
+            if (Status([elasticIps[service.Id]]) is var status
+                && !ObjectDrift.IsAsDesired(status, service.Live["status"]))
                 yield return new(ObjectPath.Of(service.Live), status, IsStatus: true);
         }
 
-        foreach (var service in decided.Where(service => service.Refusal is not null))
-        {
-            // Without addresses, the companion accepts no traffic from outside, but still reserves its ports.
-            if (IsListening(service))
-                yield return new(ObjectPath.Of(service.Companion!), Status([]), IsStatus: true);
-            var status = Status([]);
-            status["conditions"] = new JsonArray(
-                new JsonObject { ["type"] = "ElasticIp", ["status"] = "False", ["reason"] = "Refused", ["message"] = service.Refusal });
-            if (ObjectDrift.IsAsDesired(status, service.Live["status"]))
-                continue;
-            yield return Event(service, now);
-            status["conditions"]![0]!["lastTransitionTime"] = Time(now);
-            yield return new(ObjectPath.Of(service.Live), status, IsStatus: true);
-        }
+        var refused = decided.Where(service => service.Refusal is not null);
+        foreach (var change in refused.SelectMany(service => Refuse(service, now)))
+            yield return change;
+    }
+
+    private static IEnumerable<ServiceChange> Refuse(ExposedService service, DateTimeOffset now)
+    {
+        // Without addresses, the companion accepts no traffic from outside, but still reserves its ports.
+        if (IsListening(service))
+            yield return new(ObjectPath.Of(service.Companion!), Status([]), IsStatus: true);
+        var status = Status([]);
+        status["conditions"] = new JsonArray(
+            new JsonObject
+            {
+                ["type"] = "ElasticIp",
+                ["status"] = "False",
+                ["reason"] = "Refused",
+                ["message"] = service.Refusal,
+            });
+        if (ObjectDrift.IsAsDesired(status, service.Live["status"]))
+            yield break;
+
+        yield return Event(service, now);
+        status["conditions"]![0]!["lastTransitionTime"] = Time(now);
+        yield return new(ObjectPath.Of(service.Live), status, IsStatus: true);
     }
 
     public static IReadOnlyList<string> WorkerAddresses(IReadOnlyList<LedgerEntry> held, ClusterPlan plan) =>
         [.. held.AddressesOf(plan.Workers.Concat(plan.SparesAmong(held.Select(entry => entry.Name))))
             .Select(worker => worker.Value).Order(StringComparer.Ordinal)];
 
-    private static IEnumerable<ExposedService> Exposed(IReadOnlyList<JsonObject> services) => services.Where(IsExposed)
-        .Select(service => new ExposedService(service, services.FirstOrDefault(
-            other => ObjectPath.Of(other) == ObjectPath.Of(service) + Suffix)))
-        .OrderBy(service => $"{service.Live["metadata"]!["creationTimestamp"]}").ThenBy(service => service.Id, StringComparer.Ordinal);
+    private static IEnumerable<ExposedService> Exposed(IReadOnlyList<JsonObject> services) =>
+        services
+            .Where(IsExposed)
+            .Select(service => new ExposedService(service, services.FirstOrDefault(
+                other => ObjectPath.Of(other) == ObjectPath.Of(service) + Suffix)))
+            .OrderBy(service => $"{service.Live["metadata"]!["creationTimestamp"]}")
+            .ThenBy(service => service.Id, StringComparer.Ordinal);
 
     private static bool IsExposed(JsonObject service) =>
         (string?)service["spec"]?["type"] == "LoadBalancer" && service["spec"]!["loadBalancerClass"] is null
             && service["metadata"]!["deletionTimestamp"] is null;
 
     private static bool IsOurs(JsonObject? service) =>
-        (string?)service?["spec"]?["loadBalancerClass"] == Class && service!["metadata"]!["deletionTimestamp"] is null;
+        (string?)service?["spec"]?["loadBalancerClass"] == Class
+        && service!["metadata"]!["deletionTimestamp"] is null;
 
     private static bool IsListening(ExposedService service) =>
-        IsOurs(service.Companion) && service.Companion!["status"]?["loadBalancer"]?["ingress"] is JsonArray { Count: > 0 };
+        IsOurs(service.Companion)
+        && service.Companion!["status"]?["loadBalancer"]?["ingress"] is JsonArray { Count: > 0 };
 
     private static Dictionary<string, string> TakenPorts(ClusterPlan plan)
     {
         var taken = new Dictionary<string, string>
         {
-            ["22/tcp"] = "SSH", ["10250/tcp"] = "the kubelet", [$"{plan.Spec.Network.VxlanPort}/udp"] = "the pod network",
+            ["22/tcp"] = "SSH",
+            ["10250/tcp"] = "the kubelet",
+            [$"{plan.Spec.Network.VxlanPort}/udp"] = "the pod network",
             ["68/udp"] = "DHCP",
         };
         foreach (var addOn in AddOn.All.Where(addOn => addOn.IsWanted(plan.Spec)))
@@ -124,8 +166,10 @@ public static class ExposedServices
     {
         var spec = service.Live["spec"]!;
         if (service.Companion is { } other && (string?)other["spec"]?["loadBalancerClass"] != Class)
-            return $"Masterplan needs the name '{service.Name}{Suffix}', but another Service has it. Rename one of the two Services.";
-        if (service.Ports.FirstOrDefault(port => taken.TryGetValue(port, out var holder) && holder != service.Title) is { } port)
+            return $"Masterplan needs the name '{service.Name}{Suffix}', but another Service has it. "
+                + "Rename one of the two Services.";
+        if (service.Ports.FirstOrDefault(port =>
+            taken.TryGetValue(port, out var holder) && holder != service.Title) is { } port)
             return $"Port {port} of the workers is in use by {taken[port]}. Choose another port.";
         if (service.Ports.Any(port => int.Parse(port.Split('/')[0]) is >= 30000 and <= 32767))
             return "Ports 30000 to 32767 of the workers are reserved for node ports. Choose another port.";
@@ -135,12 +179,16 @@ public static class ExposedServices
         if (spec["selector"] is not JsonObject { Count: > 0 })
             return "The Service has no selector.";
         if (spec["loadBalancerSourceRanges"] is JsonArray { Count: > 0 })
-            return "With loadBalancerSourceRanges, Exoscale's health checks would fail. Use a NetworkPolicy instead.";
+            return "With loadBalancerSourceRanges, Exoscale's health checks would fail. "
+                + "Use a NetworkPolicy instead.";
         return service.Name.Length + Suffix.Length > LongestName
             ? $"The Service's name is longer than {LongestName - Suffix.Length} characters." : null;
     }
 
-    /// <summary>The Service for which kube-proxy accepts traffic at the workers' addresses. Kubernetes deletes it with its owner.</summary>
+    /// <summary>
+    /// The Service for which kube-proxy accepts traffic at the workers' addresses.
+    /// Kubernetes deletes it with its owner.
+    /// </summary>
     private static JsonObject Companion(ExposedService service)
     {
         var (metadata, spec) = (service.Live["metadata"]!, service.Live["spec"]!);
@@ -154,7 +202,10 @@ public static class ExposedServices
                 ["namespace"] = service.Namespace,
                 ["ownerReferences"] = new JsonArray(new JsonObject
                 {
-                    ["apiVersion"] = "v1", ["kind"] = "Service", ["name"] = service.Name, ["uid"] = $"{metadata["uid"]}",
+                    ["apiVersion"] = "v1",
+                    ["kind"] = "Service",
+                    ["name"] = service.Name,
+                    ["uid"] = $"{metadata["uid"]}",
                 }),
             },
             ["spec"] = new JsonObject
@@ -164,9 +215,10 @@ public static class ExposedServices
                 ["allocateLoadBalancerNodePorts"] = false,
                 ["externalTrafficPolicy"] = (string?)spec["externalTrafficPolicy"] ?? "Cluster",
                 ["selector"] = spec["selector"]!.DeepClone(),
-                ["ports"] = new JsonArray([.. spec["ports"]!.AsArray().Select(port => (JsonNode)new JsonObject(
-                    port!.AsObject().Where(member => member.Key != "nodePort")
-                        .Select(member => KeyValuePair.Create(member.Key, member.Value?.DeepClone()))))]),
+                ["ports"] = new JsonArray(
+                    [.. spec["ports"]!.AsArray().Select(port => (JsonNode)new JsonObject(
+                        port!.AsObject().Where(member => member.Key != "nodePort")
+                            .Select(member => KeyValuePair.Create(member.Key, member.Value?.DeepClone()))))]),
             },
         };
     }
@@ -177,7 +229,8 @@ public static class ExposedServices
         ["loadBalancer"] = new JsonObject
         {
             ["ingress"] = addresses.Count == 0 ? null
-                : new JsonArray([.. addresses.Select(address => (JsonNode)new JsonObject { ["ip"] = address })]),
+                : new JsonArray(
+                    [.. addresses.Select(address => (JsonNode)new JsonObject { ["ip"] = address })]),
         },
         ["conditions"] = null,
     };
@@ -185,15 +238,24 @@ public static class ExposedServices
     private static ServiceChange Event(ExposedService service, DateTimeOffset now)
     {
         var uid = $"{service.Live["metadata"]!["uid"]}";
-        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(uid + service.Refusal)))[..16];
+        var hash = Convert.ToHexStringLower(
+            SHA256.HashData(Encoding.UTF8.GetBytes(uid + service.Refusal)))[..16];
         var manifest = new JsonObject
         {
             ["apiVersion"] = "v1",
             ["kind"] = "Event",
-            ["metadata"] = new JsonObject { ["name"] = $"{service.Name}.{hash}", ["namespace"] = service.Namespace },
+            ["metadata"] = new JsonObject
+            {
+                ["name"] = $"{service.Name}.{hash}",
+                ["namespace"] = service.Namespace,
+            },
             ["involvedObject"] = new JsonObject
             {
-                ["apiVersion"] = "v1", ["kind"] = "Service", ["name"] = service.Name, ["namespace"] = service.Namespace, ["uid"] = uid,
+                ["apiVersion"] = "v1",
+                ["kind"] = "Service",
+                ["name"] = service.Name,
+                ["namespace"] = service.Namespace,
+                ["uid"] = uid,
             },
             ["type"] = "Warning",
             ["reason"] = "NoElasticIp",
@@ -212,7 +274,9 @@ public static class ExposedServices
 /// <summary>The companion is the existing Service NAME-workers, which may be a user's own.</summary>
 public sealed record ExposedService(JsonObject Live, JsonObject? Companion = null)
 {
-    /// <summary>Why it is not published, or null. A refused Service keeps an elastic IP that it already has.</summary>
+    /// <summary>
+    /// Why it is not published, or null. A refused Service keeps an elastic IP that it already has.
+    /// </summary>
     public string? Refusal { get; init; }
 
     public string Namespace => $"{Live["metadata"]!["namespace"]}";
@@ -227,7 +291,8 @@ public sealed record ExposedService(JsonObject Live, JsonObject? Companion = nul
     public IReadOnlyList<string> Ports => [.. (Live["spec"]!["ports"] as JsonArray ?? [])
         .Select(port => $"{port!["port"]}/{((string?)port["protocol"] ?? "TCP").ToLowerInvariant()}")];
 
-    public int CheckedPort => int.Parse(Ports.First(port => port.EndsWith("/tcp", StringComparison.Ordinal)).Split('/')[0]);
+    public int CheckedPort =>
+        int.Parse(Ports.First(port => port.EndsWith("/tcp", StringComparison.Ordinal)).Split('/')[0]);
 }
 
 public sealed record ServiceChange(string Path, JsonObject? Content, bool IsStatus = false)

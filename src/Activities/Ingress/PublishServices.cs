@@ -9,7 +9,8 @@ using Masterplan.Exoscale.Instances;
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud",
-    "Gives each Service of type LoadBalancer a managed elastic IP that leads to the workers. Releases those of deleted Services.",
+    "Gives each Service of type LoadBalancer a managed elastic IP that leads to the workers. "
+    + "Releases those of deleted Services.",
     DisplayName = "Publish services")]
 public sealed class PublishServices : CloudActivity, IPreviewed
 {
@@ -21,7 +22,8 @@ public sealed class PublishServices : CloudActivity, IPreviewed
     {
         var api = await scope.AnyApiServerAsync();
         var services = await ExposedServices.ListAsync(api, scope.CancellationToken);
-        var decided = await WithinQuotaAsync(scope, ExposedServices.Decide(scope.Plan, services), await ElasticIpsAsync(scope));
+        var decided = await WithinQuotaAsync(
+            scope, ExposedServices.Decide(scope.Plan, services), await ElasticIpsAsync(scope));
         var published = decided.Where(service => service.Refusal is null).ToList();
         if (await ReleaseAsync(scope, decided) is { IsSettled: false } release)
             return release;
@@ -29,8 +31,12 @@ public sealed class PublishServices : CloudActivity, IPreviewed
             if (await next(scope, published) is { IsSettled: false } step)
                 return step;
         var workers = ExposedServices.WorkerAddresses(await scope.HeldAsync(), scope.Plan);
-        var elasticIps = (await ElasticIpsAsync(scope)).ToDictionary(ip => ServiceOf(scope, ip), ip => ip.Ip!, StringComparer.Ordinal);
-        foreach (var change in ExposedServices.Changes(services, decided, elasticIps, workers, scope.Clock.GetUnshiftedNow()).ToList())
+        var reserved = await ElasticIpsAsync(scope);
+        var elasticIps = reserved.ToDictionary(
+            ip => ServiceOf(scope, ip), ip => ip.Ip!, StringComparer.Ordinal);
+        var now = scope.Clock.GetUnshiftedNow();
+        var changes = ExposedServices.Changes(services, decided, elasticIps, workers, now).ToList();
+        foreach (var change in changes)
         {
             var verb = change.Content is null ? Verbs.Delete : Verbs.Apply;
             var listed = Change.Of(verb, Subjects.ApiPath, change.Path) with { Fields = change.Fields };
@@ -44,26 +50,39 @@ public sealed class PublishServices : CloudActivity, IPreviewed
 
     private static async Task<IReadOnlyList<ElasticIp>> ElasticIpsAsync(ClusterScope scope) =>
         [.. (await CloudResources.ElasticIpsAsync(scope))
-            .Where(ip => ip.Description?.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal) == true)];
+            .Where(ip =>
+                ip.Description?.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal) == true)];
 
-    private static string ServiceOf(ClusterScope scope, ElasticIp ip) => ip.Description![scope.Plan.ServiceIpPrefix.Length..];
+    private static string ServiceOf(ClusterScope scope, ElasticIp ip) =>
+        ip.Description![scope.Plan.ServiceIpPrefix.Length..];
 
     private static async Task<IReadOnlyList<ExposedService>> WithinQuotaAsync(
         ClusterScope scope, IReadOnlyList<ExposedService> decided, IReadOnlyList<ElasticIp> elasticIps)
     {
-        var missing = decided.Where(service => service.Refusal is null && elasticIps.All(ip => ServiceOf(scope, ip) != service.Id))
+        var missing = decided
+            .Where(service =>
+                service.Refusal is null && elasticIps.All(ip => ServiceOf(scope, ip) != service.Id))
             .ToList();
-        if (missing.Count == 0 || (await scope.Cloud.Quotas.ListAsync(scope.CancellationToken))
-            .FirstOrDefault(quota => quota.Resource == "elastic-ip") is not { } quota || quota.Free >= missing.Count)
+        if (missing.Count == 0
+            || (await scope.Cloud.Quotas.ListAsync(scope.CancellationToken))
+                .FirstOrDefault(quota => quota.Resource == "elastic-ip") is not { } quota
+            || quota.Free >= missing.Count)
             return decided;
         var refused = missing.Skip((int)quota.Free).ToHashSet();
         return [.. decided.Select(service => refused.Contains(service)
-            ? service with { Refusal = $"The quota of {quota.Limit} elastic IPs is used up. Ask Exoscale to raise it." } : service)];
+            ? service with
+            {
+                Refusal = $"The quota of {quota.Limit} elastic IPs is used up. Ask Exoscale to raise it.",
+            }
+            : service)];
     }
 
-    private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, IReadOnlyList<ExposedService> decided)
+    private static async Task<CloudStep> ReleaseAsync(
+        ClusterScope scope, IReadOnlyList<ExposedService> decided)
     {
-        var wanted = decided.Select(service => scope.Plan.ServiceIpPrefix + service.Id).ToHashSet(StringComparer.Ordinal);
+        var wanted = decided
+            .Select(service => scope.Plan.ServiceIpPrefix + service.Id)
+            .ToHashSet(StringComparer.Ordinal);
         var surplus = (await ElasticIpsAsync(scope)).Where(ip => !wanted.Remove(ip.Description!)).ToList();
         if (surplus.Count > 0 && await ReleaseAsync(scope, surplus) is { IsSettled: false } releasing)
             return releasing;
@@ -78,7 +97,8 @@ public sealed class PublishServices : CloudActivity, IPreviewed
     private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, List<ElasticIp> surplus)
     {
         foreach (var ip in surplus)
-            scope.Preview?.Losses.Enqueue($"The address {ip.Ip} of Service '{ServiceOf(scope, ip)}' is released.");
+            scope.Preview?.Losses.Enqueue(
+                $"The address {ip.Ip} of Service '{ServiceOf(scope, ip)}' is released.");
         var held = (await WorkersAsync(scope))
             .SelectMany(worker => surplus.Where(ip => worker.ElasticIps.Any(held => held.Id == ip.Id))
                 .Select(ip => (Ip: ip, Worker: worker))).ToList();
@@ -89,34 +109,47 @@ public sealed class PublishServices : CloudActivity, IPreviewed
                 detail: pair.Ip.Ip));
         if (!detaching.IsSettled)
             return detaching;
-        return await CloudStep.ChangeAllAsync(scope, surplus, ip => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken),
+        return await CloudStep.ChangeAllAsync(
+            scope,
+            surplus,
+            ip => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken),
             ip => Change.Of(Verbs.Release, Subjects.ElasticIp, ServiceOf(scope, ip), detail: ip.Ip));
     }
 
-    private static async Task<CloudStep> ReserveAllAsync(ClusterScope scope, IReadOnlyList<ExposedService> published)
+    private static async Task<CloudStep> ReserveAllAsync(
+        ClusterScope scope, IReadOnlyList<ExposedService> published)
     {
-        var elasticIps = (await ElasticIpsAsync(scope)).ToDictionary(ip => ServiceOf(scope, ip), StringComparer.Ordinal);
+        var reserved = await ElasticIpsAsync(scope);
+        var elasticIps = reserved.ToDictionary(ip => ServiceOf(scope, ip), StringComparer.Ordinal);
         foreach (var service in published)
         {
-            if (await ReserveAsync(scope, service, elasticIps.GetValueOrDefault(service.Id)) is { IsSettled: false } step)
+            var step = await ReserveAsync(scope, service, elasticIps.GetValueOrDefault(service.Id));
+            if (!step.IsSettled)
                 return step;
         }
 
         return CloudStep.Settled;
     }
 
-    private static async Task<CloudStep> ReserveAsync(ClusterScope scope, ExposedService service, ElasticIp? ip)
+    private static async Task<CloudStep> ReserveAsync(
+        ClusterScope scope, ExposedService service, ElasticIp? ip)
     {
         var name = scope.Plan.ServiceIpPrefix + service.Id;
         var check = new HealthCheck
         {
-            Mode = HealthCheckMode.Tcp, Port = service.CheckedPort, Interval = 5, Timeout = 2, StrikesOk = 1, StrikesFail = 2,
+            Mode = HealthCheckMode.Tcp,
+            Port = service.CheckedPort,
+            Interval = 5,
+            Timeout = 2,
+            StrikesOk = 1,
+            StrikesFail = 2,
         };
         if (ip is null)
         {
             return await CloudStep.CreateAsync(
                 scope, name, Change.Of(Verbs.Reserve, Subjects.ElasticIp, service.Id),
-                () => scope.Cloud.ElasticIps.CreateAsync(new() { Description = name, Labels = Labels.Of(scope), Healthcheck = check },
+                () => scope.Cloud.ElasticIps.CreateAsync(
+                    new() { Description = name, Labels = Labels.Of(scope), Healthcheck = check },
                     scope.CancellationToken));
         }
 
@@ -131,7 +164,8 @@ public sealed class PublishServices : CloudActivity, IPreviewed
     }
 
     /// <summary>Exoscale's health checks come from its own addresses, so the ports are open to all.</summary>
-    private static async Task<CloudStep> OpenPortsAsync(ClusterScope scope, IReadOnlyList<ExposedService> published)
+    private static async Task<CloudStep> OpenPortsAsync(
+        ClusterScope scope, IReadOnlyList<ExposedService> published)
     {
         var planned = SecurityGroupLookup.Planned(scope.Plan, ClusterPlan.Word(NodeRole.Worker));
         if (await SecurityGroupLookup.FindWithRulesAsync(scope, planned.Name) is not { } group)
@@ -140,21 +174,31 @@ public sealed class PublishServices : CloudActivity, IPreviewed
                     from port in service.Ports
                     let parts = port.Split('/')
                     let number = int.Parse(parts[0])
-                    where !planned.Rules.Any(rule => rule.Protocol == parts[1] && rule.StartPort == number && rule.Network == "0.0.0.0/0")
-                    select new PlannedRule($"{SecurityRules.OfServices}{service.Id} {port}", parts[1], number, number, "0.0.0.0/0");
+                    where !planned.Rules.Any(rule =>
+                        rule.Protocol == parts[1] && rule.StartPort == number && rule.Network == "0.0.0.0/0")
+                    select new PlannedRule(
+                        $"{SecurityRules.OfServices}{service.Id} {port}",
+                        parts[1],
+                        number,
+                        number,
+                        "0.0.0.0/0");
         var (missing, surplus) = SecurityRules.Compare(planned with { Rules = [.. rules] },
             [.. group.Rules.Where(SecurityRules.IsOfService)]);
-        return await SecurityGroupLookup.AddAsync(scope, group, missing) is { IsSettled: false } adding ? adding
+        return await SecurityGroupLookup.AddAsync(scope, group, missing) is { IsSettled: false } adding
+            ? adding
             : await SecurityGroupLookup.RemoveAsync(scope, [.. surplus.Select(rule => (group, rule))]);
     }
 
-    private static async Task<CloudStep> AttachAsync(ClusterScope scope, IReadOnlyList<ExposedService> published)
+    private static async Task<CloudStep> AttachAsync(
+        ClusterScope scope, IReadOnlyList<ExposedService> published)
     {
         if (published.Count == 0)
             return CloudStep.Settled;
         var elasticIps = await ElasticIpsAsync(scope);
         var missing = (await WorkersAsync(scope)).SelectMany(worker =>
-            elasticIps.Where(ip => worker.ElasticIps.All(held => held.Id != ip.Id)).Select(ip => (Ip: ip, Worker: worker))).ToList();
+            elasticIps
+                .Where(ip => worker.ElasticIps.All(held => held.Id != ip.Id))
+                .Select(ip => (Ip: ip, Worker: worker))).ToList();
         return await CloudStep.ChangeAllAsync(scope, missing,
             pair => scope.Cloud.ElasticIps.AttachAsync(pair.Ip.Id, pair.Worker.Id, scope.CancellationToken),
             pair => Change.Of(Verbs.Attach, Subjects.ElasticIp, ServiceOf(scope, pair.Ip), pair.Worker.Name));
@@ -165,11 +209,17 @@ public sealed class PublishServices : CloudActivity, IPreviewed
     {
         var names = scope.Plan.Workers.Select(worker => worker.Name).ToHashSet(StringComparer.Ordinal);
         var found = await Task.WhenAll((await CloudResources.InstancesAsync(scope))
-            .Where(instance => names.Contains(instance.Name) || scope.Plan.SpareCalled(instance.Name) is not null)
+            .Where(instance =>
+                names.Contains(instance.Name) || scope.Plan.SpareCalled(instance.Name) is not null)
             .Where(instance => !instance.IsLeaving && !instance.IsPrivate)
             .Where(instance => !scope.IsAssumed(instance.Name))
             .Select(instance => scope.Cloud.Instances.FindAsync(instance.Id, scope.CancellationToken)));
-        var assumed = scope.Plan.Workers.Where(worker => worker.HasPublicAddress && scope.IsAssumed(worker.Name));
-        return [.. found.OfType<Instance>(), .. assumed.Select(worker => new Instance { Name = worker.Name })];
+        var assumed = scope.Plan.Workers.Where(worker =>
+            worker.HasPublicAddress && scope.IsAssumed(worker.Name));
+        return
+        [
+            .. found.OfType<Instance>(),
+            .. assumed.Select(worker => new Instance { Name = worker.Name }),
+        ];
     }
 }

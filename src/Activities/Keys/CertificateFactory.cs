@@ -30,7 +30,8 @@ public sealed class CertificateFactory(TimeProvider clock)
         var generator = Begin(name, name, keys.Public, keys.Public, AuthorityLifetime);
 
         var usage = new KeyUsage(KeyUsage.DigitalSignature | KeyUsage.KeyCertSign | KeyUsage.CrlSign);
-        generator.AddExtension(X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: true));
+        generator.AddExtension(
+            X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: true));
         generator.AddExtension(X509Extensions.KeyUsage, critical: true, usage);
 
         using var signingKey = Pem.ReadKey(keys.Private);
@@ -47,11 +48,14 @@ public sealed class CertificateFactory(TimeProvider clock)
             issuer.SubjectDN, subject, keys.Public, issuer.SubjectPublicKeyInfo, lifetime ?? LeafLifetime);
 
         var purposes = new ExtendedKeyUsage([.. Usages(profile.Purposes)]);
-        generator.AddExtension(X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: false));
-        generator.AddExtension(X509Extensions.KeyUsage, critical: true, new KeyUsage(KeyUsage.DigitalSignature));
+        generator.AddExtension(
+            X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: false));
+        generator.AddExtension(
+            X509Extensions.KeyUsage, critical: true, new KeyUsage(KeyUsage.DigitalSignature));
         generator.AddExtension(X509Extensions.ExtendedKeyUsage, critical: false, purposes);
         if (profile.DnsNames.Count + profile.Addresses.Count > 0)
-            generator.AddExtension(X509Extensions.SubjectAlternativeName, critical: false, AlternativeNames(profile));
+            generator.AddExtension(
+                X509Extensions.SubjectAlternativeName, critical: false, AlternativeNames(profile));
 
         return Finish(generator, keys.Private, signingKey);
     }
@@ -72,7 +76,11 @@ public sealed class CertificateFactory(TimeProvider clock)
         (Pem.ReadCertificate(authority.Certificate), Pem.ReadKey(authority.PrivateKey));
 
     private X509V3CertificateGenerator Begin(
-        X509Name issuer, X509Name subject, SubjectPublicKeyInfo key, SubjectPublicKeyInfo issuerKey, TimeSpan lifetime)
+        X509Name issuer,
+        X509Name subject,
+        SubjectPublicKeyInfo key,
+        SubjectPublicKeyInfo issuerKey,
+        TimeSpan lifetime)
     {
         var now = clock.GetUtcNow().UtcDateTime;
         var generator = new X509V3CertificateGenerator();
@@ -90,7 +98,8 @@ public sealed class CertificateFactory(TimeProvider clock)
         return generator;
     }
 
-    private static IssuedCertificate Finish(X509V3CertificateGenerator generator, string key, ECDsa signingKey)
+    private static IssuedCertificate Finish(
+        X509V3CertificateGenerator generator, string key, ECDsa signingKey)
     {
         using var signer = new Signer(signingKey);
         var certificate = generator.Generate(signer);
@@ -147,7 +156,8 @@ public sealed class CertificateFactory(TimeProvider clock)
         {
             lock (key)
             {
-                var signature = key.SignData(ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
+                var signature = key.SignData(
+                    ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
                 return new SimpleBlockResult(signature);
             }
         }

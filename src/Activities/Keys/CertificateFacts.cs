@@ -11,8 +11,11 @@ public sealed record CertificateFacts
 {
     private const int MostVerdicts = 1000;
 
-    /// <summary>Each plan and each bootstrap checks the same signatures, which takes a millisecond for each.</summary>
-    private static readonly ConcurrentDictionary<(string Certificate, string Authority), bool> Verdicts = new();
+    /// <summary>
+    /// Each plan and each bootstrap checks the same signatures, which takes a millisecond for each.
+    /// </summary>
+    private static readonly ConcurrentDictionary<(string Certificate, string Authority), bool> Verdicts =
+        new();
 
     private readonly X509Certificate _certificate;
 

@@ -76,12 +76,15 @@ public static class CertificateProfiles
             CertificateProfile.ForClient(KubeProxy, authority, "system:kube-proxy"),
         ];
         if (plan.Spec.Network.IsFlannel())
-            profiles.Add(CertificateProfile.ForClient(Flanneld, CertificateAuthorityName.InfraEtcd, EtcdUsers.Flanneld));
+            profiles.Add(
+                CertificateProfile.ForClient(
+                    Flanneld, CertificateAuthorityName.InfraEtcd, EtcdUsers.Flanneld));
 
         return [.. profiles];
     }
 
-    private static CertificateProfile[] ControlPlane(ClusterPlan plan, PlannedNode node, string address, string elasticIp)
+    private static CertificateProfile[] ControlPlane(
+        ClusterPlan plan, PlannedNode node, string address, string elasticIp)
     {
         var kubernetes = plan.Spec.Kubernetes;
         string[] names =
@@ -105,7 +108,8 @@ public static class CertificateProfiles
             CertificateProfile.ForClient(ApiServerKubeletClient, authority, "kube-apiserver-kubelet-client"),
             CertificateProfile.ForClient(
                 ApiServerEtcdClient, CertificateAuthorityName.KubernetesEtcd, "kube-apiserver-etcd-client"),
-            CertificateProfile.ForClient(FrontProxyClient, CertificateAuthorityName.FrontProxy, "front-proxy-client"),
+            CertificateProfile.ForClient(
+                FrontProxyClient, CertificateAuthorityName.FrontProxy, "front-proxy-client"),
             CertificateProfile.ForClient(ControllerManager, authority, "system:kube-controller-manager"),
             CertificateProfile.ForClient(Scheduler, authority, "system:kube-scheduler"),
         ];

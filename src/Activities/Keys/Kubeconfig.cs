@@ -39,7 +39,8 @@ public static class Kubeconfig
         return $", --certificate-authority-data={Base64(oidc.CertificateAuthority)}";
     }
 
-    private static string Render(string cluster, string server, string authority, string user, string credentials) =>
+    private static string Render(
+        string cluster, string server, string authority, string user, string credentials) =>
         $"""
         apiVersion: v1
         kind: Config

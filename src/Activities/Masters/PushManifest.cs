@@ -8,19 +8,27 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 
-[Activity("Masterplan", "Kubernetes", "Applies an add-on's objects to the API server, or "
-    + "changes static pods on a node. A new pod starts only when the old one and its ports are gone.", DisplayName = "Push manifest")]
+[Activity("Masterplan", "Kubernetes",
+    "Applies an add-on's objects to the API server, or changes static pods on a node. "
+    + "A new pod starts only when the old one and its ports are gone.",
+    DisplayName = "Push manifest")]
 public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
 {
     [Required]
-    [Input(DisplayName = "Manifest", Description = "The name of an add-on "
-        + "or static pod, as in coredns or kube-apiserver. Static pods separated by commas change at the same time.")]
+    [Input(
+        DisplayName = "Manifest",
+        Description = "The name of an add-on or static pod, as in coredns or kube-apiserver. "
+            + "Static pods separated by commas change at the same time.")]
     public Input<string> Manifest { get; set; } = default!;
 
-    [Input(DisplayName = "Node", Description = "The node of a static pod; empty pushes an add-on to the API server.")]
+    [Input(
+        DisplayName = "Node",
+        Description = "The node of a static pod; empty pushes an add-on to the API server.")]
     public Input<string> Node { get; set; } = new("");
 
-    [Input(DisplayName = "Version", Description = "The Kubernetes version of a static pod; empty keeps the node's.")]
+    [Input(
+        DisplayName = "Version",
+        Description = "The Kubernetes version of a static pod; empty keeps the node's.")]
     public Input<string> TargetVersion { get; set; } = new("");
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope)
@@ -36,11 +44,14 @@ public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
 
     private async Task<Progress> ToNodeAsync(ClusterScope scope, string manifest, string name)
     {
-        var version = scope.Context.Get(TargetVersion) is { Length: > 0 } text ? KubernetesVersion.Parse(text) : (KubernetesVersion?)null;
+        var version = scope.Context.Get(TargetVersion) is { Length: > 0 } text
+            ? KubernetesVersion.Parse(text)
+            : (KubernetesVersion?)null;
         var known = (await scope.ConfigurationAsync(name, version)).StaticPods;
         var pods = manifest.Split(',', StringSplitOptions.TrimEntries)
             .Select(wanted => known.FirstOrDefault(pod => pod.Name == wanted)
-                ?? throw new ConfigurationException("The manifest", "manifest", $"Node '{name}' runs no static pod '{wanted}'."))
+                ?? throw new ConfigurationException(
+                    "The manifest", "manifest", $"Node '{name}' runs no static pod '{wanted}'."))
             .ToList();
         await using var node = await scope.OpenAsync(name);
         return await new MasterChange(scope, name).AdvanceAsync(node, pods) ?? Progress.Done;

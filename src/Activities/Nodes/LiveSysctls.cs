@@ -14,17 +14,21 @@ internal static class LiveSysctls
     private const string Interfaces = "net.ipv4.conf";
 
     /// <summary>In a key, a slash replaces the dot of an interface's name.</summary>
-    private static readonly string[] PodForwarding = [$"{Interfaces}.cni0.forwarding", $"{Interfaces}.flannel/1.forwarding"];
+    private static readonly string[] PodForwarding =
+        [$"{Interfaces}.cni0.forwarding", $"{Interfaces}.flannel/1.forwarding"];
 
     /// <summary>Compares with the files that the node has, even if they are not those of the spec.</summary>
-    public static async Task<IReadOnlyList<SysctlDrift>> DriftAsync(INode node, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<SysctlDrift>> DriftAsync(
+        INode node, CancellationToken cancellationToken)
     {
-        var files = await node.RunAsync(new("cat", SettingsFiles.BaseSysctls, SettingsFiles.Sysctls), cancellationToken);
+        var files = await node.RunAsync(
+            new("cat", SettingsFiles.BaseSysctls, SettingsFiles.Sysctls), cancellationToken);
         return await CompareAsync(node, Parse(files.Output), cancellationToken);
     }
 
     /// <summary>Sets the values that differ, which needs no restart.</summary>
-    public static async Task RestoreAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
+    public static async Task RestoreAsync(
+        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
         var own = desired.Settings.Sysctls;
         var wanted = Parse(SettingsFiles.BaseSysctlsText).Concat(own).ToDictionary();
@@ -51,15 +55,21 @@ internal static class LiveSysctls
 
     public static async Task SetAsync(ClusterScope scope, INode node, string key, string value)
     {
-        var result = await node.RunAsync(new("sysctl", "-q", "-w", $"{key}={value}"), scope.CancellationToken);
+        var result = await node.RunAsync(
+            new("sysctl", "-q", "-w", $"{key}={value}"), scope.CancellationToken);
         if (!result.Succeeded)
-            scope.Warn($"The sysctl {key} of node '{node.Name}' keeps its value until a reboot: {result.Error.Trim()}");
+            scope.Warn(
+                $"The sysctl {key} of node '{node.Name}' keeps its value until a reboot: "
+                + $"{result.Error.Trim()}");
     }
 
     public static bool IsForwardingOfInterface(string key) =>
         IsOfInterface(key) && key.EndsWith(".forwarding", StringComparison.Ordinal);
 
-    /// <summary>An interface copies the default when it is created, and keeps that value when the default changes back.</summary>
+    /// <summary>
+    /// An interface copies the default when it is created, and keeps that value when the default changes
+    /// back.
+    /// </summary>
     public static async Task ResumeForwardingAsync(ClusterScope scope, INode node, NodeSettings settings)
     {
         var live = await ReadAsync(node, [Interfaces], scope.CancellationToken);
@@ -68,7 +78,9 @@ internal static class LiveSysctls
             await SetAsync(scope, node, key, "1");
     }
 
-    /// <summary>The kernel separates numbers with tabs, and keeps the last ones of a vector if only the first are set.</summary>
+    /// <summary>
+    /// The kernel separates numbers with tabs, and keeps the last ones of a vector if only the first are set.
+    /// </summary>
     internal static bool IsSame(string wanted, string actual)
     {
         var words = Words(wanted).ToList();
@@ -78,7 +90,9 @@ internal static class LiveSysctls
             value.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Select(Canonical);
     }
 
-    /// <summary>The kernel prints numbers as decimals, and sorts and joins the ranges of a list of ports.</summary>
+    /// <summary>
+    /// The kernel prints numbers as decimals, and sorts and joins the ranges of a list of ports.
+    /// </summary>
     private static string Canonical(string word)
     {
         try
@@ -87,18 +101,21 @@ internal static class LiveSysctls
             {
                 ['0', 'x' or 'X', _, ..] => $"{Convert.ToUInt64(word, 16)}",
                 ['0', _, ..] => $"{Convert.ToUInt64(word, 8)}",
-                _ when word.AsSpan().IndexOfAny(',', '-') > 0 => string.Join(',', word.Split(',').SelectMany(Ports).Distinct().Order()),
+                _ when word.AsSpan().IndexOfAny(',', '-') > 0 =>
+                    string.Join(',', word.Split(',').SelectMany(Ports).Distinct().Order()),
                 _ => word,
             };
         }
-        catch (Exception exception) when (exception is FormatException or OverflowException or ArgumentException)
+        catch (Exception exception)
+            when (exception is FormatException or OverflowException or ArgumentException)
         {
             return word;
         }
 
         static IEnumerable<int> Ports(string range)
         {
-            var ends = Array.ConvertAll(range.Split('-'), end => ushort.Parse(end, CultureInfo.InvariantCulture));
+            var ends = Array.ConvertAll(
+                range.Split('-'), end => ushort.Parse(end, CultureInfo.InvariantCulture));
             return Enumerable.Range(ends[0], ends[^1] - ends[0] + 1);
         }
     }
@@ -109,7 +126,8 @@ internal static class LiveSysctls
         var live = await ReadAsync(node, wanted.Keys.Union(PodForwarding), cancellationToken);
 
         // ip_forward sets the forwarding of every interface, but each can be switched off afterwards.
-        if (live.GetValueOrDefault(Forwarding) == "1" && !wanted.ContainsKey($"{Interfaces}.default.forwarding"))
+        if (live.GetValueOrDefault(Forwarding) == "1"
+            && !wanted.ContainsKey($"{Interfaces}.default.forwarding"))
         {
             foreach (var key in PodForwarding)
                 wanted.TryAdd(key, "1");
@@ -128,7 +146,8 @@ internal static class LiveSysctls
         INode node, IEnumerable<string> keys, CancellationToken cancellationToken)
     {
         var paths = keys.Select(key => Root + SwapSeparators(key));
-        var command = new NodeCommand(["find", .. paths, "-type", "f", "-writable", "-exec", "grep", "-H", "^", "{}", "+"]);
+        var command = new NodeCommand(
+            ["find", .. paths, "-type", "f", "-writable", "-exec", "grep", "-H", "^", "{}", "+"]);
         var found = await node.RunAsync(command, cancellationToken);
 
         var values = new Dictionary<string, string>();
@@ -146,14 +165,17 @@ internal static class LiveSysctls
         var values = new Dictionary<string, string>();
         foreach (var line in text.Split('\n'))
         {
-            if (line.Split('=', 2, StringSplitOptions.TrimEntries) is [var key, var value] && SettingsRules.IsSysctl(key, value))
+            if (line.Split('=', 2, StringSplitOptions.TrimEntries) is [var key, var value]
+                && SettingsRules.IsSysctl(key, value))
                 values[key] = value;
         }
 
         return values;
     }
 
-    private static bool IsOfInterface(string key) => key.StartsWith($"{Interfaces}.", StringComparison.Ordinal);
+    private static bool IsOfInterface(string key) =>
+        key.StartsWith($"{Interfaces}.", StringComparison.Ordinal);
 
-    private static string SwapSeparators(string name) => string.Join('/', name.Split('.').Select(part => part.Replace('/', '.')));
+    private static string SwapSeparators(string name) =>
+        string.Join('/', name.Split('.').Select(part => part.Replace('/', '.')));
 }

@@ -3,7 +3,8 @@ using Masterplan.Activities.Scopes;
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>
-/// A node in a preview. Only commands that read reach the machine; everything else succeeds without an effect.
+/// A node in a preview.
+/// Only commands that read reach the machine; everything else succeeds without an effect.
 /// A node that does not exist yet has no machine, and only the files that are assumed.
 /// </summary>
 internal sealed class PreviewNode(string name, INode? machine, Preview preview) : INode
@@ -15,7 +16,8 @@ internal sealed class PreviewNode(string name, INode? machine, Preview preview) 
 
     public string Name => name;
 
-    public async Task<CommandResult> RunAsync(NodeCommand command, CancellationToken cancellationToken = default)
+    public async Task<CommandResult> RunAsync(
+        NodeCommand command, CancellationToken cancellationToken = default)
     {
         var words = command.Argv.Where(word => !word.StartsWith("--", StringComparison.Ordinal));
         if (!OnlyReads([.. words]))
@@ -58,14 +60,19 @@ internal sealed class PreviewNode(string name, INode? machine, Preview preview) 
     public async Task<string?> ClientAddressAsync(CancellationToken cancellationToken = default) =>
         machine is null ? null : await machine.ClientAddressAsync(cancellationToken);
 
-    public Task UploadAsync(IReadOnlyCollection<NodeFile> files, CancellationToken cancellationToken = default) =>
+    public Task UploadAsync(
+        IReadOnlyCollection<NodeFile> files, CancellationToken cancellationToken = default) =>
         Task.CompletedTask;
 
     public Task WriteAsync(
-        string path, long offset, ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default) =>
+        string path,
+        long offset,
+        ReadOnlyMemory<byte> content,
+        CancellationToken cancellationToken = default) =>
         Task.CompletedTask;
 
-    public Task DeleteAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) =>
+    public Task DeleteAsync(
+        IReadOnlyCollection<string> paths, CancellationToken cancellationToken = default) =>
         Task.CompletedTask;
 
     public Task<bool> FetchAsync(NodeArtifact artifact, CancellationToken cancellationToken = default) =>

@@ -5,8 +5,8 @@ using Masterplan.Activities.Specs;
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>
-/// A file on the node with the user's files that Masterplan wrote, and the values that the sysctls had before. Each entry is added before
-/// its change is made, so that any later step can take the change back.
+/// A file on the node with the user's files that Masterplan wrote, and the values that the sysctls had
+/// before. Each entry is added before its change is made, so that any later step can take the change back.
 /// </summary>
 internal sealed record SettingsInventory(List<string> Files, Dictionary<string, string?> Sysctls)
 {
@@ -33,7 +33,10 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
         }
     }
 
-    /// <summary>Precedes the change. Sysctls that are no longer wanted get their earlier values here, before anything restarts.</summary>
+    /// <summary>
+    /// Precedes the change.
+    /// Sysctls that are no longer wanted get their earlier values here, before anything restarts.
+    /// </summary>
     public static async Task BeginAsync(ClusterScope scope, INode node, NodeConfiguration desired)
     {
         var inventory = await ReadAsync(node, scope.CancellationToken);
@@ -66,7 +69,8 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
 
         var present = await node.InspectAsync(stray, scope.CancellationToken);
         if (present.ContainsKey(SettingsFiles.UnitPath))
-            await node.MustRunAsync(scope.CancellationToken, "systemctl", "disable", "--now", SettingsFiles.Unit);
+            await node.MustRunAsync(
+                scope.CancellationToken, "systemctl", "disable", "--now", SettingsFiles.Unit);
 
         await scope.RemoveAsync(node, [.. stray.Where(present.ContainsKey)]);
         inventory.Files.RemoveAll(stray.Contains);
@@ -103,7 +107,8 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
         Change.Of(Verbs.Restore, Subjects.Sysctl, sysctl, node);
 
     /// <summary>A sysctl has no earlier value if its module or interface came later.</summary>
-    private static async Task RestoreAsync(ClusterScope scope, INode node, string name, string? value, NodeSettings staying)
+    private static async Task RestoreAsync(
+        ClusterScope scope, INode node, string name, string? value, NodeSettings staying)
     {
         Change[] changes = [Restoration(node.Name, name)];
         if (LiveSysctls.IsForwardingOfInterface(name))

@@ -4,7 +4,10 @@ using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Nodes;
 
-/// <summary>Records an upgrade in the steps that every version of its workflow has, so that an edited one can be taken back too.</summary>
+/// <summary>
+/// Records an upgrade in the steps that every version of its workflow has, so that an edited one can be taken
+/// back too.
+/// </summary>
 internal static class UpgradeJournal
 {
     public static UpgradeRecord? FindUpgrade(this ClusterScope scope) =>
@@ -40,7 +43,8 @@ internal static class UpgradeJournal
             : scope.ClusterVersionAsync();
 
     /// <summary>With those of the masters that have joined during a soak.</summary>
-    public static IReadOnlyDictionary<string, ProgramBuild> BuildsOf(this UpgradeRecord record, ClusterPlan plan)
+    public static IReadOnlyDictionary<string, ProgramBuild> BuildsOf(
+        this UpgradeRecord record, ClusterPlan plan)
     {
         if (record is not { Phase: UpgradePhase.Soaking, SoakEnds: not null })
             return record.Builds;
@@ -55,11 +59,14 @@ internal static class UpgradeJournal
             one => record.BuildOf(one.Master, one.Program, record.Lower));
     }
 
-    /// <summary>Precedes each change of a node's version. Returns whether the change belongs to a rollback.</summary>
+    /// <summary>
+    /// Precedes each change of a node's version. Returns whether the change belongs to a rollback.
+    /// </summary>
     public static async Task<bool> NoteChangeAsync(ClusterScope scope, string node, KubernetesVersion version)
     {
         var record = scope.FindUpgrade();
-        if (record is { Phase: UpgradePhase.RollingBack or UpgradePhase.RolledBack } && record.Lower == version)
+        if (record is { Phase: UpgradePhase.RollingBack or UpgradePhase.RolledBack }
+            && record.Lower == version)
             return true;
 
         if (record is not { Phase: UpgradePhase.Upgrading } || record.Higher != version)
@@ -111,7 +118,10 @@ internal static class UpgradeJournal
         ClusterScope scope, UpgradeRecord? earlier, KubernetesVersion current, KubernetesVersion version)
     {
         var now = scope.Clock.GetUtcNow();
-        var record = new UpgradeRecord(UpgradePhase.Upgrading, $"{current}", $"{version}", now) { HasLeftSoak = true };
+        var record = new UpgradeRecord(UpgradePhase.Upgrading, $"{current}", $"{version}", now)
+        {
+            HasLeftSoak = true,
+        };
         if (earlier is not { IsUnfinished: true })
             return record;
 

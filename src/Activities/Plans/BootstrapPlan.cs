@@ -2,7 +2,9 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
 
-/// <summary>Losses are what the steps destroy for good. Drift is what differs from the spec and stays.</summary>
+/// <summary>
+/// Losses are what the steps destroy for good. Drift is what differs from the spec and stays.
+/// </summary>
 public sealed record BootstrapPlan(
     IReadOnlyList<PlannedStep> Steps,
     IReadOnlyList<string> Losses,

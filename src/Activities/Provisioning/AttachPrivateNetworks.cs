@@ -9,12 +9,14 @@ using Masterplan.Exoscale.PrivateNetworks;
 namespace Masterplan.Activities.Cloud;
 
 [Activity(
-    "Masterplan", "Cloud", "Attaches a node to the private networks of its cluster and pool, and detaches it from those that the pool "
-        + "had before.",
+    "Masterplan", "Cloud",
+    "Attaches a node to the private networks of its cluster and pool, "
+        + "and detaches it from those that the pool had before.",
     DisplayName = "Attach private networks")]
 public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
 {
-    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+        AdvanceAsync(scope, node);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
@@ -31,13 +33,13 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
         var planned = networks.Where(network => names.Contains(network.Name)).ToList();
         var entry = await scope.InstanceAsync(node.Name);
         var instance = await CloudResources.InstanceAsync(scope, entry);
-        var attached = networks.Where(network => instance.PrivateNetworks.Any(one => one.Id == network.Id)).ToList();
-        foreach (var former in attached.Except(planned).Where(network => given.Contains($"{network.Id}")).ToList())
+        var attached = networks
+            .Where(network => instance.PrivateNetworks.Any(one => one.Id == network.Id))
+            .ToList();
+        var surplus = attached.Except(planned).Where(network => given.Contains($"{network.Id}")).ToList();
+        foreach (var former in surplus)
         {
-            var step = await CloudStep.ChangeAsync(
-                scope,
-                Change.Of(Verbs.Detach, Subjects.PrivateNetwork, former.Name, node.Name),
-                () => scope.Cloud.PrivateNetworks.DetachAsync(former.Id, instance.Id, scope.CancellationToken));
+            var step = await DetachAsync(scope, node, former, instance.Id);
             if (!step.IsSettled)
                 return step;
             attached.Remove(former);
@@ -52,14 +54,19 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
                 return attaching;
         }
 
-        return scope.Plan.Spec.Network.Private.Length == 0 ? CloudStep.Settled : await RecordAddressAsync(scope, machine, instance.Id);
+        return scope.Plan.Spec.Network.Private.Length == 0
+            ? CloudStep.Settled
+            : await RecordAddressAsync(scope, machine, instance.Id);
     }
 
     /// <summary>The network over which the nodes reach each other, with their addresses.</summary>
-    internal static async Task<PrivateNetwork> OfNodesAsync(ClusterScope scope) => await scope.Cloud.PrivateNetworks.GetAsync(
-        (await ListAsync(scope)).Single(network => network.Name == scope.Plan.Spec.Network.Private).Id, scope.CancellationToken);
+    internal static async Task<PrivateNetwork> OfNodesAsync(ClusterScope scope) =>
+        await scope.Cloud.PrivateNetworks.GetAsync(
+            (await ListAsync(scope)).Single(network => network.Name == scope.Plan.Spec.Network.Private).Id,
+            scope.CancellationToken);
 
-    internal static Task<CloudStep> AttachAsync(ClusterScope scope, PlannedNode node, PrivateNetwork network, Guid instance) =>
+    internal static Task<CloudStep> AttachAsync(
+        ClusterScope scope, PlannedNode node, PrivateNetwork network, Guid instance) =>
         CloudStep.ChangeAsync(
             scope,
             Change.Of(Verbs.Attach, Subjects.PrivateNetwork, network.Name, node.Name),
@@ -73,14 +80,21 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
             : networks;
     }
 
-    /// <summary>Precedes the attachment: a network's DHCP server may offer a default route, and the node would no longer answer.</summary>
-    private static async Task ConfigureAsync(ClusterScope scope, INode machine, string address, IReadOnlyList<PrivateNetwork> planned)
+    /// <summary>
+    /// Precedes the attachment: a network's DHCP server may offer a default route, and the node would no
+    /// longer answer.
+    /// </summary>
+    private static async Task ConfigureAsync(
+        ClusterScope scope, INode machine, string address, IReadOnlyList<PrivateNetwork> planned)
     {
         var main = (scope.IsAssumed(machine.Name) ? "eth0" : await InterfaceAsync(scope, machine, address))
             ?? throw new NodeException(
-                $"No network interface of node '{machine.Name}' has its address {address}. Run `ip address` there.", isTransient: true);
+                $"No network interface of node '{machine.Name}' has its address {address}. "
+                + "Run `ip address` there.",
+                isTransient: true);
         var settings = NetworkFiles.PrivateInterfaces(main);
-        var list = TextFile.Readable(NodePaths.PrivateNetworks, string.Concat(planned.Select(network => $"{network.Id}\n")));
+        var list = TextFile.Readable(
+            NodePaths.PrivateNetworks, string.Concat(planned.Select(network => $"{network.Id}\n")));
         var found = await machine.InspectAsync([settings.Path, list.Path], scope.CancellationToken);
         if (IsCurrent(settings) && IsCurrent(list))
             return;
@@ -107,15 +121,26 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
     private static async Task<CloudStep> RecordAddressAsync(ClusterScope scope, INode machine, Guid instance)
     {
         var network = await OfNodesAsync(scope);
-        if (network.AddressOf(instance) is not { } address || await InterfaceAsync(scope, machine, address) is null)
-            return CloudStep.Waiting($"Node '{machine.Name}' has no address in private network '{network.Name}' yet");
-        await scope.RecordAsync(ResourceKinds.Instance, machine.Name, instance.ToString(), privateAddress: address);
+        if (network.AddressOf(instance) is not { } address
+            || await InterfaceAsync(scope, machine, address) is null)
+            return CloudStep.Waiting(
+                $"Node '{machine.Name}' has no address in private network '{network.Name}' yet");
+        await scope.RecordAsync(
+            ResourceKinds.Instance, machine.Name, instance.ToString(), privateAddress: address);
         return CloudStep.Settled;
     }
 
     private static async Task<string?> InterfaceAsync(ClusterScope scope, INode machine, string address)
     {
-        var found = await machine.MustRunAsync(scope.CancellationToken, "ip", "-4", "-o", "address", "show", "to", address);
+        var found = await machine.MustRunAsync(
+            scope.CancellationToken, "ip", "-4", "-o", "address", "show", "to", address);
         return found.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var name, ..] ? name : null;
     }
+
+    private static Task<CloudStep> DetachAsync(
+        ClusterScope scope, PlannedNode node, PrivateNetwork network, Guid instance) =>
+        CloudStep.ChangeAsync(
+            scope,
+            Change.Of(Verbs.Detach, Subjects.PrivateNetwork, network.Name, node.Name),
+            () => scope.Cloud.PrivateNetworks.DetachAsync(network.Id, instance, scope.CancellationToken));
 }

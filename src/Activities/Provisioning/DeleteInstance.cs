@@ -10,13 +10,17 @@ using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Cloud", "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them.",
+[Activity("Masterplan", "Cloud",
+    "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them.",
     DisplayName = "Delete node's instance")]
 public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNode
 {
     private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(1);
 
-    [Input(DisplayName = "For teardown", Description = "Whether a protected cluster refuses the deletion.", DefaultValue = false)]
+    [Input(
+        DisplayName = "For teardown",
+        Description = "Whether a protected cluster refuses the deletion.",
+        DefaultValue = false)]
     public Input<bool> ForTeardown { get; set; } = new(false);
 
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
@@ -34,7 +38,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             return await AdvanceAsync(scope, ours);
         }
 
-        await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
+        await scope.Ledger.RemoveAsync(
+            scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         await scope.Registry.ForgetNodeAsync(scope.Plan, node, scope.CancellationToken);
         scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
         return CloudStep.Settled;
@@ -54,14 +59,17 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         {
             await EtcdLeadership.HandOverFromPeerAsync(scope, node);
         }
-        catch (MasterplanException exception) when (!exception.IsTransient || Spent(scope.Context) > HandoverPatience)
+        catch (MasterplanException exception) when (!exception.IsTransient
+            || Spent(scope.Context) > HandoverPatience)
         {
             // etcd elects another leader by itself.
         }
     }
 
     private async Task<CloudStep> WithdrawAsync(ClusterScope scope, Guid? instance) =>
-        scope.Context.Get(ForTeardown) ? CloudStep.Settled : await IngressAddress.WithdrawAsync(scope, NodeOf(scope), instance);
+        scope.Context.Get(ForTeardown)
+            ? CloudStep.Settled
+            : await IngressAddress.WithdrawAsync(scope, NodeOf(scope), instance);
 
     internal static async Task PreviewAsync(ClusterScope scope, string node)
     {
@@ -85,7 +93,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             await DetachVolumesAsync(scope, instance);
         await DeleteAsync(scope, instance);
         var entry = await scope.FindInstanceAsync(instance.Name);
-        preview.Deleted.Enqueue(entry ?? new(ResourceKinds.Instance, instance.Name, $"{instance.Id}", instance.PublicIp, ""));
+        preview.Deleted.Enqueue(
+            entry ?? new(ResourceKinds.Instance, instance.Name, $"{instance.Id}", instance.PublicIp, ""));
     }
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, Instance instance) =>
@@ -95,7 +104,9 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     {
         await Protection.AllowDeletionAsync(scope, instance);
         return await CloudStep.ChangeAsync(
-            scope, Deleting(instance.Name), () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+            scope,
+            Deleting(instance.Name),
+            () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
     }
 
     internal static Task<CloudStep> StopAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
@@ -104,7 +115,9 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
 
     private static Change Deleting(string name) => Change.Of(Verbs.Delete, Subjects.Instance, name);
 
-    /// <summary>Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.</summary>
+    /// <summary>
+    /// Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.
+    /// </summary>
     private static async Task<CloudStep?> DetachVolumesAsync(ClusterScope scope, Instance instance)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
@@ -116,7 +129,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             return null;
         if (attached.Count == 0 || instance.State == InstanceState.Stopping)
             return CloudStep.Waiting($"The volumes of instance '{instance.Name}' are being detached");
-        if (instance.State == InstanceState.Running && await StopAsync(scope, instance) is { IsSettled: false } stopping)
+        if (instance.State == InstanceState.Running
+            && await StopAsync(scope, instance) is { IsSettled: false } stopping)
             return stopping;
         return await ClusterVolumes.DetachAsync(scope, attached);
     }

@@ -9,7 +9,8 @@ using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 
-[Activity("Masterplan", "Cloud", "Deletes the instances and Node objects of masters that have left etcd and the spec.",
+[Activity("Masterplan", "Cloud",
+    "Deletes the instances and Node objects of masters that have left etcd and the spec.",
     DisplayName = "Delete removed masters")]
 public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
 {
@@ -21,7 +22,8 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
                 return await ObstacleAsync(scope) ?? await DeleteInstance.AdvanceAsync(scope, instance);
 
             await scope.DeleteNodeObjectAsync(await scope.AnyApiServerAsync(), master.Name);
-            await scope.Ledger.RemoveAsync(scope.Cluster, ResourceKinds.Instance, master.Name, scope.CancellationToken);
+            await scope.Ledger.RemoveAsync(
+                scope.Cluster, ResourceKinds.Instance, master.Name, scope.CancellationToken);
             await ForgetAsync(scope, master.Name);
             scope.Secrets.DeleteCertificates(scope.Cluster, master.Name);
         }
@@ -47,7 +49,10 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
         return new ClusterPlan(largest).Masters.Skip(plan.Masters.Count);
     }
 
-    /// <summary>The others still list the master as a founding member, so its row must say that a later one joins etcd.</summary>
+    /// <summary>
+    /// The others still list the master as a founding member, so its row must say that a later one joins
+    /// etcd.
+    /// </summary>
     private static async Task ForgetAsync(ClusterScope scope, string master)
     {
         var rows = await scope.NodesAsync();

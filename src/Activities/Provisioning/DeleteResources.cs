@@ -7,18 +7,31 @@ using Masterplan.Exoscale.SecurityGroups;
 
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Cloud", "Deletes the cluster's resources of one kind. Keeps resources that another cluster uses too.",
+[Activity("Masterplan", "Cloud",
+    "Deletes the cluster's resources of one kind. Keeps resources that another cluster uses too.",
     DisplayName = "Delete cloud resources")]
 public sealed class DeleteResources : CloudActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Kind", Description = "The kind of resource.", UIHint = InputUIHints.DropDown,
-        Options = new[] { ResourceKinds.Instance, ResourceKinds.ElasticIp, ResourceKinds.SecurityGroup, ResourceKinds.AntiAffinityGroup,
-            ResourceKinds.SshKey, ResourceKinds.Template, ResourceKinds.ApiKey, ResourceKinds.IamRole,
-            ResourceKinds.Volume, ResourceKinds.VolumeSnapshot })]
+        Options = new[]
+        {
+            ResourceKinds.Instance,
+            ResourceKinds.ElasticIp,
+            ResourceKinds.SecurityGroup,
+            ResourceKinds.AntiAffinityGroup,
+            ResourceKinds.SshKey,
+            ResourceKinds.Template,
+            ResourceKinds.ApiKey,
+            ResourceKinds.IamRole,
+            ResourceKinds.Volume,
+            ResourceKinds.VolumeSnapshot,
+        })]
     public Input<string> Kind { get; set; } = default!;
 
-    [Input(DisplayName = "Only unplanned", Description = "Deletes only what the cluster's plan no longer has.")]
+    [Input(
+        DisplayName = "Only unplanned",
+        Description = "Deletes only what the cluster's plan no longer has.")]
     public Input<bool> OnlyUnplanned { get; set; } = new(false);
 
     protected override Task<CloudStep> NextAsync(ClusterScope scope)
@@ -34,36 +47,28 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string kind, bool onlyUnplanned)
     {
         var planned = onlyUnplanned
-            ? scope.Plan.Resources.Where(one => one.Kind == kind).Select(one => one.Name).ToHashSet(StringComparer.Ordinal) : [];
+            ? scope.Plan.Resources
+                .Where(one => one.Kind == kind)
+                .Select(one => one.Name)
+                .ToHashSet(StringComparer.Ordinal)
+            : [];
         var entries = (await scope.HeldAsync()).Where(entry => entry.Kind == kind).ToList();
         // A new API key has the name of the old one.
         var resources = (await CloudResources.OfClusterAsync(scope, kind))
             .Where(resource => !planned.Contains(resource.Name)
-                || entries.Exists(entry => entry.Name == resource.Name && entry.ResourceId != resource.Id)).ToList();
-        if (kind == ResourceKinds.SecurityGroup && await RemoveRulesAsync(scope, resources) is { IsSettled: false } removing)
+                || entries.Exists(entry => entry.Name == resource.Name && entry.ResourceId != resource.Id))
+            .ToList();
+        if (kind == ResourceKinds.SecurityGroup
+            && await RemoveRulesAsync(scope, resources) is { IsSettled: false } removing)
             return removing;
         foreach (var resource in resources)
         {
             if (await scope.Ledger.IsSharedAsync(scope.Cluster, resource.Id, scope.CancellationToken))
                 continue;
-            if (kind == ResourceKinds.Instance)
-            {
-                if (await DeleteInstanceAsync(scope, resource) is { IsSettled: false } leaving)
-                    return leaving;
-                continue;
-            }
 
-            try
-            {
-                var what = Change.Of(Verbs.Delete, kind, resource.Name);
-                if (await CloudStep.ChangeAsync(scope, what, () => DeleteAsync(scope, kind, resource)) is { IsSettled: false } deleting)
-                    return deleting;
-            }
-            catch (ExoscaleException exception) when (exception.Kind == ExoscaleErrorKind.Conflict)
-            {
-                // Its last user may be about to disappear.
-                return CloudStep.Waiting($"The {kind} '{resource.Name}' is still in use: {exception.Message}");
-            }
+            var step = await RemoveAsync(scope, kind, resource);
+            if (!step.IsSettled)
+                return step;
         }
 
         if (kind == ResourceKinds.ApiKey && planned.Count == 0)
@@ -73,9 +78,30 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
         return CloudStep.Settled;
     }
 
-    private static async Task<CloudStep> DeleteInstanceAsync(ClusterScope scope, CloudResources.Found resource)
+    private static async Task<CloudStep> RemoveAsync(
+        ClusterScope scope, string kind, CloudResources.Found resource)
     {
-        if (await scope.Cloud.Instances.FindAsync(Guid.Parse(resource.Id), scope.CancellationToken) is not { IsLeaving: false } found)
+        if (kind == ResourceKinds.Instance)
+            return await DeleteInstanceAsync(scope, resource);
+
+        try
+        {
+            var what = Change.Of(Verbs.Delete, kind, resource.Name);
+            return await CloudStep.ChangeAsync(scope, what, () => DeleteAsync(scope, kind, resource));
+        }
+        catch (ExoscaleException exception) when (exception.Kind == ExoscaleErrorKind.Conflict)
+        {
+            // Its last user may be about to disappear.
+            return CloudStep.Waiting(
+                $"The {kind} '{resource.Name}' is still in use: {exception.Message}");
+        }
+    }
+
+    private static async Task<CloudStep> DeleteInstanceAsync(
+        ClusterScope scope, CloudResources.Found resource)
+    {
+        var found = await scope.Cloud.Instances.FindAsync(Guid.Parse(resource.Id), scope.CancellationToken);
+        if (found is not { IsLeaving: false })
             return CloudStep.Waiting($"Instance '{resource.Name}' is being deleted");
         if (scope.Preview is null)
             return await DeleteInstance.AdvanceAsync(scope, found);
@@ -84,28 +110,41 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
         return CloudStep.Settled;
     }
 
-    private static Task<Operation> DeleteAsync(ClusterScope scope, string kind, CloudResources.Found resource) => kind switch
-    {
-        ResourceKinds.ElasticIp => scope.Cloud.ElasticIps.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
-        ResourceKinds.SecurityGroup => scope.Cloud.SecurityGroups.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
-        ResourceKinds.AntiAffinityGroup => scope.Cloud.AntiAffinityGroups.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
-        ResourceKinds.SshKey => scope.Cloud.SshKeys.DeleteAsync(resource.Name, scope.CancellationToken),
-        ResourceKinds.ApiKey => scope.Cloud.Iam.DeleteKeyAsync(resource.Id, scope.CancellationToken),
-        ResourceKinds.IamRole => scope.Cloud.Iam.DeleteRoleAsync(Guid.Parse(resource.Id), scope.CancellationToken),
-        ResourceKinds.Volume => scope.Cloud.BlockStorage.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
-        ResourceKinds.VolumeSnapshot => scope.Cloud.BlockStorage.DeleteSnapshotAsync(Guid.Parse(resource.Id), scope.CancellationToken),
-        ResourceKinds.Template => scope.Cloud.Templates.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
-        _ => throw new ConfigurationException("The kind of resource", "kind", $"'{kind}' cannot be deleted here."),
-    };
+    private static Task<Operation> DeleteAsync(
+        ClusterScope scope, string kind, CloudResources.Found resource) => kind switch
+        {
+            ResourceKinds.ElasticIp =>
+                scope.Cloud.ElasticIps.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+            ResourceKinds.SecurityGroup =>
+                scope.Cloud.SecurityGroups.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+            ResourceKinds.AntiAffinityGroup =>
+                scope.Cloud.AntiAffinityGroups.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+            ResourceKinds.SshKey => scope.Cloud.SshKeys.DeleteAsync(resource.Name, scope.CancellationToken),
+            ResourceKinds.ApiKey => scope.Cloud.Iam.DeleteKeyAsync(resource.Id, scope.CancellationToken),
+            ResourceKinds.IamRole =>
+                scope.Cloud.Iam.DeleteRoleAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+            ResourceKinds.Volume =>
+                scope.Cloud.BlockStorage.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+            ResourceKinds.VolumeSnapshot =>
+                scope.Cloud.BlockStorage.DeleteSnapshotAsync(
+                    Guid.Parse(resource.Id), scope.CancellationToken),
+            ResourceKinds.Template =>
+                scope.Cloud.Templates.DeleteAsync(Guid.Parse(resource.Id), scope.CancellationToken),
+            _ => throw new ConfigurationException(
+                "The kind of resource", "kind", $"'{kind}' cannot be deleted here."),
+        };
 
     /// <summary>Groups whose rules name each other cannot be deleted.</summary>
-    private static async Task<CloudStep> RemoveRulesAsync(ClusterScope scope, IReadOnlyList<CloudResources.Found> resources)
+    private static async Task<CloudStep> RemoveRulesAsync(
+        ClusterScope scope, IReadOnlyList<CloudResources.Found> resources)
     {
         var rules = new List<(SecurityGroup Group, SecurityGroupRule Rule)>();
         foreach (var resource in resources)
         {
-            var group = await scope.Cloud.SecurityGroups.GetAsync(Guid.Parse(resource.Id), scope.CancellationToken);
-            rules.AddRange(group.Rules.Where(rule => rule.SecurityGroup is not null).Select(rule => (group, rule)));
+            var group = await scope.Cloud.SecurityGroups.GetAsync(
+                Guid.Parse(resource.Id), scope.CancellationToken);
+            rules.AddRange(
+                group.Rules.Where(rule => rule.SecurityGroup is not null).Select(rule => (group, rule)));
         }
 
         return await SecurityGroupLookup.RemoveAsync(scope, rules);

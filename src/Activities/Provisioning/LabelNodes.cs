@@ -7,7 +7,8 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes",
-    "Gives nodes the labels and taints of their role and pool, and removes old ones. Links each Node object to its instance.",
+    "Gives nodes the labels and taints of their role and pool, and removes old ones. "
+    + "Links each Node object to its instance.",
     DisplayName = "Label nodes")]
 public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
 {

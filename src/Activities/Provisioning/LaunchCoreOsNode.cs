@@ -14,14 +14,16 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Cloud", "Launches the instance of a node with Flatcar and waits until it runs. Adopts an existing one.",
+[Activity("Masterplan", "Cloud",
+    "Launches the instance of a node with Flatcar and waits until it runs. Adopts an existing one.",
     DisplayName = "Launch node")]
 public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
 {
     /// <summary>The id of a type never changes, so the launches of a plan share one list.</summary>
     private static readonly ConditionalWeakTable<ClusterPlan, IReadOnlyList<InstanceType>> Types = [];
 
-    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+        AdvanceAsync(scope, node);
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
@@ -30,7 +32,9 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
             return;
 
         // The cloud still lists a machine that the preview has deleted.
-        await (scope.Preview!.IsGone(ResourceKinds.Instance, node.Name) ? CreateAsync(scope, node, old: null) : AdvanceAsync(scope, node));
+        await (scope.Preview!.IsGone(ResourceKinds.Instance, node.Name)
+            ? CreateAsync(scope, node, old: null)
+            : AdvanceAsync(scope, node));
         if (!scope.IsAssumed(node.Name))
             return;
         await PreviewFirstStartAsync(scope, node);
@@ -50,26 +54,32 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         }
 
         var instance = instances[0];
-        if (entry is { SshAddress: not null } && instance.Template is { } old && await TemplateTrial.IsGivenUpAsync(scope, node, old.Id))
+        if (entry is { SshAddress: not null }
+            && instance.Template is { } old
+            && await TemplateTrial.IsGivenUpAsync(scope, node, old.Id))
             return await ReplaceAsync(scope, node, entry, instance, "which never answered");
         return await AdoptAsync(scope, node, entry, instance);
     }
 
-    private static async Task<CloudStep> AdoptAsync(ClusterScope scope, PlannedNode node, LedgerEntry? entry, Instance instance)
+    private static async Task<CloudStep> AdoptAsync(
+        ClusterScope scope, PlannedNode node, LedgerEntry? entry, Instance instance)
     {
         // A machine of another data folder has a new host key. The cloud's list vouches for the machine.
         if (entry?.ResourceId != instance.Id.ToString())
         {
             await scope.RememberAsync(node.Name, row => row.HostKey = null);
-            scope.Preview?.Closed.TryAdd(node.Name, "A run adopts its instance, and compares its files then.");
+            scope.Preview?.Closed.TryAdd(
+                node.Name, "A run adopts its instance, and compares its files then.");
         }
 
         // Without a public address, the first boot needs the private network.
         var network = instance.IsPrivate ? await AttachPrivateNetworks.OfNodesAsync(scope) : null;
         var privateAddress = network?.AddressOf(instance.Id);
-        await scope.RecordAsync(ResourceKinds.Instance, node.Name, instance.Id.ToString(), instance.PublicIp, privateAddress);
+        await scope.RecordAsync(
+            ResourceKinds.Instance, node.Name, instance.Id.ToString(), instance.PublicIp, privateAddress);
         if (instance.State is not (InstanceState.Running or InstanceState.Error))
-            scope.Preview?.Closed.TryAdd(node.Name, "Its instance is not running. A run starts it, and compares its files then.");
+            scope.Preview?.Closed.TryAdd(
+                node.Name, "Its instance is not running. A run starts it, and compares its files then.");
         if (instance.State is InstanceState.Running or InstanceState.Stopped)
             await Protection.MatchSpecAsync(scope, node, instance.Id);
         return instance.State switch
@@ -78,29 +88,44 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
                 entry?.Address is null
                     ? CloudStep.Settled
                     : await ReconcileGroupsAsync(scope, node, instance),
-            InstanceState.Stopped when network is not null && instance.PrivateNetworks.All(one => one.Id != network.Id) =>
+            InstanceState.Stopped when network is not null
+                && instance.PrivateNetworks.All(one => one.Id != network.Id) =>
                 await AttachPrivateNetworks.AttachAsync(scope, node, network, instance.Id),
             InstanceState.Stopped => await StartAsync(scope, node, instance.Id),
             InstanceState.Error => await ReplaceAsync(scope, node, entry, instance, "in state error"),
-            _ => CloudStep.Waiting($"Instance '{node.Name}' is {instance.State.ToString().ToLower(CultureInfo.InvariantCulture)}"),
+            _ => CloudStep.Waiting(
+                $"Instance '{node.Name}' is {instance.State.ToString().ToLowerInvariant()}"),
         };
     }
 
-    /// <summary>Until the ledger has an address, the whole list is read: an order whose response was lost may appear late.</summary>
-    private static async Task<IReadOnlyList<Instance>> OursAsync(ClusterScope scope, string name, LedgerEntry? entry)
+    /// <summary>
+    /// Until the ledger has an address, the whole list is read: an order whose response was lost may appear
+    /// late.
+    /// </summary>
+    private static async Task<IReadOnlyList<Instance>> OursAsync(
+        ClusterScope scope, string name, LedgerEntry? entry)
     {
         if (entry is { ResourceId: { } id, SshAddress: not null }
-            && await scope.Cloud.Instances.FindAsync(Guid.Parse(id), scope.CancellationToken) is { } known && !known.IsLeaving)
+            && await scope.Cloud.Instances.FindAsync(Guid.Parse(id), scope.CancellationToken) is { } known
+            && !known.IsLeaving)
             return [known];
-        return [.. (await CloudResources.InstancesAsync(scope, name)).Where(instance => instance.Name == name && !instance.IsLeaving)];
+        return
+        [
+            .. (await CloudResources.InstancesAsync(scope, name)).Where(instance =>
+                instance.Name == name && !instance.IsLeaving),
+        ];
     }
 
-    private static async Task<CloudStep> ReplaceAsync(ClusterScope scope, PlannedNode node, LedgerEntry? entry, Instance old, string why) =>
-        await DeleteAsync(scope, old, why) is { IsSettled: false } deleting ? deleting : await CreateAsync(scope, node, entry);
+    private static async Task<CloudStep> ReplaceAsync(
+        ClusterScope scope, PlannedNode node, LedgerEntry? entry, Instance old, string why) =>
+        await DeleteAsync(scope, old, why) is { IsSettled: false } deleting
+            ? deleting
+            : await CreateAsync(scope, node, entry);
 
     private static async Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance, string why)
     {
-        scope.Preview?.Losses.Enqueue($"Instance '{instance.Name}' ({instance.Id}), {why}, is deleted with everything on its disk.");
+        scope.Preview?.Losses.Enqueue(
+            $"Instance '{instance.Name}' ({instance.Id}), {why}, is deleted with everything on its disk.");
         await Protection.AllowDeletionAsync(scope, instance);
         return await CloudStep.ChangeAsync(
             scope,
@@ -124,7 +149,9 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
             () => OrderAsync(scope, node, request!));
     }
 
-    /// <summary>A machine without a public address is created stopped, and started once it is in the private network.</summary>
+    /// <summary>
+    /// A machine without a public address is created stopped, and started once it is in the private network.
+    /// </summary>
     private static async Task PreviewFirstStartAsync(ClusterScope scope, PlannedNode node)
     {
         scope.Preview!.Closed.TryRemove(node.Name, out _);
@@ -133,28 +160,39 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
             return;
         var entry = await scope.InstanceAsync(node.Name);
         var (id, address) = (Guid.Parse(entry.ResourceId!), scope.Preview.NextAddress());
-        var addressed = entry with { Address = node.HasPublicAddress ? entry.Address : null, PrivateAddress = address };
+        var addressed = entry with
+        {
+            Address = node.HasPublicAddress ? entry.Address : null,
+            PrivateAddress = address,
+        };
         scope.Preview.Put(entry.Kind, entry.Name, addressed);
         if (node.HasPublicAddress)
             return;
-        await AttachPrivateNetworks.AttachAsync(scope, node, await AttachPrivateNetworks.OfNodesAsync(scope), id);
+        await AttachPrivateNetworks.AttachAsync(
+            scope, node, await AttachPrivateNetworks.OfNodesAsync(scope), id);
         await StartAsync(scope, node, id);
     }
 
-    internal static Task<CloudStep> StartAsync(ClusterScope scope, PlannedNode node, Guid instance) => CloudStep.ChangeAsync(
-        scope, Change.Of(Verbs.Start, Subjects.Instance, node.Name),
-        () => scope.Cloud.Instances.StartAsync(instance, scope.CancellationToken));
+    internal static Task<CloudStep> StartAsync(ClusterScope scope, PlannedNode node, Guid instance) =>
+        CloudStep.ChangeAsync(
+            scope, Change.Of(Verbs.Start, Subjects.Instance, node.Name),
+            () => scope.Cloud.Instances.StartAsync(instance, scope.CancellationToken));
 
-    /// <summary>Security groups filter only the public interface. No source says whether Exoscale accepts them without one.</summary>
+    /// <summary>
+    /// Security groups filter only the public interface.
+    /// No source says whether Exoscale accepts them without one.
+    /// </summary>
     private static async Task<Operation> OrderAsync(ClusterScope scope, PlannedNode node, NewInstance request)
     {
         try
         {
             return await scope.Cloud.Instances.CreateAsync(request, scope.CancellationToken);
         }
-        catch (ExoscaleException exception) when (!node.HasPublicAddress && exception.Kind == ExoscaleErrorKind.Refused)
+        catch (ExoscaleException exception) when (!node.HasPublicAddress
+            && exception.Kind == ExoscaleErrorKind.Refused)
         {
-            return await scope.Cloud.Instances.CreateAsync(request with { SecurityGroups = null }, scope.CancellationToken);
+            return await scope.Cloud.Instances.CreateAsync(
+                request with { SecurityGroups = null }, scope.CancellationToken);
         }
     }
 
@@ -162,8 +200,11 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
     {
         var version = await scope.LaunchVersionAsync(node.Name);
         var pins = scope.Context.GetRequiredService<ArtifactPins>();
-        var checksums = scope.MirrorLogin() is null ? await pins.ResolveAsync(scope.Plan, version, scope.CancellationToken) : null;
-        var ignition = IgnitionConfig.Render(scope.Plan, node, version, scope.Secrets.SshKey(scope.Cluster).PublicKey, checksums);
+        var checksums = scope.MirrorLogin() is null
+            ? await pins.ResolveAsync(scope.Plan, version, scope.CancellationToken)
+            : null;
+        var ignition = IgnitionConfig.Render(
+            scope.Plan, node, version, scope.Secrets.SshKey(scope.Cluster).PublicKey, checksums);
         return new()
         {
             Name = node.Name,
@@ -171,7 +212,12 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
             Template = new(await IdAsync(scope, ResourceKinds.Template, scope.Plan.TemplateOf(node))),
             DiskSize = node.Pool.DiskGib,
             SshKeys = [new(scope.Plan.SshKeyName)],
-            SecurityGroups = [new(await IdAsync(scope, ResourceKinds.SecurityGroup, ClusterPlan.GroupName(scope.Cluster, node.Role)))],
+            SecurityGroups =
+            [
+                new(
+                    await IdAsync(
+                        scope, ResourceKinds.SecurityGroup, ClusterPlan.GroupName(scope.Cluster, node.Role))),
+            ],
             AntiAffinityGroups = node.AntiAffinityGroup is { } group
                 ? [new(await IdAsync(scope, ResourceKinds.AntiAffinityGroup, group))] : null,
             UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(ignition)),
@@ -179,13 +225,16 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
             AutoStart = node.HasPublicAddress ? null : false,
             Labels = new Dictionary<string, string>
             {
-                [Labels.Cluster] = scope.Cluster, [Labels.Role] = ClusterPlan.Word(node.Role), [Labels.Run] = scope.Run,
+                [Labels.Cluster] = scope.Cluster,
+                [Labels.Role] = ClusterPlan.Word(node.Role),
+                [Labels.Run] = scope.Run,
             },
         };
     }
 
     private static async Task<Guid> IdAsync(ClusterScope scope, string kind, string name) =>
-        (await scope.Ledger.FindAsync(scope.Cluster, kind, name, scope.CancellationToken))?.ResourceId is { } id
+        await scope.Ledger.FindAsync(scope.Cluster, kind, name, scope.CancellationToken)
+            is { ResourceId: { } id }
             ? Guid.Parse(id)
             : throw new ConfigurationException($"The {kind} '{name}'", "",
                 "It does not exist yet, but a node needs it. Run the bootstrap of the cluster.");
@@ -193,9 +242,11 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
     private static async Task<Guid> InstanceTypeAsync(ClusterScope scope, string name)
     {
         if (!Types.TryGetValue(scope.Plan, out var types) || !types.Any(type => type.Name == name))
-            Types.AddOrUpdate(scope.Plan, types = await scope.Cloud.InstanceTypes.ListAsync(scope.CancellationToken));
+            Types.AddOrUpdate(
+                scope.Plan, types = await scope.Cloud.InstanceTypes.ListAsync(scope.CancellationToken));
         return types.FirstOrDefault(type => type.Name == name)?.Id
-            ?? throw new ConfigurationException("The instance type", "instanceType", $"The zone has no '{name}'.");
+            ?? throw new ConfigurationException(
+                "The instance type", "instanceType", $"The zone has no '{name}'.");
     }
 
     /// <summary>
@@ -212,7 +263,8 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         var own = Guid.Parse(id);
         foreach (var other in instance.SecurityGroups.Where(group => group.Id != own))
             scope.ReportDrift(
-                $"Instance '{node.Name}' is also in the security group {other.Id}, which may open more ports. It stays.");
+                $"Instance '{node.Name}' is also in the security group {other.Id}, "
+                + "which may open more ports. It stays.");
         if (instance.SecurityGroups.Any(group => group.Id == own))
             return CloudStep.Settled;
 

@@ -18,47 +18,72 @@ namespace Masterplan.Activities.Cloud;
 public static class CloudPreflight
 {
     public static IEnumerable<ConfigurationFault> Check(
-        ClusterPlan plan, IReadOnlyList<Zone> zones, IReadOnlyList<InstanceType> types, IReadOnlyList<Quota> quotas, int instancesHeld,
+        ClusterPlan plan,
+        IReadOnlyList<Zone> zones,
+        IReadOnlyList<InstanceType> types,
+        IReadOnlyList<Quota> quotas,
+        int instancesHeld,
         int elasticIpsHeld) =>
-        [.. Zone(plan, zones), .. Types(plan, types), .. Quotas(plan, quotas, instancesHeld, elasticIpsHeld), .. Ingress(plan)];
+    [
+        .. Zone(plan, zones),
+        .. Types(plan, types),
+        .. Quotas(plan, quotas, instancesHeld, elasticIpsHeld),
+        .. Ingress(plan),
+    ];
 
     private static IEnumerable<ConfigurationFault> Zone(ClusterPlan plan, IReadOnlyList<Zone> zones)
     {
         if (zones.All(zone => zone.Name != plan.Spec.Zone))
             yield return new("zone",
-                $"The cloud has no zone '{plan.Spec.Zone}'; it has {string.Join(", ", zones.Select(zone => zone.Name))}.");
+                $"The cloud has no zone '{plan.Spec.Zone}'; "
+                + $"it has {string.Join(", ", zones.Select(zone => zone.Name))}.");
     }
 
     internal static IEnumerable<ConfigurationFault> Types(ClusterPlan plan, IReadOnlyList<InstanceType> types)
     {
-        foreach (var (path, wanted) in plan.Spec.Pools().Select(pool => ($"{pool.Path}.instanceType", pool.Pool.FullInstanceType())))
+        var wantedTypes = plan.Spec
+            .Pools()
+            .Select(pool => ($"{pool.Path}.instanceType", pool.Pool.FullInstanceType()));
+        foreach (var (path, wanted) in wantedTypes)
         {
             var type = types.FirstOrDefault(type => type.Name == wanted);
             if (type is null)
-                yield return new(path, $"The cloud has no instance "
-                    + $"type '{wanted}'; of the same family it "
-                    + $"has {string.Join(", ", types.Where(other => wanted.StartsWith(other.Family + '.', StringComparison.Ordinal))
-                        .Select(other => other.Name).DefaultIfEmpty("none"))}.");
+                yield return new(
+                    path,
+                    $"The cloud has no instance type '{wanted}'; "
+                    + $"of the same family it has {FamilyOf(wanted, types)}.");
             else if (!type.Authorized || (type.Zones.Count > 0 && !type.Zones.Contains(plan.Spec.Zone)))
-                yield return new(path, $"Instance type '{wanted}' is not open to this account in zone '{plan.Spec.Zone}'.");
+                yield return new(
+                    path,
+                    $"Instance type '{wanted}' is not open to this account in zone '{plan.Spec.Zone}'.");
             else if (type.Memory < 2L << 30)
-                yield return new(path, $"Instance type '{wanted}' has {type.Memory >> 20} MiB of memory; a node needs 2048 at least.");
+                yield return new(
+                    path,
+                    $"Instance type '{wanted}' has {type.Memory >> 20} MiB of memory; "
+                    + "a node needs 2048 at least.");
         }
     }
 
-    public static IEnumerable<ConfigurationFault> Networks(ClusterPlan plan, IReadOnlyList<PrivateNetwork> networks) =>
+    public static IEnumerable<ConfigurationFault> Networks(
+        ClusterPlan plan, IReadOnlyList<PrivateNetwork> networks) =>
         from item in Named(plan)
         let name = item.Name
         let count = networks.Count(network => network.Name == name)
         where count != 1
         let found = count == 0 ? "no private network" : $"{count} private networks"
         let all = string.Join(", ", networks.Select(network => network.Name).DefaultIfEmpty("none"))
-        select new ConfigurationFault(item.Path, $"Zone '{plan.Spec.Zone}' has {found} called '{name}'; it has {all}.");
+        select new ConfigurationFault(
+            item.Path, $"Zone '{plan.Spec.Zone}' has {found} called '{name}'; it has {all}.");
 
     internal static IEnumerable<(string Path, string Name)> Named(ClusterPlan plan) =>
     [
-        .. plan.Spec.Network.Private is { Length: > 0 } name ? [("network.private", name)] : Array.Empty<(string, string)>(),
-        .. plan.Spec.Pools().SelectMany(pool => pool.Pool.PrivateNetworks.Select(name => ($"{pool.Path}.privateNetworks", name))),
+        .. plan.Spec.Network.Private is { Length: > 0 } name
+            ? [("network.private", name)]
+            : Array.Empty<(string, string)>(),
+        .. plan.Spec
+            .Pools()
+            .SelectMany(pool =>
+                pool.Pool.PrivateNetworks.Select(name => ($"{pool.Path}.privateNetworks", name))),
     ];
 
     /// <summary>Whether the nodes can reach each other, and the internet, over a network.</summary>
@@ -68,32 +93,39 @@ public static class CloudPreflight
         if (network.StartIp is not { Length: > 0 } first)
             yield return new(
                 "network.private",
-                $"Private network '{network.Name}' has no DHCP, so nodes would get no address there. Give it a first and a last address.");
-        else if (others.FirstOrDefault(cidr => IPNetwork.Parse(cidr).Contains(IPAddress.Parse(first))) is { } taken)
+                $"Private network '{network.Name}' has no DHCP, so nodes would get no address there. "
+                + "Give it a first and a last address.");
+        else if (others.FirstOrDefault(cidr => IPNetwork.Parse(cidr).Contains(IPAddress.Parse(first)))
+            is { } taken)
             yield return new(
                 "network.private",
-                $"Private network '{network.Name}' begins "
-                    + $"at {first}, which {taken} of the pods or Services contains. Choose other ranges for these.");
+                $"Private network '{network.Name}' begins at {first}, "
+                    + $"which {taken} of the pods or Services contains. "
+                    + "Choose other ranges for these.");
         else if (network.Options is not { Routers.Count: > 0 }
             && plan.Spec.PoolsOfWorkers().FirstOrDefault(pool => !pool.Pool.PublicAddress).Path is { } path)
             yield return new(
                 $"{path}.publicAddress",
-                $"Private network '{network.Name}' names no router, so nodes without a public address would not reach the internet. "
+                $"Private network '{network.Name}' names no router, "
+                + "so nodes without a public address would not reach the internet. "
                 + "Set its DHCP option 'routers' to your gateway.");
     }
 
     private static IEnumerable<ConfigurationFault> Ingress(ClusterPlan plan)
     {
         if (plan.Spec.AddOns.Ingress != "none" && plan.Workers.Count > 0
-            && plan.Spec.PoolsOfWorkers().All(pool => !pool.Pool.PublicAddress || (pool.Pool.Count == 0 && !pool.Pool.Autoscale.IsOn())))
+            && plan.Spec
+                .PoolsOfWorkers()
+                .All(pool =>
+                    !pool.Pool.PublicAddress || (pool.Pool.Count == 0 && !pool.Pool.Autoscale.IsOn())))
             yield return new(
                 "addOns.ingress",
-                "No worker has a public address, so nothing would reach the ingress controller. Write none, or add workers with "
-                    + "public addresses.");
+                "No worker has a public address, so nothing would reach the ingress controller. "
+                    + "Write none, or add workers with public addresses.");
     }
 
-    private static IEnumerable<ConfigurationFault> Quotas(ClusterPlan plan, IReadOnlyList<Quota> quotas, int instancesHeld,
-        int elasticIpsHeld)
+    private static IEnumerable<ConfigurationFault> Quotas(
+        ClusterPlan plan, IReadOnlyList<Quota> quotas, int instancesHeld, int elasticIpsHeld)
     {
         foreach (var (path, resource, needed) in new[]
         {
@@ -101,10 +133,22 @@ public static class CloudPreflight
             ("", "elastic-ip", plan.ElasticIps.Count - elasticIpsHeld),
         })
         {
-            if (quotas.FirstOrDefault(quota => quota.Resource == resource) is { } quota && quota.Free < needed)
-                yield return new(path, $"The quota of '{resource}' "
-                    + $"is {quota.Limit} with {quota.Usage} in use, and {needed} more are needed. Have it raised, or plan less.");
+            if (quotas.FirstOrDefault(quota => quota.Resource == resource) is { } quota
+                && quota.Free < needed)
+                yield return new(
+                    path,
+                    $"The quota of '{resource}' is {quota.Limit} with {quota.Usage} in use, "
+                        + $"and {needed} more are needed. "
+                        + "Have it raised, or plan less.");
         }
+    }
+
+    private static string FamilyOf(string wanted, IEnumerable<InstanceType> types)
+    {
+        var names = types
+            .Where(type => wanted.StartsWith(type.Family + '.', StringComparison.Ordinal))
+            .Select(type => type.Name);
+        return string.Join(", ", names.DefaultIfEmpty("none"));
     }
 }
 
@@ -117,28 +161,44 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
         var zones = await clouds.Zone(known).Zones.ListAsync(cancellationToken);
         var cloud = clouds.Zone(zones.Any(zone => zone.Name == plan.Spec.Zone) ? plan.Spec.Zone : known);
         var held = await ledger.ListAsync(plan.Name, cancellationToken);
+        var made = held.Where(entry => entry.IsMade).ToLookup(entry => entry.Kind, entry => entry.Name);
         var faults = CloudPreflight.Check(
             plan,
             zones,
             await cloud.InstanceTypes.ListAsync(cancellationToken),
             await cloud.Quotas.ListAsync(cancellationToken),
-            held.Count(entry => entry is { Kind: ResourceKinds.Instance, IsMade: true } && plan.SpareCalled(entry.Name) is null),
-            held.Count(entry => entry is { Kind: ResourceKinds.ElasticIp, IsMade: true } && plan.ElasticIps.Contains(entry.Name)))
-                .ToList();
-        if (plan.Spec.Network.Private.Length > 0 || plan.Spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0))
+            made[ResourceKinds.Instance].Count(name => plan.SpareCalled(name) is null),
+            made[ResourceKinds.ElasticIp].Count(name => plan.ElasticIps.Contains(name))).ToList();
+        if (plan.Spec.Network.Private.Length > 0
+            || plan.Spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0))
             faults.AddRange(await NetworksAsync(plan, cloud, cancellationToken));
-        if (!clouds.IsRehearsal && plan.Spec.Access.OperatorCidrs.All(cidr => cidr.StartsWith("127.", StringComparison.Ordinal)))
+        if (!clouds.IsRehearsal
+            && plan.Spec.Access.OperatorCidrs.All(cidr => cidr.StartsWith("127.", StringComparison.Ordinal)))
             faults.Add(new("access.operatorCidrs",
-                "Only loopback may reach the nodes over SSH, so nobody can. Write the network that this program runs in."));
-        if (!plan.Spec.AddOns.Volumes && held.Any(entry => entry.Kind == ResourceKinds.ApiKey)
-            && await ClusterVolumes.FindAsync(cloud, plan, cancellationToken) is { Count: > 0 } volumes)
-            faults.Add(new("addOns.volumes", $"Volumes cannot be switched "
-                + $"off while some exist: {string.Join(", ", volumes)}. Delete their claims and snapshots first."));
-        if (plan.Spec.AddOns.Volumes && !await MayManageKeysAsync(cloud, cancellationToken))
-            faults.Add(new("addOns.volumes", "Volumes need an API key and a role of their own, and "
-                + "Masterplan's API key may not list roles. Allow it what docs/exoscale.md lists for the class iam, or write false here."));
+                "Only loopback may reach the nodes over SSH, so nobody can. "
+                + "Write the network that this program runs in."));
+        if (await VolumeFaultAsync(plan, cloud, held, cancellationToken) is { } problem)
+            faults.Add(new("addOns.volumes", problem));
         if (faults.Count > 0)
             throw new ConfigurationException($"The plan of cluster '{plan.Name}'", faults);
+    }
+
+    private static async Task<string?> VolumeFaultAsync(
+        ClusterPlan plan,
+        IExoscaleApi cloud,
+        IEnumerable<LedgerEntry> held,
+        CancellationToken cancellationToken)
+    {
+        if (!plan.Spec.AddOns.Volumes && held.Any(entry => entry.Kind == ResourceKinds.ApiKey)
+            && await ClusterVolumes.FindAsync(cloud, plan, cancellationToken) is { Count: > 0 } volumes)
+            return $"Volumes cannot be switched off while some exist: {string.Join(", ", volumes)}. "
+                + "Delete their claims and snapshots first.";
+        if (plan.Spec.AddOns.Volumes && !await MayManageKeysAsync(cloud, cancellationToken))
+            return "Volumes need an API key and a role of their own, "
+                + "and Masterplan's API key may not list roles. "
+                + "Allow it what docs/exoscale.md lists for the class iam, or write false here.";
+
+        return null;
     }
 
     private static async Task<IEnumerable<ConfigurationFault>> NetworksAsync(
@@ -146,12 +206,14 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
     {
         var networks = await cloud.PrivateNetworks.ListAsync(cancellationToken);
         var faults = CloudPreflight.Networks(plan, networks).ToList();
-        return faults.Count == 0 && networks.FirstOrDefault(network => network.Name == plan.Spec.Network.Private) is { } found
+        return faults.Count == 0
+            && networks.FirstOrDefault(network => network.Name == plan.Spec.Network.Private) is { } found
             ? CloudPreflight.OfNodes(plan, await cloud.PrivateNetworks.GetAsync(found.Id, cancellationToken))
             : faults;
     }
 
-    private static async Task<bool> MayManageKeysAsync(IExoscaleApi cloud, CancellationToken cancellationToken)
+    private static async Task<bool> MayManageKeysAsync(
+        IExoscaleApi cloud, CancellationToken cancellationToken)
     {
         try
         {
@@ -166,12 +228,14 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
 }
 
 [Activity("Masterplan", "Cloud",
-    "Checks whether the plan can be built on the cloud: credentials, zone, instance types, quotas. Creates nothing.",
+    "Checks whether the plan can be built on the cloud: credentials, zone, instance types, quotas. "
+    + "Creates nothing.",
     DisplayName = "Check cloud")]
 public sealed class PreflightCloud : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Start empty", DefaultValue = false,
-        Description = "Whether a cluster that has lost all masters starts without its objects. Its backups are kept.")]
+        Description = "Whether a cluster that has lost all masters starts without its objects. "
+            + "Its backups are kept.")]
     public Input<bool> StartEmpty { get; set; } = new(false);
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -225,10 +289,12 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
         }
 
         if (scope.Preview is { } preview)
-            preview.Losses.Enqueue("The cluster starts empty, without its objects. Its backups are kept until the teardown.");
+            preview.Losses.Enqueue(
+                "The cluster starts empty, without its objects. Its backups are kept until the teardown.");
         else
             scope.Service<EtcdBackups>().KeepPresent(scope.Cluster);
         foreach (var master in built)
-            await scope.RememberAsync(master, row => (row.FirstMasters, row.ConfiguredAt, row.EtcdJoins) = (null, null, null));
+            await scope.RememberAsync(
+                master, row => (row.FirstMasters, row.ConfiguredAt, row.EtcdJoins) = (null, null, null));
     }
 }

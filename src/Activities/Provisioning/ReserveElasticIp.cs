@@ -6,12 +6,15 @@ using Masterplan.Exoscale.ElasticIps;
 
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Cloud", "Reserves the elastic IP at which people reach the API servers, and that of ingress.",
+[Activity("Masterplan", "Cloud",
+    "Reserves the elastic IP at which people reach the API servers, and that of ingress.",
     DisplayName = "Reserve elastic IP")]
 public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
-        await AdvanceAsync(scope) is { IsSettled: false } step ? step : await IngressAddress.ReserveAsync(scope);
+        await AdvanceAsync(scope) is { IsSettled: false } step
+            ? step
+            : await IngressAddress.ReserveAsync(scope);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
@@ -20,19 +23,25 @@ public sealed class ReserveElasticIp : CloudActivity, IPreviewed
         var name = scope.Plan.ElasticIpDescription;
         var ofIngress = await IngressAddress.EntryAsync(scope);
         var ours = (await CloudResources.ElasticIpsAsync(scope))
-            .Where(ip => ip.Description != scope.Plan.IngressIpDescription && $"{ip.Id}" != ofIngress?.ResourceId)
-            .FirstOrDefault(ip => ip.Description?.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal) != true);
+            .Where(ip =>
+                ip.Description != scope.Plan.IngressIpDescription && $"{ip.Id}" != ofIngress?.ResourceId)
+            .FirstOrDefault(ip =>
+                ip.Description?.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal) != true);
         var check = HealthCheck(scope.Plan.Spec.Kubernetes.ApiPort);
-        if (ours?.Healthcheck is { } found && (found.Mode, found.Port, found.Uri) != (check.Mode, check.Port, check.Uri))
+        if (ours?.Healthcheck is { } found
+            && (found.Mode, found.Port, found.Uri) != (check.Mode, check.Port, check.Uri))
             return await CloudStep.ChangeAsync(
                 scope, Change.Of(Verbs.Correct, Subjects.HealthCheck, Subjects.OfApi),
                 () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ours.Id, check, scope.CancellationToken));
         if (ours is { Ip.Length: > 0 })
-            return await CloudStep.FoundAsync(scope, ResourceKinds.ElasticIp, name, ours.Id.ToString(), ours.Ip);
+            return await CloudStep.FoundAsync(
+                scope, ResourceKinds.ElasticIp, name, ours.Id.ToString(), ours.Ip);
         if (ours is not null)
             return CloudStep.Waiting("The elastic IP has no address yet");
         if (await scope.FindAsync(ResourceKinds.ElasticIp, name) is { Address: { } lost })
-            scope.Warn($"The elastic IP {lost} was deleted, so the API gets a new address. Create kubeconfigs again, and change DNS.");
+            scope.Warn(
+                $"The elastic IP {lost} was deleted, so the API gets a new address. "
+                + "Create kubeconfigs again, and change DNS.");
         var desired = new NewElasticIp { Description = name, Labels = Labels.Of(scope), Healthcheck = check };
         return await CloudStep.CreateAsync(
             scope, name, Change.Of(Verbs.Reserve, Subjects.ElasticIp, Subjects.OfApi),
@@ -56,7 +65,8 @@ public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 [Activity("Masterplan", "Cloud", "Attaches the elastic IP to a master.", DisplayName = "Attach elastic IP")]
 public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
 {
-    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) => AdvanceAsync(scope, node);
+    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+        AdvanceAsync(scope, node);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 

@@ -5,16 +5,22 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Cloud;
 
-[Activity("Masterplan", "Cloud", "Checks that neither the ledger nor the cloud "
-    + "lists anything of the cluster, then deletes its records and secrets. Lists the volumes that stay.", DisplayName = "Verify teardown")]
+[Activity("Masterplan", "Cloud",
+    "Checks that neither the ledger nor the cloud lists anything of the cluster, "
+    + "then deletes its records and secrets. Lists the volumes that stay.",
+    DisplayName = "Verify teardown")]
 public sealed class VerifyTeardown : ClusterActivity, IUnplanned
 {
-    [Input(DisplayName = "Without volumes", Description = "Whether volumes and snapshots must be gone too.", DefaultValue = false)]
+    [Input(
+        DisplayName = "Without volumes",
+        Description = "Whether volumes and snapshots must be gone too.",
+        DefaultValue = false)]
     public Input<bool> WithoutVolumes { get; set; } = new(false);
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if (await CloudActivity.ConvergeAsync(scope, () => DeleteVolumeKeyAsync(scope)) is { IsDone: false } deleting)
+        var deleting = await CloudActivity.ConvergeAsync(scope, () => DeleteVolumeKeyAsync(scope));
+        if (!deleting.IsDone)
             return deleting;
         var left = new List<string>();
         foreach (var kind in CloudResources.Kinds)
@@ -35,7 +41,8 @@ public sealed class VerifyTeardown : ClusterActivity, IUnplanned
             return Progress.NotYet($"Not deleted yet: {string.Join(", ", left)}");
         foreach (var volume in volumes)
             scope.Context.AddExecutionLogEntry("Warning",
-                $"The {volume} stays in zone {scope.Plan.Spec.Zone} and costs money. Delete it there when nobody needs its data.");
+                $"The {volume} stays in zone {scope.Plan.Spec.Zone} and costs money. "
+                + "Delete it there when nobody needs its data.");
         if (scope.Plan.Spec.Backup.Bucket is { Length: > 0 } bucket)
             scope.Context.AddExecutionLogEntry("Warning",
                 $"The backups in bucket '{bucket}' stay. Delete them there when nobody needs them.");
@@ -45,13 +52,20 @@ public sealed class VerifyTeardown : ClusterActivity, IUnplanned
         return Progress.Done;
     }
 
-    /// <summary>The teardown of the first release has no steps for the key and its role. They stay while a node could use them.</summary>
+    /// <summary>
+    /// The teardown of the first release has no steps for the key and its role.
+    /// They stay while a node could use them.
+    /// </summary>
     private static async Task<CloudStep> DeleteVolumeKeyAsync(ClusterScope scope)
     {
-        var held = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken)).Select(entry => entry.Kind).ToHashSet();
+        var held = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken))
+            .Select(entry => entry.Kind)
+            .ToHashSet();
         if (held.Contains(ResourceKinds.Instance))
             return CloudStep.Settled;
         var step = await DeleteResources.AdvanceAsync(scope, ResourceKinds.ApiKey, onlyUnplanned: false);
-        return step.IsSettled ? await DeleteResources.AdvanceAsync(scope, ResourceKinds.IamRole, onlyUnplanned: false) : step;
+        return step.IsSettled
+            ? await DeleteResources.AdvanceAsync(scope, ResourceKinds.IamRole, onlyUnplanned: false)
+            : step;
     }
 }

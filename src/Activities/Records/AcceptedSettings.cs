@@ -3,8 +3,9 @@ using Masterplan.Activities.Specs;
 namespace Masterplan.Activities.Records;
 
 /// <summary>
-/// The settings with which nodes have been healthy. Every step renders these, not those of the spec, so a bad setting in the stored spec
-/// never reaches a node through a renewal, a replacement or a new worker. Only a bootstrap changes them.
+/// The settings with which nodes have been healthy. Every step renders these, not those of the spec, so a bad
+/// setting in the stored spec never reaches a node through a renewal, a replacement or a new worker.
+/// Only a bootstrap changes them.
 /// </summary>
 internal sealed class AcceptedSettings
 {
@@ -37,7 +38,10 @@ internal sealed class AcceptedSettings
 
     public void Accept(PlannedNode node, NodeSettings settings) => Nodes[node.Name] = Add(settings);
 
-    /// <summary>Once every node has the settings of the spec, new nodes get them too. Returns whether anything changed.</summary>
+    /// <summary>
+    /// Once every node has the settings of the spec, new nodes get them too.
+    /// Returns whether anything changed.
+    /// </summary>
     public bool Complete(ClusterSpec spec)
     {
         var before = JsonSerializer.SerializeToNode(this);

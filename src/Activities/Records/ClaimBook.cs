@@ -7,10 +7,13 @@ namespace Masterplan.Activities.Records;
 internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
 {
     /// <summary>In the order of their subjects.</summary>
-    public async Task<IReadOnlyList<T>> ListAsync<T>(string cluster, string kind, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<T>> ListAsync<T>(
+        string cluster, string kind, CancellationToken cancellationToken)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var rows = await RecordQueries.Of(database).Claims(database, cluster, kind).ToListAsync(cancellationToken);
+        var rows = await RecordQueries.Of(database)
+            .Claims(database, cluster, kind)
+            .ToListAsync(cancellationToken);
         var claims = rows
             .OrderBy(row => row.Subject, StringComparer.Ordinal)
             .Select(row => JsonSerializer.Deserialize<T>(row.Json)!);
@@ -48,8 +51,9 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
         }
     }
 
-    public void Delete(ClaimKey key) =>
-        Execute($"DELETE FROM Claims WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject}");
+    public void Delete(ClaimKey key) => Execute($"""
+        DELETE FROM Claims WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject}
+        """);
 
     private static T? Parse<T>(string? json) where T : class =>
         json is null ? null : JsonSerializer.Deserialize<T>(json);
@@ -77,7 +81,9 @@ internal sealed record ClaimKey(string Cluster, string Kind, string Subject = ""
 
 internal static class ClaimKinds
 {
-    /// <summary>One list for all drained nodes, so that two runs cannot both take the last free place.</summary>
+    /// <summary>
+    /// One list for all drained nodes, so that two runs cannot both take the last free place.
+    /// </summary>
     public const string Nodes = "nodes";
     public const string ControlPlane = "control-plane";
     public const string Replicas = "replicas";

@@ -7,14 +7,19 @@ public sealed partial class ClusterSecrets
 {
     private const string Rotation = "authorities/rotation";
 
-    /// <summary>An audit log names a certificate only by its hash. These were issued by the new authority of an open rotation.</summary>
+    /// <summary>
+    /// An audit log names a certificate only by its hash.
+    /// These were issued by the new authority of an open rotation.
+    /// </summary>
     private const string Issued = "authorities/issued";
 
     internal static string RotationOf(string cluster) => NameOf(cluster, Rotation);
 
     internal KeyRotation? FindRotation(string cluster) => Find<KeyRotation>(cluster, Rotation);
 
-    /// <summary>Safe to repeat. Old and new keys are trusted alike while the current ones are replaced.</summary>
+    /// <summary>
+    /// Safe to repeat. Old and new keys are trusted alike while the current ones are replaced.
+    /// </summary>
     internal void SaveRotation(string cluster, KeyRotation rotation)
     {
         Save(cluster, Rotation, rotation);
@@ -49,8 +54,10 @@ public sealed partial class ClusterSecrets
     }
 
     /// <summary>The certificates in PEM: one, or two during a rotation.</summary>
-    internal string Trusted(string cluster, CertificateAuthorityName name = CertificateAuthorityName.Kubernetes) =>
-        FindRotation(cluster)?.Bundle(keys => keys.Authorities[name].Certificate) ?? Authority(cluster, name).Certificate;
+    internal string Trusted(
+        string cluster, CertificateAuthorityName name = CertificateAuthorityName.Kubernetes) =>
+        FindRotation(cluster)?.Bundle(keys => keys.Authorities[name].Certificate)
+        ?? Authority(cluster, name).Certificate;
 
     /// <summary>All authorities are created together. Null for a cluster that has none yet.</summary>
     internal DateTimeOffset? AuthoritiesExpire(string cluster)
@@ -82,7 +89,8 @@ internal sealed class Issuer(ClusterSecrets secrets, CertificateFactory factory,
     {
         var authority = AuthorityOf(profile);
         var issued = factory.CreateLeaf(profile, authority, lifetime);
-        if (_rotation is { IsOpen: true } && authority == _rotation.New.Authorities[CertificateAuthorityName.Kubernetes])
+        if (_rotation is { IsOpen: true }
+            && authority == _rotation.New.Authorities[CertificateAuthorityName.Kubernetes])
         {
             var hash = SHA256.HashData(Pem.ReadCertificate(issued.Certificate).GetEncoded());
             secrets.NoteIssued(cluster, Convert.ToHexStringLower(hash));

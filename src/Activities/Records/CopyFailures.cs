@@ -1,6 +1,8 @@
 namespace Masterplan.Activities.Records;
 
-/// <summary>Remembers that a cluster's backups could not be copied to its bucket, until a copy succeeds.</summary>
+/// <summary>
+/// Remembers that a cluster's backups could not be copied to its bucket, until a copy succeeds.
+/// </summary>
 public sealed class CopyFailures(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     public async Task<CopyFailure?> FindAsync(string cluster, CancellationToken cancellationToken = default)
@@ -15,7 +17,8 @@ public sealed class CopyFailures(IDbContextFactory<ClusterDatabase> databases, T
         return json is null ? null : JsonSerializer.Deserialize<CopyFailure>(json);
     }
 
-    public async Task RecordAsync(string cluster, string message, CancellationToken cancellationToken = default)
+    public async Task RecordAsync(
+        string cluster, string message, CancellationToken cancellationToken = default)
     {
         var earlier = await FindAsync(cluster, cancellationToken);
         var since = earlier?.Since ?? clock.GetUtcNow();
@@ -24,7 +27,8 @@ public sealed class CopyFailures(IDbContextFactory<ClusterDatabase> databases, T
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         // A teardown may have deleted the cluster meanwhile.
         await database.Database.ExecuteSqlAsync($"""
-            INSERT INTO Documents (Name, Json) SELECT {DocumentOf(cluster)}, {json} FROM Clusters WHERE Name = {cluster}
+            INSERT INTO Documents (Name, Json)
+            SELECT {DocumentOf(cluster)}, {json} FROM Clusters WHERE Name = {cluster}
             ON CONFLICT (Name) DO UPDATE SET Json = excluded.Json
             """, cancellationToken);
     }
@@ -32,7 +36,8 @@ public sealed class CopyFailures(IDbContextFactory<ClusterDatabase> databases, T
     public Task ClearAsync(string cluster, CancellationToken cancellationToken = default) =>
         databases.UseAsync(database => ClearAsync(database, cluster, cancellationToken), cancellationToken);
 
-    internal static Task<int> ClearAsync(ClusterDatabase database, string cluster, CancellationToken cancellationToken)
+    internal static Task<int> ClearAsync(
+        ClusterDatabase database, string cluster, CancellationToken cancellationToken)
     {
         var name = DocumentOf(cluster);
         return database.Documents.Where(row => row.Name == name).ExecuteDeleteAsync(cancellationToken);

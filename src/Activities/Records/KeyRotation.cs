@@ -8,7 +8,10 @@ internal enum RotationStage
     /// <summary>Everybody trusts the old keys and the new ones.</summary>
     Trust = 1,
 
-    /// <summary>Clients, tokens and etcd use the new keys. Old kubeconfigs and running pods still recognise the servers.</summary>
+    /// <summary>
+    /// Clients, tokens and etcd use the new keys.
+    /// Old kubeconfigs and running pods still recognise the servers.
+    /// </summary>
     Issue = 2,
 
     /// <summary>API servers, kubelets and add-ons serve with certificates of the new authority.</summary>
@@ -19,15 +22,21 @@ internal enum RotationStage
     Done = 5,
 }
 
-/// <summary>The keys from which a cluster's credentials derive. The signer is null if the cluster signs no requests.</summary>
+/// <summary>
+/// The keys from which a cluster's credentials derive. The signer is null if the cluster signs no requests.
+/// </summary>
 internal sealed record RootKeys(
     IReadOnlyDictionary<CertificateAuthorityName, IssuedCertificate> Authorities,
     IssuedCertificate? Signer,
     KeyPair ServiceAccount,
     SshKey Ssh);
 
-/// <summary>A cluster's last rotation. It is one secret, so a stage and its keys are stored together, and reach the bucket.</summary>
-internal sealed record KeyRotation(RootKeys Old, RootKeys New, IReadOnlyDictionary<RotationStage, DateTimeOffset> Began)
+/// <summary>
+/// A cluster's last rotation.
+/// It is one secret, so a stage and its keys are stored together, and reach the bucket.
+/// </summary>
+internal sealed record KeyRotation(
+    RootKeys Old, RootKeys New, IReadOnlyDictionary<RotationStage, DateTimeOffset> Began)
 {
     /// <summary>When every node had the stage Issue. From then on, only others use old credentials.</summary>
     public DateTimeOffset? IssuedAt { get; init; }
@@ -45,7 +54,8 @@ internal sealed record KeyRotation(RootKeys Old, RootKeys New, IReadOnlyDictiona
 
     /// <summary>Null if the current authority issues it.</summary>
     public IssuedCertificate? OldIssuerOf(CertificateProfile profile) =>
-        Stage < RotationStage.Serve && profile is { Authority: CertificateAuthorityName.Kubernetes, Purposes: KeyPurposes.Server }
+        Stage < RotationStage.Serve
+            && profile is { Authority: CertificateAuthorityName.Kubernetes, Purposes: KeyPurposes.Server }
             ? Old.Authorities[profile.Authority]
             : null;
 }

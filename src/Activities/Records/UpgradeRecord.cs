@@ -3,11 +3,17 @@ using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Records;
 
-/// <summary>The last change of a cluster's Kubernetes version. While it is unfinished, the cluster's version is the lower one.</summary>
+/// <summary>
+/// The last change of a cluster's Kubernetes version.
+/// While it is unfinished, the cluster's version is the lower one.
+/// </summary>
 public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, DateTimeOffset Since)
 {
-    /// <summary>The builds of the control plane that do not follow their node's version, by <see cref="KeyOf"/>.</summary>
-    public IReadOnlyDictionary<string, ProgramBuild> Builds { get; init; } = new Dictionary<string, ProgramBuild>();
+    /// <summary>
+    /// The builds of the control plane that do not follow their node's version, by <see cref="KeyOf"/>.
+    /// </summary>
+    public IReadOnlyDictionary<string, ProgramBuild> Builds { get; init; } =
+        new Dictionary<string, ProgramBuild>();
 
     /// <summary>Null until all masters soak.</summary>
     public DateTimeOffset? SoakEnds { get; init; }
@@ -44,7 +50,10 @@ public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, D
 
     public static string KeyOf(string master, string program) => $"{master}/{program}";
 
-    /// <summary>Masters that join during a soak get its build. A control plane never serves an older minor version than its node.</summary>
+    /// <summary>
+    /// Masters that join during a soak get its build.
+    /// A control plane never serves an older minor version than its node.
+    /// </summary>
     public ProgramBuild BuildOf(string master, string program, KubernetesVersion node)
     {
         var build = Builds.GetValueOrDefault(KeyOf(master, program));
@@ -59,7 +68,8 @@ public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, D
 
     public UpgradeRecord With(string master, IEnumerable<string> programs, ProgramBuild build)
     {
-        var builds = new SortedDictionary<string, ProgramBuild>(Builds.ToDictionary(), StringComparer.Ordinal);
+        var builds = new SortedDictionary<string, ProgramBuild>(
+            Builds.ToDictionary(), StringComparer.Ordinal);
         foreach (var program in programs)
             builds[KeyOf(master, program)] = build;
 
@@ -67,7 +77,9 @@ public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, D
     }
 }
 
-/// <summary>A version of a program of the control plane. It may emulate an earlier minor version of 1.x.</summary>
+/// <summary>
+/// A version of a program of the control plane. It may emulate an earlier minor version of 1.x.
+/// </summary>
 public sealed record ProgramBuild(string Version, int? EmulatedMinor)
 {
     [JsonIgnore]

@@ -11,19 +11,23 @@ public sealed class ClusterScope
     private readonly ActivityExecutionContext? _context;
     private readonly IServiceProvider? _services;
 
-    public ClusterScope(ActivityExecutionContext context, ClusterPlan plan, CancellationToken cancellationToken) =>
+    public ClusterScope(
+        ActivityExecutionContext context, ClusterPlan plan, CancellationToken cancellationToken) =>
         (_context, Plan, Run, CancellationToken) = (context, plan, RunOf(context), cancellationToken);
 
     /// <summary>Checks outside of a workflow have no context.</summary>
-    internal ClusterScope(ActivityExecutionContext? context, Preview preview, CancellationToken cancellationToken) =>
+    internal ClusterScope(
+        ActivityExecutionContext? context, Preview preview, CancellationToken cancellationToken) =>
         (_context, Preview, _services, Plan, Run, CancellationToken) =
             (context, preview, preview.Services, preview.Plan, "", cancellationToken);
 
     /// <summary>For work outside of a step. Changes are recorded for the run.</summary>
-    internal ClusterScope(IServiceProvider services, string run, ClusterPlan plan, CancellationToken cancellationToken) =>
+    internal ClusterScope(
+        IServiceProvider services, string run, ClusterPlan plan, CancellationToken cancellationToken) =>
         (_services, Plan, Run, CancellationToken) = (services, plan, run, cancellationToken);
 
-    public ActivityExecutionContext Context => _context ?? throw new InvalidOperationException("This work is no part of a step.");
+    public ActivityExecutionContext Context =>
+        _context ?? throw new InvalidOperationException("This work is no part of a step.");
 
     internal bool IsInStep => _context is not null;
 
@@ -38,13 +42,17 @@ public sealed class ClusterScope
 
     public string Run { get; }
 
-    /// <summary>Child workflows receive the run that a person or schedule started as their input "Run".</summary>
+    /// <summary>
+    /// Child workflows receive the run that a person or schedule started as their input "Run".
+    /// </summary>
     public static string RunOf(ActivityExecutionContext context) =>
-        context.TryGetWorkflowInput<string>("Run", out var run) && run is { Length: > 0 } ? run : context.WorkflowExecutionContext.Id;
+        context.TryGetWorkflowInput<string>("Run", out var run) && run is { Length: > 0 }
+            ? run
+            : context.WorkflowExecutionContext.Id;
 
     /// <summary>
-    /// An awaited child that declares the input "Run" is part of its parent's run, unless the step names its cluster. So is the bootstrap
-    /// of the first release, which declares "Spec" but no "Run".
+    /// An awaited child that declares the input "Run" is part of its parent's run, unless the step names its
+    /// cluster. So is the bootstrap of the first release, which declares "Spec" but no "Run".
     /// </summary>
     public static IReadOnlyDictionary<string, string> InheritedInput(
         ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given)
@@ -82,7 +90,9 @@ public sealed class ClusterScope
 
     internal IDbContextFactory<ClusterDatabase> Databases => Service<IDbContextFactory<ClusterDatabase>>();
 
-    /// <summary>For a reading with its own deadline. It sees the cluster as it is, also in a preview.</summary>
+    /// <summary>
+    /// For a reading with its own deadline. It sees the cluster as it is, also in a preview.
+    /// </summary>
     internal ClusterScope Until(CancellationToken deadline) =>
         new(Service<IServiceProvider>(), Run, Plan, deadline) { IsReading = true };
 
@@ -91,9 +101,12 @@ public sealed class ClusterScope
     internal T Service<T>() where T : notnull =>
         _services is null ? Context.GetRequiredService<T>() : _services.GetRequiredService<T>();
 
-    internal T? FindService<T>() where T : class => _services is null ? Context.GetService<T>() : _services.GetService<T>();
+    internal T? FindService<T>() where T : class =>
+        _services is null ? Context.GetService<T>() : _services.GetService<T>();
 
-    /// <summary>A step with the retired input "Node" means one node. An empty value is an error, and never means all.</summary>
+    /// <summary>
+    /// A step with the retired input "Node" means one node. An empty value is an error, and never means all.
+    /// </summary>
     internal IReadOnlyList<PlannedNode> NamedOrAll(Input<string>? node, IEnumerable<PlannedNode> all) =>
         node is null ? [.. all] : [NodeNamed(Context.Get(node) ?? "")];
 
@@ -125,7 +138,8 @@ public sealed class ClusterScope
         });
 
     /// <summary>A preview lists the changes, and returns the default value.</summary>
-    public Task<T> ChangeAsync<T>(IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade = null)
+    public Task<T> ChangeAsync<T>(
+        IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade = null)
     {
         if (changes.Count > 0)
             HasChanged = true;
@@ -136,11 +150,13 @@ public sealed class ClusterScope
         return Task.FromResult<T>(default!);
     }
 
-    public async Task RecordAsync(string kind, string name, string id, string? address = null, string? privateAddress = null)
+    public async Task RecordAsync(
+        string kind, string name, string id, string? address = null, string? privateAddress = null)
     {
         if (Preview is null)
         {
-            await Ledger.RecordAsync(Cluster, kind, name, Run, id, address, privateAddress, CancellationToken);
+            await Ledger.RecordAsync(
+                Cluster, kind, name, Run, id, address, privateAddress, CancellationToken);
             return;
         }
 
@@ -178,10 +194,15 @@ public interface IClouds
 
 public abstract class NamedClusterActivity : DurableActivity
 {
-    [Input(DisplayName = "Cluster", Description = "The cluster's name; empty takes the workflow's input 'Cluster'.", Order = -10)]
+    [Input(
+        DisplayName = "Cluster",
+        Description = "The cluster's name; empty takes the workflow's input 'Cluster'.",
+        Order = -10)]
     public Input<string> Cluster { get; set; } = new("");
 
-    /// <summary>A script or variable that yields nothing is a mistake, and must not select another cluster.</summary>
+    /// <summary>
+    /// A script or variable that yields nothing is a mistake, and must not select another cluster.
+    /// </summary>
     protected internal string ClusterOf(ActivityExecutionContext context)
     {
         var named = context.Get(Cluster) ?? "";
@@ -215,7 +236,8 @@ public abstract class ClusterActivity : NamedClusterActivity
 {
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope);
 
-    protected sealed override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    protected sealed override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
     {
         var scope = await EnterAsync(context, cancellationToken);
         try
@@ -233,7 +255,10 @@ public abstract class ClusterActivity : NamedClusterActivity
 public abstract class NodeActivity : ClusterActivity
 {
     [Required]
-    [Input(DisplayName = "Node", Description = "The node's name. Inside 'For each node', leave it empty.", Order = -9)]
+    [Input(
+        DisplayName = "Node",
+        Description = "The node's name. Inside 'For each node', leave it empty.",
+        Order = -9)]
     public Input<string> Node { get; set; } = default!;
 
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope, string name);

@@ -9,15 +9,21 @@ public abstract class FindClusters : DurableActivity
     [Output(DisplayName = "Clusters", Description = "The clusters' names.")]
     public Output<ICollection<string>> Clusters { get; set; } = default!;
 
-    /// <summary>The workflow that is started for each cluster. Without one, every active run excludes its cluster.</summary>
+    /// <summary>
+    /// The workflow that is started for each cluster. Without one, every active run excludes its cluster.
+    /// </summary>
     private protected virtual string? Workflow => null;
 
     private protected virtual bool NeedsLock => true;
 
-    protected abstract Task<bool> IsDueAsync(ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now,
+    protected abstract Task<bool> IsDueAsync(
+        ActivityExecutionContext context,
+        ClusterPlan plan,
+        DateTimeOffset now,
         CancellationToken cancellationToken);
 
-    protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
+    protected override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
     {
         var registry = context.GetRequiredService<ClusterRegistry>();
         var now = context.GetRequiredService<TimeProvider>().GetUtcNow();
@@ -26,11 +32,13 @@ public abstract class FindClusters : DurableActivity
         {
             try
             {
-                if (!await IsDueAsync(context, await registry.PlanAsync(cluster.Name, cancellationToken), now, cancellationToken))
+                var plan = await registry.PlanAsync(cluster.Name, cancellationToken);
+                if (!await IsDueAsync(context, plan, now, cancellationToken))
                     continue;
                 if (!await IsFreeAsync(context, cluster.Name, cancellationToken))
                 {
-                    context.AddExecutionLogEntry("Warning", $"Cluster '{cluster.Name}' is due, but has to wait for another run.");
+                    context.AddExecutionLogEntry(
+                        "Warning", $"Cluster '{cluster.Name}' is due, but has to wait for another run.");
                     continue;
                 }
 
@@ -40,7 +48,8 @@ public abstract class FindClusters : DurableActivity
             }
             catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
             {
-                context.AddExecutionLogEntry("Warning", $"Cluster '{cluster.Name}' is broken and was skipped: {exception.Message}");
+                context.AddExecutionLogEntry(
+                    "Warning", $"Cluster '{cluster.Name}' is broken and was skipped: {exception.Message}");
             }
         }
 
@@ -48,7 +57,8 @@ public abstract class FindClusters : DurableActivity
         return Progress.Done;
     }
 
-    private async Task<bool> IsFreeAsync(ActivityExecutionContext context, string cluster, CancellationToken cancellationToken)
+    private async Task<bool> IsFreeAsync(
+        ActivityExecutionContext context, string cluster, CancellationToken cancellationToken)
     {
         var runs = context.GetRequiredService<IClusterRuns>();
         var mayStart = Workflow is null
@@ -56,7 +66,8 @@ public abstract class FindClusters : DurableActivity
             : await runs.MayStartAsync(Workflow, cluster, cancellationToken);
         if (!mayStart)
             return false;
-        if (!NeedsLock || await context.GetRequiredService<DisruptionLock>().FindAsync(cluster, cancellationToken) is not { } holding)
+        var disruption = context.GetRequiredService<DisruptionLock>();
+        if (!NeedsLock || await disruption.FindAsync(cluster, cancellationToken) is not { } holding)
             return true;
 
         var active = await runs.ActiveAsync(cluster, cancellationToken);

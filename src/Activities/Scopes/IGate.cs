@@ -3,7 +3,10 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Scopes;
 
-/// <summary>What drains and trials of settings need from the gate, which lies above them. The caller must not hold a node.</summary>
+/// <summary>
+/// What drains and trials of settings need from the gate, which lies above them.
+/// The caller must not hold a node.
+/// </summary>
 internal interface IGate
 {
     /// <summary>Notes the run's baseline, unless it has one. Null once that is done.</summary>

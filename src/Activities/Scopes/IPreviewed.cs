@@ -5,17 +5,23 @@ namespace Masterplan.Activities.Scopes;
 /// <summary>A step that can say what it would change. A plan only lists the names of other steps.</summary>
 internal interface IPreviewed
 {
-    /// <summary>Decides as an attempt does, and sets the step's outputs. It changes and stores nothing.</summary>
+    /// <summary>
+    /// Decides as an attempt does, and sets the step's outputs. It changes and stores nothing.
+    /// </summary>
     Task PreviewAsync(ClusterScope scope);
 }
 
-/// <summary>A step whose outputs decide how its workflow continues. A plan follows the way of success.</summary>
+/// <summary>
+/// A step whose outputs decide how its workflow continues. A plan follows the way of success.
+/// </summary>
 internal interface ISucceedsInPreview : IPreviewed
 {
     void Succeed(ActivityExecutionContext context);
 }
 
-/// <summary>A step that only waits, reports, or keeps Masterplan's own records. A plan leaves it out.</summary>
+/// <summary>
+/// A step that only waits, reports, or keeps Masterplan's own records. A plan leaves it out.
+/// </summary>
 internal interface IUnplanned;
 
 /// <summary>The host walks the published workflows for previews.</summary>
@@ -23,11 +29,17 @@ internal interface IWorkflowWalk
 {
     /// <summary>Previews each step of a workflow and of its children.</summary>
     Task WalkAsync(
-        string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken);
+        string workflow,
+        IDictionary<string, object?> input,
+        Preview preview,
+        CancellationToken cancellationToken);
 
     /// <summary>The inputs are those of a request that starts the operation.</summary>
-    Task WalkOperationAsync(string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken);
+    Task WalkOperationAsync(
+        string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken);
 
-    /// <summary>Walks the workflow of an active run from its start, so the preview gets what is still to do.</summary>
+    /// <summary>
+    /// Walks the workflow of an active run from its start, so the preview gets what is still to do.
+    /// </summary>
     Task WalkRunAsync(string run, Preview preview, CancellationToken cancellationToken);
 }

@@ -8,8 +8,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Scopes;
 
 /// <summary>
-/// With a preview in its scope, a step decides as in a run, but its changes are only listed.
-/// The records and secrets that it would store are kept here, so that later steps decide as if the changes were made.
+/// With a preview in its scope, a step decides as in a run, but its changes are only listed. The records and
+/// secrets that it would store are kept here, so that later steps decide as if the changes were made.
 /// </summary>
 internal sealed class Preview(IServiceProvider services, ClusterPlan plan, ClusterSpec? stored)
 {
@@ -38,7 +38,9 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public Footprint Footprint { get; init; } = Footprint.Routine;
 
-    /// <summary>In a plan of several runs: the checked spec of the next bootstrap, which the stored one would refuse.</summary>
+    /// <summary>
+    /// In a plan of several runs: the checked spec of the next bootstrap, which the stored one would refuse.
+    /// </summary>
     public ClusterSpec? NextSpec { get; set; }
 
     /// <summary>Null until the run would change the state of an upgrade.</summary>
@@ -46,7 +48,8 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public UnsavedSecrets Unsaved { get; } = new(services.GetRequiredService<ISecretStore>());
 
-    public ClusterSecrets Secrets => field ??= new(Unsaved, Services.GetRequiredService<CertificateFactory>());
+    public ClusterSecrets Secrets =>
+        field ??= new(Unsaved, Services.GetRequiredService<CertificateFactory>());
 
     public ConcurrentDictionary<string, NodeRow> Nodes { get; } = new(StringComparer.Ordinal);
 
@@ -89,7 +92,9 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
     public static async Task<Preview> OfAsync(
         IServiceProvider services, ClusterPlan plan, Footprint footprint, CancellationToken cancellationToken)
     {
-        var known = await services.GetRequiredService<ClusterRegistry>().FindAsync(plan.Name, cancellationToken);
+        var known = await services
+            .GetRequiredService<ClusterRegistry>()
+            .FindAsync(plan.Name, cancellationToken);
         return new(services, plan, known?.ReadSpec().LastKnown) { Footprint = footprint };
     }
 
@@ -136,7 +141,9 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
         return entry;
     }
 
-    /// <summary>From the range for benchmarks, so it differs from every real address. Nothing connects to it.</summary>
+    /// <summary>
+    /// From the range for benchmarks, so it differs from every real address. Nothing connects to it.
+    /// </summary>
     public string NextAddress()
     {
         var number = Interlocked.Increment(ref _addresses);

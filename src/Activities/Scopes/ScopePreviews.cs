@@ -10,7 +10,9 @@ internal static class ScopePreviews
     public static Task ListAsync(this ClusterScope scope, params IReadOnlyCollection<Change> changes) =>
         scope.ChangeAsync(changes, () => Task.CompletedTask);
 
-    /// <summary>Names work that a run does not record as a change, or whose changes are not known before.</summary>
+    /// <summary>
+    /// Names work that a run does not record as a change, or whose changes are not known before.
+    /// </summary>
     public static Task DescribeAsync(this ClusterScope scope, string effect)
     {
         scope.Preview!.Effects.Enqueue(effect);
@@ -40,7 +42,9 @@ internal static class ScopePreviews
         await scope.TryAsync(attempt);
     }
 
-    /// <summary>Previews a step that changes nothing, and whose results later steps need. A wait becomes an obstacle.</summary>
+    /// <summary>
+    /// Previews a step that changes nothing, and whose results later steps need. A wait becomes an obstacle.
+    /// </summary>
     public static async Task TryAsync(this ClusterScope scope, Func<ClusterScope, Task<Progress>> attempt)
     {
         if (await attempt(scope) is { IsDone: false } waiting)

@@ -22,7 +22,8 @@ internal static class ScopeRecords
     public static Task AnnounceAsync(this ClusterScope scope, string kind, string name)
     {
         if (scope.Preview is null)
-            return scope.Ledger.PlanAsync(scope.Cluster, kind, name, scope.Run, scope.Step, scope.CancellationToken);
+            return scope.Ledger.PlanAsync(
+                scope.Cluster, kind, name, scope.Run, scope.Step, scope.CancellationToken);
         scope.Preview.Assume(kind, name);
         return Task.CompletedTask;
     }
@@ -36,12 +37,15 @@ internal static class ScopeRecords
     }
 
     public static async Task<NodeRow> NodeAsync(this ClusterScope scope, string node) =>
-        scope.Preview?.Nodes.GetValueOrDefault(node) ?? await scope.Registry.NodeAsync(scope.Cluster, node, scope.CancellationToken);
+        scope.Preview?.Nodes.GetValueOrDefault(node)
+        ?? await scope.Registry.NodeAsync(scope.Cluster, node, scope.CancellationToken);
 
     public static async Task<IReadOnlyList<NodeRow>> NodesAsync(this ClusterScope scope)
     {
         var stored = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
-        return scope.Preview is { } preview ? [.. preview.Nodes.Values.UnionBy(stored, row => row.Name)] : stored;
+        return scope.Preview is { } preview
+            ? [.. preview.Nodes.Values.UnionBy(stored, row => row.Name)]
+            : stored;
     }
 
     public static async Task RememberAsync(this ClusterScope scope, string node, Action<NodeRow> change)
@@ -68,13 +72,17 @@ internal static class ScopeRecords
         scope.Preview.Accept(known!.ReadSpec().Replace(specYaml).Spec);
     }
 
-    /// <summary>True in a preview if no master has data yet, so that etcd and the API would be empty.</summary>
+    /// <summary>
+    /// True in a preview if no master has data yet, so that etcd and the API would be empty.
+    /// </summary>
     public static async Task<bool> StartsEmptyAsync(this ClusterScope scope) =>
         scope.Preview is not null
-        && (await scope.NodesAsync()).All(row => !row.WasConfigured() || scope.Plan.Masters.All(master => master.Name != row.Name));
+        && (await scope.NodesAsync()).All(row =>
+            !row.WasConfigured() || scope.Plan.Masters.All(master => master.Name != row.Name));
 
     /// <summary>True in a preview for a machine that a run would create.</summary>
-    public static bool IsAssumed(this ClusterScope scope, string node) => scope.Preview?.IsNew(ResourceKinds.Instance, node) == true;
+    public static bool IsAssumed(this ClusterScope scope, string node) =>
+        scope.Preview?.IsNew(ResourceKinds.Instance, node) == true;
 
     public static async Task<IReadOnlyList<MachineChange>> DueAsync(this ClusterScope scope, string node)
     {
@@ -111,9 +119,11 @@ internal static class ScopeRecords
                 .AsNoTracking()
                 .FirstOrDefaultAsync(row => row.Name == name, scope.CancellationToken),
             scope.CancellationToken);
-        return built is null
-            ? (await scope.Registry.PlanAsync(scope.Cluster, scope.CancellationToken)).Node(node.Name).Pool.FullInstanceType()
-            : JsonSerializer.Deserialize<string>(built.Json)!;
+        if (built is not null)
+            return JsonSerializer.Deserialize<string>(built.Json)!;
+
+        var stored = await scope.Registry.PlanAsync(scope.Cluster, scope.CancellationToken);
+        return stored.Node(node.Name).Pool.FullInstanceType();
     }
 
     public static Task DoneAsync(this ClusterScope scope, string node, MachineChange change)

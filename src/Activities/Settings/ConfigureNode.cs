@@ -74,7 +74,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
             desired = await scope.ConfigurationAsync(node.Name);
         }
 
-        var isInService = (await scope.NodeAsync(node.Name)).ConfiguredAt is not null && !scope.IsAssumed(node.Name);
+        var isInService = (await scope.NodeAsync(node.Name)).ConfiguredAt is not null
+            && !scope.IsAssumed(node.Name);
         foreach (var mark in await NodeBinaries.UpdateAsync(scope, node, desired))
             found[mark.Path] = mark.Fact;
 
@@ -89,7 +90,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
     }
 
     /// <summary>Ignition runs only once, so no reboot brings its files back.</summary>
-    private static async Task RestoreFirstBootAsync(ClusterScope scope, INode node, Dictionary<string, FileFact> found)
+    private static async Task RestoreFirstBootAsync(
+        ClusterScope scope, INode node, Dictionary<string, FileFact> found)
     {
         var sysctls = TextFile.Readable(SettingsFiles.BaseSysctls, SettingsFiles.BaseSysctlsText);
         if (found.GetValueOrDefault(sysctls.Path)?.Sha256 != sysctls.Fact.Sha256)
@@ -99,7 +101,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
     }
 
     /// <summary>On a node in service, a new manifest restarts its pod.</summary>
-    private static Task WriteAsync(ClusterScope scope, INode node, NodeRow memory, IReadOnlyList<StaticPod> pods)
+    private static Task WriteAsync(
+        ClusterScope scope, INode node, NodeRow memory, IReadOnlyList<StaticPod> pods)
     {
         if (memory.ConfiguredAt is null)
             return scope.UploadAsync(node, [.. pods.Select(pod => pod.Manifest)]);
@@ -107,8 +110,11 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         return StaticPodChange.StartAsync(scope, node, pods);
     }
 
-    /// <summary>Only a rotation changes shared keys. If a node has others, the secret store has the wrong ones.</summary>
-    internal static void CheckSharedKeys(ClusterScope scope, string node, NodeConfiguration desired, Dictionary<string, FileFact> found)
+    /// <summary>
+    /// Only a rotation changes shared keys. If a node has others, the secret store has the wrong ones.
+    /// </summary>
+    internal static void CheckSharedKeys(
+        ClusterScope scope, string node, NodeConfiguration desired, Dictionary<string, FileFact> found)
     {
         var other = desired.Files.FirstOrDefault(file => IsSharedKey(file) && HasOtherContent(file, found));
         if (other is null || scope.Secrets.FindRotation(scope.Cluster) is { IsOpen: true })
@@ -116,7 +122,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 
         throw new SecretException(
             $"Node '{node}' has another '{other.Path}' than the secret store, and nothing was replaced. "
-            + "Restore Masterplan's database from the backup that belongs to this cluster, then retry the step.");
+            + "Restore Masterplan's database from the backup that belongs to this cluster, "
+            + "then retry the step.");
     }
 
     private static bool IsSharedKey(NodeFile file) =>
@@ -129,12 +136,15 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
     private static bool Disrupts(PlannedNode node, NodeChanges changes) =>
         node.Role == NodeRole.Master && (changes.StaticPods.Count > 0 || RestartsEtcd(changes));
 
-    /// <summary>etcd changes first, then the API server, then the other static pods together, and only while every etcd member is
-    /// healthy.</summary>
+    /// <summary>
+    /// etcd changes first, then the API server, then the other static pods together, and only while every
+    /// etcd member is healthy.
+    /// </summary>
     private static async Task<Progress> ChangeInTurnAsync(
         ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
-        // Certificates do not wait for the lock: once they have expired, no etcd member is healthy until all masters have new ones.
+        // Certificates do not wait for the lock: once they have expired, no etcd member is healthy until all
+        // masters have new ones.
         var usersFiles = SettingsInventory.FilesOf(desired);
         var certificates = changes.Certificates.ExceptBy(usersFiles, file => file.Path).ToList();
         await scope.UploadAsync(node, certificates);
@@ -145,8 +155,10 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         if (await change.TakeTurnAsync($"changing what runs on '{node.Name}'") is { } locked)
             return locked;
 
-        // A master that waits for others releases the lock, because their repair may need it. Changes that have begun end first.
-        if (await TakesAwayAsync(scope, node, changes) && await WaitForOthersAsync(scope, change, node) is { } obstacle)
+        // A master that waits for others releases the lock, because their repair may need it.
+        // Changes that have begun end first.
+        if (await TakesAwayAsync(scope, node, changes)
+            && await WaitForOthersAsync(scope, change, node) is { } obstacle)
         {
             if (!hasBegun)
                 await change.EndTurnAsync();
@@ -181,22 +193,29 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         return Progress.Done;
     }
 
-    /// <summary>New masters join through this node. Asking members that do not run yet would keep it busy.</summary>
-    private static async Task<Progress?> WaitForOthersAsync(ClusterScope scope, MasterChange change, INode node)
+    /// <summary>
+    /// New masters join through this node. Asking members that do not run yet would keep it busy.
+    /// </summary>
+    private static async Task<Progress?> WaitForOthersAsync(
+        ClusterScope scope, MasterChange change, INode node)
     {
         var others = await JoinEtcd.InServiceAsync(scope, node.Name);
         if (others.Count < scope.Plan.Masters.Count - 1)
-            return Progress.NotYet($"Node '{node.Name}' waits to be changed until all other masters are configured");
+            return Progress.NotYet(
+                $"Node '{node.Name}' waits to be changed until all other masters are configured");
 
         return await change.WaitForEtcdAsync(node);
     }
 
-    /// <summary>Starting a stopped member again takes nothing away, and may be what makes etcd healthy.</summary>
+    /// <summary>
+    /// Starting a stopped member again takes nothing away, and may be what makes etcd healthy.
+    /// </summary>
     private static async Task<bool> TakesAwayAsync(ClusterScope scope, INode node, NodeChanges changes)
     {
         if (RestartsEtcd(changes))
         {
-            var state = await node.RunAsync(new(["systemctl", "is-active", NodeUnits.InfraEtcd]), scope.CancellationToken);
+            var state = await node.RunAsync(
+                new(["systemctl", "is-active", NodeUnits.InfraEtcd]), scope.CancellationToken);
             return state.Output.Trim() == "active";
         }
 
@@ -219,7 +238,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
     private static bool RestartsEtcd(NodeChanges changes) =>
         changes.Units.Any(unit => unit.Name == NodeUnits.InfraEtcd);
 
-    private static async Task ApplyAsync(ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
+    private static async Task ApplyAsync(
+        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
         await WriteAndRestartAsync(scope, node, desired, changes);
         if (changes.HasInventory)
@@ -235,7 +255,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 
         var units = changes.Units.Select(unit => unit.File).ToList();
         if (units.Count > 0)
-            await node.UploadAsync([.. changes.Units.Select(unit => unit.RestartDue)], scope.CancellationToken);
+            await node.UploadAsync(
+                [.. changes.Units.Select(unit => unit.RestartDue)], scope.CancellationToken);
         await scope.UploadAsync(node, [.. changes.Files, .. units]);
         if (units.Count > 0)
             await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
@@ -243,13 +264,17 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         var names = desired.Units.Select(unit => unit.Name).ToList();
         var disabled = await node.DisabledAsync(names, scope.CancellationToken);
         if (disabled.Count > 0)
-            await node.MustRunAsync(scope.CancellationToken, ["systemctl", "enable", "--no-reload", .. disabled]);
+            await node.MustRunAsync(
+                scope.CancellationToken, ["systemctl", "enable", "--no-reload", .. disabled]);
 
-        var stopped = units.Count < names.Count ? await node.StoppedAsync(names, scope.CancellationToken) : [];
+        var stopped = units.Count < names.Count
+            ? await node.StoppedAsync(names, scope.CancellationToken)
+            : [];
         var toRestart = changes.Units.Select(unit => unit.Name).Union(stopped).OrderBy(names.IndexOf);
         await scope.RestartAsync(node, [.. toRestart]);
         if (units.Count > 0)
-            await node.DeleteAsync([.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
+            await node.DeleteAsync(
+                [.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
 
         var stray = await node.StrayPathsAsync(desired, scope.CancellationToken);
         await scope.RemoveAsync(node, stray);

@@ -22,14 +22,17 @@ internal static class IngressRules
             yield return new("addOns.ingress", $"'{active}' is not known; use nginx, traefik or none.");
 
         if (standby is not (Nginx or Traefik or None))
-            yield return new("addOns.standbyIngress", $"'{standby}' is not known; use nginx, traefik or none.");
+            yield return new(
+                "addOns.standbyIngress", $"'{standby}' is not known; use nginx, traefik or none.");
         else if (standby != None && (active == standby || active == None))
-            yield return new("addOns.standbyIngress", "A standby needs the other controller in addOns.ingress.");
+            yield return new(
+                "addOns.standbyIngress", "A standby needs the other controller in addOns.ingress.");
 
         if (spec.AddOns.IngressElasticIp && !spec.Access.IngressCidrs.Contains("0.0.0.0/0"))
         {
             yield return new("addOns.ingressElasticIp",
-                "The ports behind a managed elastic IP must be open to all. Add 0.0.0.0/0 to access.ingressCidrs, or write false here.");
+                "The ports behind a managed elastic IP must be open to all. "
+                + "Add 0.0.0.0/0 to access.ingressCidrs, or write false here.");
         }
     }
 }

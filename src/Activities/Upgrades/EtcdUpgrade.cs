@@ -10,7 +10,8 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Upgrades;
 
 /// <summary>
-/// The conditions of etcd's upgrade guide. They are met before the spec is stored, because any later run may apply its version.
+/// The conditions of etcd's upgrade guide.
+/// They are met before the spec is stored, because any later run may apply its version.
 /// </summary>
 internal static class EtcdUpgrade
 {
@@ -37,7 +38,8 @@ internal static class EtcdUpgrade
 
     public static async Task CheckAsync(ClusterScope scope, ClusterSpec current, ClusterSpec next)
     {
-        var isFor37 = KubernetesVersion.TryParse(next.Etcd.Version, out var wanted) && wanted.Minor > OldestBefore37.Minor;
+        var isFor37 = KubernetesVersion.TryParse(next.Etcd.Version, out var wanted)
+            && wanted.Minor > OldestBefore37.Minor;
         if (!isFor37 || !await IsDueAsync(scope, current, next))
             return;
 
@@ -45,7 +47,8 @@ internal static class EtcdUpgrade
         if (members.Find(IsTooOld) is not { } old)
             return;
 
-        var problem = $"etcd {wanted} needs {OldestBefore37} or later on every member, but '{old.Name}' runs v{old.Status!.Version}. "
+        var problem = $"etcd {wanted} needs {OldestBefore37} or later on every member, "
+            + $"but '{old.Name}' runs v{old.Status!.Version}. "
             + $"Apply {SupportedVersions.Etcd} first.";
         throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", "etcd.version", problem);
     }
@@ -57,12 +60,14 @@ internal static class EtcdUpgrade
     {
         var held = await scope.HeldAsync();
         var targets = NodeTarget.MastersOf(plan, held, scope.Secrets);
-        await using var master = await scope.Service<INodeConnector>().OpenAnyAsync(targets, scope.CancellationToken);
+        await using var master = await scope.Service<INodeConnector>().OpenAnyAsync(
+            targets, scope.CancellationToken);
 
         var members = new List<EtcdMember>();
         foreach (var etcd in EtcdCluster.All)
         {
-            var observed = await new EtcdCtl(master, etcd, held.MasterAddresses(plan)).ObserveAsync(scope.CancellationToken);
+            var observed = await new EtcdCtl(master, etcd, held.MasterAddresses(plan)).ObserveAsync(
+                scope.CancellationToken);
             members.AddRange(observed.Members);
         }
 

@@ -8,7 +8,10 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Lifecycle.Settings;
 
-/// <summary>Checks the nodes' settings against the programs of an upgrade. The first master downloads those that have settings.</summary>
+/// <summary>
+/// Checks the nodes' settings against the programs of an upgrade.
+/// The first master downloads those that have settings.
+/// </summary>
 public sealed class SettingsReview(
     ResourceLedger ledger, ClusterSecrets secrets, INodeConnector connector, ArtifactPins pins)
 {
@@ -22,7 +25,8 @@ public sealed class SettingsReview(
         if (accepted.Behind(plan) is [var behind, ..])
         {
             report.Warnings.Add(
-                $"Node '{behind.Name}' lacks the settings of the spec, and the upgrade keeps those that it has. "
+                $"Node '{behind.Name}' lacks the settings of the spec, "
+                + "and the upgrade keeps those that it has. "
                 + $"`masterplan bootstrap {plan.Name}` applies them.");
         }
 

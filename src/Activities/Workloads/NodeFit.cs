@@ -3,13 +3,19 @@ using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Workloads;
 
-/// <summary>The scheduler's rules that need no look at other workloads. It may still find a node too full.</summary>
+/// <summary>
+/// The scheduler's rules that need no look at other workloads. It may still find a node too full.
+/// </summary>
 internal static class NodeFit
 {
     public const string Hostname = "kubernetes.io/hostname";
 
     private static readonly string[] Mirrors =
-        ["node.kubernetes.io/unschedulable", "node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+    [
+        "node.kubernetes.io/unschedulable",
+        "node.kubernetes.io/not-ready",
+        "node.kubernetes.io/unreachable",
+    ];
 
     /// <summary>
     /// Whether an extra replica is worth a try. Only the scheduler knows whether it starts.
@@ -42,9 +48,12 @@ internal static class NodeFit
     public static IEnumerable<V1Taint> Untolerated(V1Node node, V1Pod pod) =>
         BlockingTaints(node).Where(taint => !Tolerates(pod, taint));
 
-    /// <summary>Leaves out the taints that mirror a cordon or readiness, because they outlast their cause by a moment.</summary>
+    /// <summary>
+    /// Leaves out the taints that mirror a cordon or readiness, because they outlast their cause by a moment.
+    /// </summary>
     public static IEnumerable<V1Taint> BlockingTaints(V1Node node) =>
-        (node.Spec?.Taints ?? []).Where(taint => taint.Effect != "PreferNoSchedule" && !Mirrors.Contains(taint.Key));
+        (node.Spec?.Taints ?? []).Where(taint =>
+            taint.Effect != "PreferNoSchedule" && !Mirrors.Contains(taint.Key));
 
     /// <summary>Whether two such pods cannot share a node.</summary>
     private static bool NeedsOwnNode(V1Pod pod)
@@ -63,7 +72,8 @@ internal static class NodeFit
     {
         var coversEffect = string.IsNullOrEmpty(toleration.Effect) || toleration.Effect == taint.Effect;
         var coversKey = string.IsNullOrEmpty(toleration.Key) || toleration.Key == taint.Key;
-        var coversValue = toleration.OperatorProperty == "Exists" || (toleration.Value ?? "") == (taint.Value ?? "");
+        var coversValue = toleration.OperatorProperty == "Exists"
+            || (toleration.Value ?? "") == (taint.Value ?? "");
         return coversEffect && coversKey && coversValue;
     }
 

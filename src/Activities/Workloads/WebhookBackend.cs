@@ -5,7 +5,8 @@ using Masterplan.Activities.Kubernetes.Admission;
 namespace Masterplan.Activities.Workloads;
 
 /// <summary>
-/// The ready pods of a webhook that fails closed, and that its own pods need to start. Without the last of them, none ever starts again.
+/// The ready pods of a webhook that fails closed, and that its own pods need to start.
+/// Without the last of them, none ever starts again.
 /// </summary>
 internal sealed record WebhookBackend(string Webhook, IReadOnlyList<V1Pod> Pods)
 {
@@ -14,11 +15,15 @@ internal sealed record WebhookBackend(string Webhook, IReadOnlyList<V1Pod> Pods)
     public static string Reason(string webhook) =>
         $"it is the last backend of the webhook '{webhook}', which would refuse its successor";
 
-    public static async Task<List<WebhookBackend>> ReadAsync(KubernetesApi api, CancellationToken cancellationToken)
+    public static async Task<List<WebhookBackend>> ReadAsync(
+        KubernetesApi api, CancellationToken cancellationToken)
     {
         var configurations = await WebhookConfiguration.ListAsync(api, cancellationToken);
         var backends = new List<WebhookBackend>();
-        foreach (var webhook in configurations.SelectMany(one => one.Webhooks).Where(WebhookConfiguration.FailsClosed))
+        var failingClosed = configurations
+            .SelectMany(one => one.Webhooks)
+            .Where(WebhookConfiguration.FailsClosed);
+        foreach (var webhook in failingClosed)
         {
             if (await PodsAsync(api, webhook, cancellationToken) is { Count: > 0 } pods)
                 backends.Add(new(WebhookConfiguration.NameOf(webhook), pods));
@@ -27,8 +32,11 @@ internal sealed record WebhookBackend(string Webhook, IReadOnlyList<V1Pod> Pods)
         return backends;
     }
 
-    /// <summary>By the pod's uid, the webhooks whose last backend must stay. Drains side by side choose the same pod.</summary>
-    public static async Task<Dictionary<string, string>> LastAsync(KubernetesApi api, CancellationToken cancellationToken)
+    /// <summary>
+    /// By the pod's uid, the webhooks whose last backend must stay. Drains side by side choose the same pod.
+    /// </summary>
+    public static async Task<Dictionary<string, string>> LastAsync(
+        KubernetesApi api, CancellationToken cancellationToken)
     {
         var backends = await ReadAsync(api, cancellationToken);
         var nodes = backends.Count == 0 ? [] : await api.NodesAsync(cancellationToken);
@@ -46,7 +54,8 @@ internal sealed record WebhookBackend(string Webhook, IReadOnlyList<V1Pod> Pods)
 
     public bool IsOnly(WorkloadId workload) => Pods.All(pod => WorkloadId.Of(pod) == workload);
 
-    private static async Task<List<V1Pod>> PodsAsync(KubernetesApi api, JsonObject webhook, CancellationToken cancellationToken)
+    private static async Task<List<V1Pod>> PodsAsync(
+        KubernetesApi api, JsonObject webhook, CancellationToken cancellationToken)
     {
         if (webhook["clientConfig"]?["service"] is not { } target)
             return [];

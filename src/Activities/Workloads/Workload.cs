@@ -4,7 +4,10 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Workloads;
 
-/// <summary>The pods of one controller that a drain would evict, on all nodes, with the objects that decide how they move.</summary>
+/// <summary>
+/// The pods of one controller that a drain would evict, on all nodes, with the objects that decide how they
+/// move.
+/// </summary>
 internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
 {
     /// <summary>Its Deployment, StatefulSet or Job.</summary>
@@ -28,7 +31,8 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
 
     /// <summary>An operator may move its pods, or relax their budget, once their node is cordoned.</summary>
     public bool HasOperator =>
-        Id.Kind is not ("Deployment" or "StatefulSet" or "ReplicaSet" or "ReplicationController" or "Job" or "Pod")
+        Id.Kind is not
+            ("Deployment" or "StatefulSet" or "ReplicaSet" or "ReplicationController" or "Job" or "Pod")
         || Budgets.Any(budget => budget.HasOwner);
 
     public Budget? Budget => Budgets is [var only] ? only : null;
@@ -106,7 +110,10 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
             .. owned.Select(group => new Workload(group.Key, [.. group])
             {
                 Controller = deploymentsById[group.Key].FirstOrDefault(),
-                Budgets = [.. budgetsByNamespace[group.Key.Namespace].Where(budget => group.Any(budget.Selects))],
+                Budgets =
+                [
+                    .. budgetsByNamespace[group.Key.Namespace].Where(budget => group.Any(budget.Selects)),
+                ],
                 Autoscalers = [.. autoscalersByTarget[group.Key]],
                 ExclusiveClaim = group
                     .SelectMany(ClaimsOf)
@@ -253,5 +260,7 @@ internal static class LabelRules
     };
 
     private static long? Number(string? text) =>
-        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
 }

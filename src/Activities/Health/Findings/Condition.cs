@@ -26,14 +26,18 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
 
     public IReadOnlyList<Remedy> Remedies { get; init; } = [];
 
-    /// <summary>The key of the condition that causes this one, or the id of the run that does so on purpose.</summary>
+    /// <summary>
+    /// The key of the condition that causes this one, or the id of the run that does so on purpose.
+    /// </summary>
     public string? ExplainedBy { get; init; }
 
     /// <summary>A fault of one of these parts, in the same place, explains this condition.</summary>
     [JsonIgnore]
     public IReadOnlyList<string> DependsOn { get; init; } = [];
 
-    /// <summary>The check of repairs notifies of failed nodes, and knows how long they have been away.</summary>
+    /// <summary>
+    /// The check of repairs notifies of failed nodes, and knows how long they have been away.
+    /// </summary>
     [JsonIgnore]
     public bool IsOfFailedNode { get; init; }
 

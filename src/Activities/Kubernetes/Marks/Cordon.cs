@@ -21,7 +21,8 @@ public static class Cordon
             () => api.PatchAsync($"/api/v1/nodes/{name}", patch, scope.CancellationToken));
     }
 
-    public static async Task<bool> RemoveAsync(KubernetesApi api, V1Node node, CancellationToken cancellationToken)
+    public static async Task<bool> RemoveAsync(
+        KubernetesApi api, V1Node node, CancellationToken cancellationToken)
     {
         if (node.Metadata.Annotations?.ContainsKey(Annotation) != true)
             return false;
@@ -31,7 +32,9 @@ public static class Cordon
         return true;
     }
 
-    /// <summary>The cordon of an ended run may be removed at any moment, so the next drain takes it over.</summary>
+    /// <summary>
+    /// The cordon of an ended run may be removed at any moment, so the next drain takes it over.
+    /// </summary>
     private static async Task<bool> HoldsAsync(ClusterScope scope, V1Node node)
     {
         if (!node.IsCordoned())

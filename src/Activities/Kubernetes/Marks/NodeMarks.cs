@@ -5,13 +5,19 @@ namespace Masterplan.Activities.Kubernetes;
 
 public static class NodeMarks
 {
-    /// <summary>Lists the labels and taints that the spec gave to a node: only those may be removed.</summary>
+    /// <summary>
+    /// Lists the labels and taints that the spec gave to a node: only those may be removed.
+    /// </summary>
     private const string Given = "masterplan/given";
 
     public static IEnumerable<KeyValuePair<string, string>> LabelsOf(PlannedNode planned) =>
     [
         .. planned.Pool.Labels,
-        new(planned.Role == NodeRole.Master ? "node-role.kubernetes.io/control-plane" : "node-role.kubernetes.io/worker", ""),
+        new(
+            planned.Role == NodeRole.Master
+                ? "node-role.kubernetes.io/control-plane"
+                : "node-role.kubernetes.io/worker",
+            ""),
         new("masterplan/pool", planned.PoolName),
     ];
 
@@ -27,7 +33,10 @@ public static class NodeMarks
         if (labels.Count > 0)
             metadata["labels"] = labels;
         if (!before.SequenceEqual(now))
-            metadata["annotations"] = new JsonObject { [Given] = now.Length == 0 ? null : string.Join(' ', now) };
+            metadata["annotations"] = new JsonObject
+            {
+                [Given] = now.Length == 0 ? null : string.Join(' ', now),
+            };
         var patch = new JsonObject { ["metadata"] = metadata };
         if (Taints(taints, node, before) is { } changed)
         {
@@ -54,13 +63,24 @@ public static class NodeMarks
     private static JsonArray? Taints(List<NodeTaint> desired, V1Node node, string[] before)
     {
         var known = (node.Spec?.Taints ?? [])
-            .Select(taint => (Object: taint, Taint: new NodeTaint(taint.Key, taint.Value ?? "", taint.Effect))).ToList();
-        var others = known.Where(taint => !before.Contains(taint.Taint.Id) && desired.TrueForAll(own => own.Id != taint.Taint.Id)).ToList();
-        if (known.Count == others.Count + desired.Count && desired.TrueForAll(own => known.Exists(taint => taint.Taint == own)))
+            .Select(taint =>
+                (Object: taint, Taint: new NodeTaint(taint.Key, taint.Value ?? "", taint.Effect)))
+            .ToList();
+        var others = known
+            .Where(taint =>
+                !before.Contains(taint.Taint.Id) && desired.TrueForAll(own => own.Id != taint.Taint.Id))
+            .ToList();
+        if (known.Count == others.Count + desired.Count
+            && desired.TrueForAll(own => known.Exists(taint => taint.Taint == own)))
             return null;
         var all = others.Select(taint => taint.Object)
             .Concat(desired.Select(taint =>
-                new V1Taint { Key = taint.Key, Value = taint.Value.Length > 0 ? taint.Value : null, Effect = taint.Effect }));
+                new V1Taint
+                {
+                    Key = taint.Key,
+                    Value = taint.Value.Length > 0 ? taint.Value : null,
+                    Effect = taint.Effect,
+                }));
         return [.. all.Select(taint => JsonNode.Parse(k8s.KubernetesJson.Serialize(taint)))];
     }
 }

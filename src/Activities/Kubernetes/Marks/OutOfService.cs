@@ -5,7 +5,10 @@ using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Kubernetes.Marks;
 
-/// <summary>With this taint, Kubernetes detaches a node's volumes at once instead of after six minutes. The machine must be off.</summary>
+/// <summary>
+/// With this taint, Kubernetes detaches a node's volumes at once instead of after six minutes.
+/// The machine must be off.
+/// </summary>
 internal static class OutOfService
 {
     private const string Key = "node.kubernetes.io/out-of-service";

@@ -4,7 +4,10 @@ using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Kubernetes.Marks;
 
-/// <summary>A taint for nodes whose drain is still to come. The scheduler prefers other nodes, so that pods need not move again.</summary>
+/// <summary>
+/// A taint for nodes whose drain is still to come.
+/// The scheduler prefers other nodes, so that pods need not move again.
+/// </summary>
 internal static class PendingDrain
 {
     private const string Key = "masterplan/drain-pending";
@@ -32,7 +35,10 @@ internal static class PendingDrain
         return SetAsync(scope, api, node, Verbs.Untaint, [.. others]);
     }
 
-    /// <summary>Spare workers take the pods of the first drains. Once a worker of the pool is done, later pods should go there.</summary>
+    /// <summary>
+    /// Spare workers take the pods of the first drains.
+    /// Once a worker of the pool is done, later pods should go there.
+    /// </summary>
     public static async Task SteerAsync(ClusterScope scope, KubernetesApi api, V1Node drained)
     {
         if (!Marks(drained) || scope.Plan.FindNode(drained.Name()) is not { } planned)

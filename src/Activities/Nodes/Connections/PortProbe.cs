@@ -7,7 +7,8 @@ internal static class PortProbe
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    public static async Task<PortState> RunAsync(string address, int port, CancellationToken cancellationToken)
+    public static async Task<PortState> RunAsync(
+        string address, int port, CancellationToken cancellationToken)
     {
         using var client = new TcpClient();
         try
@@ -18,7 +19,9 @@ internal static class PortProbe
         }
         catch (Exception exception) when (exception is SocketException or TimeoutException)
         {
-            return exception is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? PortState.Refused : PortState.Silent;
+            return exception is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
+                ? PortState.Refused
+                : PortState.Silent;
         }
     }
 }

@@ -5,17 +5,21 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes;
 
-[Activity("Masterplan", "Nodes", "Names the master that is launched alone, if no instance of the image has answered yet.",
+[Activity("Masterplan", "Nodes",
+    "Names the master that is launched alone, if no instance of the image has answered yet.",
     DisplayName = "Choose first master")]
 public sealed class ChooseFirstMaster : ClusterActivity, IPreviewed
 {
-    [Output(DisplayName = "Master", Description = "The master's name; empty if all nodes may be launched together.")]
+    [Output(
+        DisplayName = "Master",
+        Description = "The master's name; empty if all nodes may be launched together.")]
     public Output<string> Master { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var first = scope.Plan.Masters[0];
-        var isDue = await TemplateTrial.IsOpenAsync(scope, first) && !await TemplateTrial.HasAnyNodeAnsweredAsync(scope);
+        var isDue = await TemplateTrial.IsOpenAsync(scope, first)
+            && !await TemplateTrial.HasAnyNodeAnsweredAsync(scope);
         scope.Context.Set(Master, isDue ? first.Name : "");
         return Progress.Done;
     }

@@ -6,7 +6,8 @@ using Masterplan.Exoscale.Instances;
 namespace Masterplan.Activities.Nodes.FirstContact;
 
 /// <summary>
-/// Explains an instance that does not answer SSH. A security group drops packets, and so does a machine without a kernel.
+/// Explains an instance that does not answer SSH.
+/// A security group drops packets, and so does a machine without a kernel.
 /// A second port, which is open to all, shows the difference: only a kernel refuses a connection.
 /// </summary>
 internal sealed record Silence(InstanceState State, PortState? Ssh, int OtherPort, PortState? Other)
@@ -15,15 +16,19 @@ internal sealed record Silence(InstanceState State, PortState? Ssh, int OtherPor
     public static async Task<Silence?> ObserveAsync(ClusterScope scope, LedgerEntry entry)
     {
         var token = scope.CancellationToken;
-        if (await scope.Cloud.Instances.FindAsync(Guid.Parse(entry.ResourceId!), token) is not { IsLeaving: false } instance)
+        var instance = await scope.Cloud.Instances.FindAsync(Guid.Parse(entry.ResourceId!), token);
+        if (instance is not { IsLeaving: false })
             return null;
 
-        var port = scope.Plan.Node(entry.Name).Role == NodeRole.Master ? scope.Plan.Spec.Kubernetes.ApiPort : 80;
+        var port = scope.Plan.Node(entry.Name).Role == NodeRole.Master
+            ? scope.Plan.Spec.Kubernetes.ApiPort
+            : 80;
         if (entry.Address is not { } address)
             return new(instance.State, null, port, null);
 
         var connector = scope.Service<INodeConnector>();
-        var ports = await Task.WhenAll(connector.ProbeAsync(address, 22, token), connector.ProbeAsync(address, port, token));
+        var ports = await Task.WhenAll(
+            connector.ProbeAsync(address, 22, token), connector.ProbeAsync(address, port, token));
         return new(instance.State, ports[0], port, ports[1]);
     }
 
@@ -36,26 +41,31 @@ internal sealed record Silence(InstanceState State, PortState? Ssh, int OtherPor
     public string Cause(ClusterSpec spec, bool hasAnswered) => this switch
     {
         { State: not InstanceState.Running } => "Start it in Exoscale's portal.",
-        { Ssh: PortState.Open } => "Something accepts the connection, but no SSH session begins. Check for a proxy or firewall on the way.",
+        { Ssh: PortState.Open } => "Something accepts the connection, but no SSH session begins. "
+            + "Check for a proxy or firewall on the way.",
         { Ssh: PortState.Silent, Other: not PortState.Silent } => Filtered(spec),
         _ when hasAnswered => "It may hang. Restart it in Exoscale's portal.",
-        { Ssh: null } => "It has no public address. Check that its private network has DHCP, and a router to the internet.",
-        { Ssh: PortState.Refused } => "The kernel runs, but the first boot has not ended. Most likely, Ignition cannot download a "
-            + "binary: check artifacts.mirror. On the console, `journalctl -u 'ignition*'` shows the cause.",
+        { Ssh: null } => "It has no public address. "
+            + "Check that its private network has DHCP, and a router to the internet.",
+        { Ssh: PortState.Refused } => "The kernel runs, but the first boot has not ended. "
+            + "Most likely, Ignition cannot download a binary: check artifacts.mirror. "
+            + "On the console, `journalctl -u 'ignition*'` shows the cause.",
         _ => NotBooted(spec),
     };
 
     private static string Filtered(ClusterSpec spec)
     {
         var networks = string.Join(", ", spec.Access.OperatorCidrs);
-        return $"So it has booted, and SSH is filtered. Most likely, access.operatorCidrs ({networks}) lacks the public address of "
-            + "this host. Otherwise, your own network blocks port 22.";
+        return "So it has booted, and SSH is filtered. "
+            + $"Most likely, access.operatorCidrs ({networks}) lacks the public address of this host. "
+            + "Otherwise, your own network blocks port 22.";
     }
 
     private static string NotBooted(ClusterSpec spec)
     {
         var other = spec.OperatingSystem.BootMode == "uefi" ? "legacy" : "uefi";
-        return $"Most likely, the image does not boot: set operatingSystem.bootMode to {other}. If the console shows a login prompt, "
+        return $"Most likely, the image does not boot: set operatingSystem.bootMode to {other}. "
+            + "If the console shows a login prompt, "
             + "the networks in access, or your own firewall, shut this host out.";
     }
 
@@ -67,4 +77,5 @@ internal sealed record Silence(InstanceState State, PortState? Ssh, int OtherPor
     };
 }
 
-internal sealed class SilentInstanceException(string message) : MasterplanException(message, isTransient: false);
+internal sealed class SilentInstanceException(string message)
+    : MasterplanException(message, isTransient: false);

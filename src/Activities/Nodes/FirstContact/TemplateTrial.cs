@@ -6,7 +6,8 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Nodes.FirstContact;
 
 /// <summary>
-/// Whether an instance of a template has ever answered. Until then, a run orders one instance of it, and replaces none.
+/// Whether an instance of a template has ever answered.
+/// Until then, a run orders one instance of it, and replaces none.
 /// The templates of earlier releases have no record, and count as proven.
 /// </summary>
 internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string> FirstNodeOfRun)
@@ -15,10 +16,15 @@ internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
     public static Task BeginAsync(ClusterScope scope, string template) =>
-        scope.Preview is null ? ChangeAsync(scope, template, known => known ?? new(false, [])) : Task.CompletedTask;
+        scope.Preview is null
+            ? ChangeAsync(scope, template, known => known ?? new(false, []))
+            : Task.CompletedTask;
 
     public static async Task EndAsync(ClusterScope scope, PlannedNode node) =>
-        await ChangeAsync(scope, await TemplateAsync(scope, node), known => known is { HasAnswered: false } ? new(true, []) : null);
+        await ChangeAsync(
+            scope,
+            await TemplateAsync(scope, node),
+            known => known is { HasAnswered: false } ? new(true, []) : null);
 
     public static async Task<bool> IsOpenAsync(ClusterScope scope, PlannedNode node) =>
         await IsOpenAsync(scope, await TemplateAsync(scope, node));
@@ -26,7 +32,9 @@ internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string
     public static async Task<bool> HasAnyNodeAnsweredAsync(ClusterScope scope) =>
         (await scope.NodesAsync()).Any(row => row.HostKey is not null || row.WasConfigured());
 
-    /// <summary>True for a silent instance that was kept, after the spec has named another image or boot mode.</summary>
+    /// <summary>
+    /// True for a silent instance that was kept, after the spec has named another image or boot mode.
+    /// </summary>
     public static async Task<bool> IsGivenUpAsync(ClusterScope scope, PlannedNode node, Guid template) =>
         $"{template}" != await TemplateAsync(scope, node)
         && await scope.NodeAsync(node.Name) is { HostKey: null, ConfiguredAt: null }
@@ -38,18 +46,25 @@ internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string
         if (scope.Preview is not null || !await IsOpenAsync(scope, node))
             return null;
 
-        var first = await HasAnyNodeAnsweredAsync(scope) ? await ChooseAsync(scope, node) : scope.Plan.Masters[0].Name;
+        var first = await HasAnyNodeAnsweredAsync(scope)
+            ? await ChooseAsync(scope, node)
+            : scope.Plan.Masters[0].Name;
         if (first == node.Name)
             return null;
 
-        var waiting = $"Instance '{node.Name}' is ordered only after '{first}', the first of its image, has answered";
-        return DurableActivity.Spent(scope.Context) < Patience ? waiting : throw new SilentInstanceException($"{waiting}.");
+        var waiting = $"Instance '{node.Name}' is ordered only after '{first}', the first of its image, "
+            + "has answered";
+        return DurableActivity.Spent(scope.Context) < Patience
+            ? waiting
+            : throw new SilentInstanceException($"{waiting}.");
     }
 
     private static async Task<string> ChooseAsync(ClusterScope scope, PlannedNode node)
     {
         var trial = await ChangeAsync(scope, await TemplateAsync(scope, node),
-            known => known is { HasAnswered: false } && known.FirstNodeOfRun.TryAdd(scope.Run, node.Name) ? known : null);
+            known => known is { HasAnswered: false } && known.FirstNodeOfRun.TryAdd(scope.Run, node.Name)
+                ? known
+                : null);
         return trial?.FirstNodeOfRun.GetValueOrDefault(scope.Run) ?? node.Name;
     }
 
@@ -59,6 +74,8 @@ internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string
     private static async Task<string?> TemplateAsync(ClusterScope scope, PlannedNode node) =>
         (await scope.FindAsync(ResourceKinds.Template, scope.Plan.TemplateOf(node)))?.ResourceId;
 
-    private static Task<TemplateTrial?> ChangeAsync(ClusterScope scope, string? template, Func<TemplateTrial?, TemplateTrial?> change) =>
-        scope.Service<IDbContextFactory<ClusterDatabase>>().ChangeDocumentAsync($"templates/{template}", change, scope.CancellationToken);
+    private static Task<TemplateTrial?> ChangeAsync(
+        ClusterScope scope, string? template, Func<TemplateTrial?, TemplateTrial?> change) =>
+        scope.Service<IDbContextFactory<ClusterDatabase>>().ChangeDocumentAsync(
+            $"templates/{template}", change, scope.CancellationToken);
 }

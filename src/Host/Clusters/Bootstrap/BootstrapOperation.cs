@@ -18,7 +18,8 @@ namespace Masterplan.Host.Clusters.Bootstrap;
 internal sealed class BootstrapOperation : Operation
 {
     public static OperationInput Spec { get; } = new("Spec", InputKind.Spec,
-        "The cluster's spec (YAML or JSON), or - for standard input; without it the one known, or the defaults.")
+        "The cluster's spec (YAML or JSON), or - for standard input; without it the one known, "
+        + "or the defaults.")
     {
         ValueName = "FILE",
         Joining = Joining.SameOrNone,
@@ -27,7 +28,8 @@ internal sealed class BootstrapOperation : Operation
     };
 
     public static OperationInput AdoptDefaults { get; } = new("AdoptDefaults", InputKind.Flag,
-        "Take this release's versions and images where the spec names none. Without it, the cluster keeps its own.")
+        "Take this release's versions and images where the spec names none. "
+        + "Without it, the cluster keeps its own.")
     {
         IsLater = true,
         Label = "Adopt the newer versions and images of this release",
@@ -44,7 +46,8 @@ internal sealed class BootstrapOperation : Operation
 
     public override string Command => "bootstrap";
 
-    public override string Summary => "Build a cluster, or bring one to what its spec says. May be run at any time.";
+    public override string Summary =>
+        "Build a cluster, or bring one to what its spec says. May be run at any time.";
 
     public override string Label => "Change spec";
 
@@ -60,13 +63,18 @@ internal sealed class BootstrapOperation : Operation
     public override Consent Consent => Consent.Plan;
 
     public static SpecRequest RequestOf(RunInput input) =>
-        new(input.Text(Spec)) { AdoptsDefaults = input.Flag(AdoptDefaults), FollowsOtherRuns = input.FollowsOtherRuns };
+        new(input.Text(Spec))
+        {
+            AdoptsDefaults = input.Flag(AdoptDefaults),
+            FollowsOtherRuns = input.FollowsOtherRuns,
+        };
 
     /// <summary>Returns the cluster as it would be after the run.</summary>
     public static async Task<ClusterPlan> CheckedPlanAsync(OperationScope scope)
     {
         var plan = await CheckSpecAsync(scope, RequestOf(scope.Input));
-        await scope.Get<BootstrapPlanner>().CheckAsync(plan, scope.Input.Flag(StartEmpty), scope.CancellationToken);
+        await scope.Get<BootstrapPlanner>().CheckAsync(
+            plan, scope.Input.Flag(StartEmpty), scope.CancellationToken);
         return plan;
     }
 
@@ -82,7 +90,11 @@ internal sealed class BootstrapOperation : Operation
         await scope.Get<ITriggerStarter>().CheckAsync(spec, current, scope.CancellationToken);
         await scope.Get<PlanChecks>().CheckAsync(plan, scope.CancellationToken);
         if (known is null)
-            await scope.CheckPublishedAsync(spec, spec.Kubernetes.Version, $"The spec of cluster '{scope.Cluster}'", "kubernetes.version");
+            await scope.CheckPublishedAsync(
+                spec,
+                spec.Kubernetes.Version,
+                $"The spec of cluster '{scope.Cluster}'",
+                "kubernetes.version");
         return plan;
     }
 
@@ -92,7 +104,8 @@ internal sealed class BootstrapOperation : Operation
         new() { Registered = [.. plan.AllNodes.Select(node => node.Name)] };
 
     public override async Task<string> VersionAsync(OperationScope scope) =>
-        (await scope.FindAsync())?.Version ?? ClusterSpecReader.Read(scope.Input.Text(Spec), scope.Cluster).Kubernetes.Version;
+        (await scope.FindAsync())?.Version
+        ?? ClusterSpecReader.Read(scope.Input.Text(Spec), scope.Cluster).Kubernetes.Version;
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)
     {
@@ -102,7 +115,12 @@ internal sealed class BootstrapOperation : Operation
             return [.. await base.ChangesAsync(scope), .. SpecChanges.Between(current, desired)];
 
         var plan = new ClusterPlan(desired);
-        return [Plural.Of(plan.Masters.Count, "master"), Plural.Of(plan.Workers.Count, "worker"), $"zone: {desired.Zone}"];
+        return
+        [
+            Plural.Of(plan.Masters.Count, "master"),
+            Plural.Of(plan.Workers.Count, "worker"),
+            $"zone: {desired.Zone}",
+        ];
     }
 
     public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope)

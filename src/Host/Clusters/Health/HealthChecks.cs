@@ -24,11 +24,15 @@ internal sealed class HealthRequests : IHealthRequests, IDisposable
         var handler = _connections.CreateHandler();
         // A redirect to a login page would count as a success.
         handler.AllowAutoRedirect = false;
-        _client = new HttpClient(Surroundings.Current.Transport(handler)) { Timeout = Timeout.InfiniteTimeSpan };
+        _client = new HttpClient(Surroundings.Current.Transport(handler))
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
     }
 
     /// <summary>
-    /// Refuses new checks with a literal address that this host does not allow. Names are checked when they are used.
+    /// Refuses new checks with a literal address that this host does not allow.
+    /// Names are checked when they are used.
     /// </summary>
     public void Check(ClusterSpec desired, ClusterSpec? current)
     {
@@ -47,7 +51,8 @@ internal sealed class HealthRequests : IHealthRequests, IDisposable
             throw new ConfigurationException($"The spec of cluster '{desired.Name}'", faults);
     }
 
-    public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    public async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
     {
         if (Refusal(request.RequestUri!) is { } refusal)
             throw new HttpRequestException(refusal);
@@ -83,7 +88,12 @@ internal sealed class HealthJobCleanup(
     : IWorkflowCancellationHandler
 {
     private static readonly string[] Starters =
-        [nameof(CheckHealth), nameof(NoteBaseline), nameof(PassGate), nameof(Activities.Runbooks.BeginNodeTurn)];
+    [
+        nameof(CheckHealth),
+        nameof(NoteBaseline),
+        nameof(PassGate),
+        nameof(Activities.Runbooks.BeginNodeTurn),
+    ];
 
     public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {

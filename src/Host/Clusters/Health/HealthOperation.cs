@@ -16,7 +16,8 @@ internal sealed class HealthOperation : Operation
 
     public override string Command => "health";
 
-    public override string Summary => "Check nodes, etcd, traffic, workloads and the spec's own health checks once.";
+    public override string Summary =>
+        "Check nodes, etcd, traffic, workloads and the spec's own health checks once.";
 
     public override string Label => "Check health";
 
@@ -33,13 +34,15 @@ internal sealed class HealthOperation : Operation
             return null;
 
         var history = scope.Get<IRunHistory>();
-        var detail = await RunDetail.ReadAsync(history, scope.Get<ChangeLog>(), own.Id, scope.CancellationToken);
+        var detail = await RunDetail.ReadAsync(
+            history, scope.Get<ChangeLog>(), own.Id, scope.CancellationToken);
         return detail.Warnings.Count == 0 ? null : $"cluster '{scope.Cluster}' is not healthy";
     }
 
     public override string? ClosingText(RunSummary summary) => summary switch
     {
-        { Missed: not null } => $"Cluster '{summary.Cluster}' is not healthy. The warning names its problems.",
+        { Missed: not null } =>
+            $"Cluster '{summary.Cluster}' is not healthy. The warning names its problems.",
         { IsSuccess: true } => $"Cluster '{summary.Cluster}' is healthy, and all of its checks pass.",
         _ => null,
     };

@@ -6,10 +6,18 @@ using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Host.Clusters.Operations;
 
-/// <summary><c>changes</c> counts changing API calls, written files and restarts. <c>waitChainSeconds</c> is the longest chain of waits
-/// that the rehearsal imposed, else 0.</summary>
+/// <summary>
+/// <c>changes</c> counts changing API calls, written files and restarts. <c>waitChainSeconds</c> is the
+/// longest chain of waits that the rehearsal imposed, else 0.
+/// </summary>
 internal sealed record RunSummary(
-    string Run, string Definition, string Cluster, string Status, int Changes, double Seconds, double WaitChainSeconds,
+    string Run,
+    string Definition,
+    string Cluster,
+    string Status,
+    int Changes,
+    double Seconds,
+    double WaitChainSeconds,
     IReadOnlyList<Incident> Incidents)
 {
     /// <summary><c>rehearsal</c> or <c>exoscale</c>.</summary>
@@ -43,7 +51,8 @@ internal sealed record RunSummary(
         "suspended" when HasFailedPart => ExitCodes.Failed,
         "suspended" => ExitCodes.Suspended,
         "cancelled" => ExitCodes.Cancelled,
-        _ when Definition == WorkflowIds.DressRehearsal && Report is { Error: null, Findings.Count: > 0 } => ExitCodes.Differs,
+        _ when Definition == WorkflowIds.DressRehearsal && Report is { Error: null, Findings.Count: > 0 } =>
+            ExitCodes.Differs,
         _ => ExitCodes.Failed,
     };
 
@@ -52,14 +61,17 @@ internal sealed record RunSummary(
     {
         null => "",
         WebhookState.Notified => "The webhook was notified.",
-        _ => "The webhook has not answered yet. `./masterplan serve`, or the next command that executes runs of this data folder, "
+        _ => "The webhook has not answered yet. "
+            + "`./masterplan serve`, or the next command that executes runs of this data folder, "
             + "notifies it.",
     };
 
     /// <summary>An operation of an apply has missed its goal.</summary>
     [JsonIgnore]
     public bool HasFailedPart =>
-        Definition == WorkflowIds.Apply && Missed is not null && Incidents is [{ ActivityType: "Elsa.ExecuteWorkflow" }];
+        Definition == WorkflowIds.Apply
+        && Missed is not null
+        && Incidents is [{ ActivityType: "Elsa.ExecuteWorkflow" }];
 
     [JsonIgnore]
     public bool IsSuccess => Status == "succeeded";
@@ -69,41 +81,54 @@ internal sealed record RunSummary(
     public string There => Server is null ? "" : $" --server {Server}";
 
     [JsonIgnore]
-    public string SeeWarnings => $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}";
+    public string SeeWarnings =>
+        $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}";
 
     /// <summary>A run for all clusters has no name to put into the operation's hints.</summary>
     private string? OfOperation => Cluster.Length == 0 ? null : Operation.Find(Definition)?.ClosingText(this);
 
-    /// <summary>With an empty path, kubectl would use the user's default cluster. With a missing file, it fails.</summary>
+    /// <summary>
+    /// With an empty path, kubectl would use the user's default cluster. With a missing file, it fails.
+    /// </summary>
     private string Kubectl =>
-        $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" get nodes";
+        $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" "
+        + "get nodes";
 
     private string NextCommand =>
-        Definition is WorkflowIds.Bootstrap or WorkflowIds.Apply ? Kubectl : $"./masterplan status {Cluster}{There}";
+        Definition is WorkflowIds.Bootstrap or WorkflowIds.Apply
+            ? Kubectl
+            : $"./masterplan status {Cluster}{There}";
 
     [JsonIgnore]
     public string Next => OfOperation ?? Status switch
     {
         "succeeded" when Definition == WorkflowIds.Webhook => "The webhook was notified.",
         "succeeded" when IsIdle =>
-            $"It checked all clusters, and none needed a run. See its steps with: ./masterplan runs show {Run}{There}",
+            "It checked all clusters, and none needed a run. "
+            + $"See its steps with: ./masterplan runs show {Run}{There}",
         "succeeded" when Cluster.Length == 0 || Operation.Find(Definition) is null =>
             $"See what it did with: ./masterplan runs show {Run}{There}",
         "succeeded" when Changes == 0 => $"Nothing had to change. Next: {NextCommand}",
         "succeeded" when Version is not null => $"The cluster runs {Version}. Next: {NextCommand}",
         "succeeded" => $"Next: {NextCommand}",
         "suspended" when Blocked is not null => $"{CancelAdvice(Run)}{There}",
-        "suspended" when Incidents.Count == 0 => $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
+        "suspended" when Incidents.Count == 0 =>
+            $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
         "suspended" when IncidentRemedy.NeedsCancel(Incidents) =>
             $"{IncidentRemedy.Of(Incidents, Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
-        "suspended" => $"{IncidentRemedy.Of(Incidents, Cluster)} You can also skip the step or cancel the run; "
-            + $"`./masterplan runs show {Run}{There}` has the details. Once the cause is gone: ./masterplan runs retry {Run}{There}",
+        "suspended" =>
+            $"{IncidentRemedy.Of(Incidents, Cluster)} You can also skip the step or cancel the run; "
+            + $"`./masterplan runs show {Run}{There}` has the details. "
+            + $"Once the cause is gone: ./masterplan runs retry {Run}{There}",
         "failed" when Missed is not null =>
-            $"{Missed} If it was changed in Studio, open it there, choose \"Back to the shipped version\", and repeat the command.",
-        "cancelled" => "The run was cancelled, and its locks were released. The same command starts a new run.",
+            $"{Missed} If it was changed in Studio, open it there, "
+            + "choose \"Back to the shipped version\", and repeat the command.",
+        "cancelled" =>
+            "The run was cancelled, and its locks were released. The same command starts a new run.",
         _ => $"See what happened with: ./masterplan runs show {Run}{There}",
     };
 
     public static string CancelAdvice(string run) =>
-        $"Cancel the run, which releases its locks and cordons, and start it again: ./masterplan runs cancel {run}";
+        "Cancel the run, which releases its locks and cordons, and start it again: "
+        + $"./masterplan runs cancel {run}";
 }

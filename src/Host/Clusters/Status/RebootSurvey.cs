@@ -5,8 +5,11 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Host.Clusters.Status;
 
-/// <summary>Asks every ready node whether it waits for a reboot. A process without a cloud has no connectors.</summary>
-internal sealed class RebootSurvey(ClusterSecrets secrets, IEnumerable<INodeConnector> connectors, TimeProvider clock)
+/// <summary>
+/// Asks every ready node whether it waits for a reboot. A process without a cloud has no connectors.
+/// </summary>
+internal sealed class RebootSurvey(
+    ClusterSecrets secrets, IEnumerable<INodeConnector> connectors, TimeProvider clock)
 {
     private const int AtOnce = 16;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

@@ -78,7 +78,9 @@ internal sealed class ClusterChecks(
     public async Task GuardedAsync(RunInput input, CancellationToken cancellationToken)
     {
         var paths = await ForAdminsAsync(input, cancellationToken);
-        var faults = paths.Select(path => new ConfigurationFault(path, "Only an admin may change this.")).ToList();
+        var faults = paths
+            .Select(path => new ConfigurationFault(path, "Only an admin may change this."))
+            .ToList();
         if (faults.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{input.Cluster}'", faults);
     }

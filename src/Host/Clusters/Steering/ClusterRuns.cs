@@ -12,7 +12,9 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Steering;
 
-/// <summary>The only way to start a cluster's workflows: checked first, and never beside a conflicting run.</summary>
+/// <summary>
+/// The only way to start a cluster's workflows: checked first, and never beside a conflicting run.
+/// </summary>
 internal sealed class ClusterRuns(
     IServiceProvider services,
     IWorkflowRuntime runtime,
@@ -22,7 +24,8 @@ internal sealed class ClusterRuns(
     WebhookAddress webhooks,
     ActiveRuns active)
 {
-    public async Task CheckAsync(string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
+    public async Task CheckAsync(
+        string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
         var operation = Operation.Find(definitionId)!;
         var replaced = await operation.ReplacesAsync(new(services, input, cancellationToken));
@@ -76,7 +79,8 @@ internal sealed class ClusterRuns(
     public void CheckForAll(string definitionId, RunInput input) =>
         Refuse(definitionId, webhooks.Faults(input.Webhook));
 
-    public async Task<string> StartAsync(StartRequest request, bool isAdmin, CancellationToken cancellationToken)
+    public async Task<string> StartAsync(
+        StartRequest request, bool isAdmin, CancellationToken cancellationToken)
     {
         var ofCluster = await OfClusterAsync(request, isAdmin, cancellationToken);
         var run = await runtime.StartAsync(ofCluster, cancellationToken);
@@ -107,7 +111,8 @@ internal sealed class ClusterRuns(
     }
 
     /// <summary>Null if no run of this workflow is under way. Throws if the run has other input.</summary>
-    public async Task<string?> SameAsync(string definitionId, RunInput input, CancellationToken cancellationToken)
+    public async Task<string?> SameAsync(
+        string definitionId, RunInput input, CancellationToken cancellationToken)
     {
         var cluster = input.Cluster;
         var runs = await active.ListAsync(cluster, cancellationToken);
@@ -140,7 +145,8 @@ internal sealed class ClusterRuns(
     }
 
     /// <summary>The run that an earlier request with this key started.</summary>
-    public async Task<string?> RepeatedAsync(string idempotencyKey, RunInput input, CancellationToken cancellationToken)
+    public async Task<string?> RepeatedAsync(
+        string idempotencyKey, RunInput input, CancellationToken cancellationToken)
     {
         var page = await instances.ListAsync(new() { IdempotencyKey = idempotencyKey }, cancellationToken);
         if (page.Items is not [var known])
@@ -153,13 +159,15 @@ internal sealed class ClusterRuns(
         if (isSame)
             return known.Id;
 
-        var problem = $"Its value came before with a request for something else, which started run '{known.Id}'. "
+        var problem = "Its value came before with a request for something else, "
+            + $"which started run '{known.Id}'. "
             + "Send another one.";
         throw new ConfigurationException("The header Idempotency-Key", "", problem);
     }
 
     /// <summary>
-    /// The store checks these in the transaction of the start, so two requests at the same time cannot both pass.
+    /// The store checks these in the transaction of the start, so two requests at the same time cannot both
+    /// pass.
     /// </summary>
     private async Task<IReadOnlyCollection<string>> ExclusiveWithAsync(
         string definitionId, string cluster, CancellationToken cancellationToken)
@@ -179,7 +187,8 @@ internal sealed class ClusterRuns(
         return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
     }
 
-    private static async Task<string> DescribeAsync(StartRequest request, Operation operation, OperationScope scope)
+    private static async Task<string> DescribeAsync(
+        StartRequest request, Operation operation, OperationScope scope)
     {
         var filter = request.DefinitionVersionId is { } id
             ? new DefinitionFilter { Ids = [id] }
@@ -199,7 +208,8 @@ internal sealed class ClusterRuns(
     }
 
     /// <summary>A workflow that ignored the pool, for example, would change another one.</summary>
-    private static async Task<IEnumerable<ConfigurationFault>> LackingAsync(Operation operation, OperationScope scope)
+    private static async Task<IEnumerable<ConfigurationFault>> LackingAsync(
+        Operation operation, OperationScope scope)
     {
         var asked = operation.Inputs
             .Where(input => input.IsLater && input.Matters(scope.Input.Text(input)))
@@ -208,7 +218,8 @@ internal sealed class ClusterRuns(
             return [];
 
         var definitions = scope.Get<IWorkflowDefinitions>();
-        var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, scope.CancellationToken);
+        var published = await definitions.FindAsync(
+            operation.Id, VersionOptions.Published, scope.CancellationToken);
         if (published is null)
             return [];
 

@@ -30,12 +30,14 @@ internal static class RunMarks
             return [];
 
         var since = await File.ReadAllTextAsync(PathOf(folder, run), cancellationToken);
-        var page = await AskAsync<LatencyPage>(cloud, $"rehearsal/latencies?since={since}", cancellationToken);
+        var page = await AskAsync<LatencyPage>(
+            cloud, $"rehearsal/latencies?since={since}", cancellationToken);
         return page?.Entries ?? [];
     }
 
     /// <summary>Null if the rehearsal has stopped. Neither a run nor its summary needs the waits.</summary>
-    private static async Task<T?> AskAsync<T>(CloudEndpoint cloud, string path, CancellationToken cancellationToken)
+    private static async Task<T?> AskAsync<T>(
+        CloudEndpoint cloud, string path, CancellationToken cancellationToken)
         where T : class
     {
         var transport = Surroundings.Current.Transport(new SocketsHttpHandler());

@@ -28,8 +28,15 @@ internal sealed class RunSummaries(
         var tree = await RunDetail.ReadTreeAsync(history, id, cancellationToken);
         var detail = await RunDetail.OfAsync(tree, changes, cancellationToken);
         var count = detail.Changes.Count + await ChangesOfOperationsAsync(tree, cancellationToken);
-        return new(id, run.DefinitionId, RunLine.ClusterOf(run) ?? "", run.FinishedAt is null ? RunLine.Suspended : detail.Run.Status,
-            count, 0, await ChainAsync(run, cancellationToken), [.. detail.Open])
+        return new(
+            id,
+            run.DefinitionId,
+            RunLine.ClusterOf(run) ?? "",
+            run.FinishedAt is null ? RunLine.Suspended : detail.Run.Status,
+            count,
+            0,
+            await ChainAsync(run, cancellationToken),
+            [.. detail.Open])
         {
             Cloud = (await clouds.CompleteAsync(detail.Run, cancellationToken)).Cloud,
             Version = run.DefinitionId is WorkflowIds.Patch or WorkflowIds.Upgrade or WorkflowIds.Rollback
@@ -50,11 +57,17 @@ internal sealed class RunSummaries(
     private async Task<int> ChangesOfOperationsAsync(RunTree tree, CancellationToken cancellationToken)
     {
         var count = 0;
-        foreach (var step in tree.Executions.Where(execution => execution.ActivityType == "Masterplan.RunOperation"))
+        var starts = tree.Executions.Where(execution =>
+            execution.ActivityType == "Masterplan.RunOperation");
+        foreach (var step in starts)
         {
-            var started = await instances.ListAsync(new() { IdempotencyKey = $"{step.InstanceId}/{step.Id}" }, cancellationToken);
-            if (started.Items is [var run])
-                count += (await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken)).Changes.Count;
+            var started = await instances.ListAsync(
+                new() { IdempotencyKey = $"{step.InstanceId}/{step.Id}" }, cancellationToken);
+            if (started.Items is not [var run])
+                continue;
+
+            var detail = await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken);
+            count += detail.Changes.Count;
         }
 
         return count;

@@ -24,10 +24,12 @@ internal sealed class WorkflowOperations(
             return operation;
 
         var ids = string.Join(", ", Operation.Ids);
-        throw new ConfigurationException("The step", "operation", $"'{id}' is no operation; use one of {ids}.");
+        throw new ConfigurationException(
+            "The step", "operation", $"'{id}' is no operation; use one of {ids}.");
     }
 
-    public async Task<OperationStart> StartAsync(OperationRequest request, CancellationToken cancellationToken)
+    public async Task<OperationStart> StartAsync(
+        OperationRequest request, CancellationToken cancellationToken)
     {
         var earlier = await instances.ListAsync(new() { IdempotencyKey = request.Key }, cancellationToken);
         if (earlier.Items is [var known])
@@ -35,7 +37,8 @@ internal sealed class WorkflowOperations(
 
         var operation = Named(request.Operation);
         var published = await definitions.FindAsync(operation.Id, VersionOptions.Published, cancellationToken)
-            ?? throw new ConfigurationException("The step", "operation", $"No version of '{operation.Id}' is published.");
+            ?? throw new ConfigurationException(
+                "The step", "operation", $"No version of '{operation.Id}' is published.");
 
         var declared = published.Document["inputs"] as JsonArray;
         var input = RunInputReader.Read(operation, declared, request.Inputs, request.Cluster);
@@ -83,11 +86,16 @@ internal sealed class WorkflowOperations(
         return incidents.Any(incident => incident.RootInstanceId == run);
     }
 
-    private async Task<string> StartAsync(OperationRequest request, RunInput input, CancellationToken cancellationToken)
+    private async Task<string> StartAsync(
+        OperationRequest request, RunInput input, CancellationToken cancellationToken)
     {
         await runs.CheckAsync(request.Operation, input, isAdmin: false, cancellationToken);
 
-        var start = new StartRequest(request.Operation) { Input = input.Values, IdempotencyKey = request.Key };
+        var start = new StartRequest(request.Operation)
+        {
+            Input = input.Values,
+            IdempotencyKey = request.Key,
+        };
         return await audit.AroundStartAsync(
             request.Caller,
             $"Start '{request.Operation}'",

@@ -31,7 +31,8 @@ internal sealed class TeardownOperation : Operation
 
     public override string Command => "teardown";
 
-    public override string Summary => "Delete everything that a cluster holds, and prove that nothing is left.";
+    public override string Summary =>
+        "Delete everything that a cluster holds, and prove that nothing is left.";
 
     public override string Label => "Tear down";
 
@@ -103,10 +104,13 @@ internal sealed class TeardownOperation : Operation
     private static async Task<IReadOnlyList<string>> VolumesAsync(OperationScope scope, ClusterPlan plan)
     {
         using var limit = new CancellationTokenSource(Patience, scope.Get<TimeProvider>());
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, scope.CancellationToken);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(
+            limit.Token, scope.CancellationToken);
         try
         {
-            var fate = scope.Input.Flag(DeleteVolumes) ? "is deleted with its data" : "stays, and costs money";
+            var fate = scope.Input.Flag(DeleteVolumes)
+                ? "is deleted with its data"
+                : "stays, and costs money";
             var zone = scope.Get<IClouds>().Zone(plan.Spec.Zone);
             var volumes = await ClusterVolumes.ListAsync(zone, plan, either.Token);
             return [.. volumes.Select(volume => $"The {volume} {fate}.")];

@@ -23,7 +23,8 @@ internal sealed class UnprotectOperation : Operation
 
     public override bool NeedsAdmin => true;
 
-    public override IReadOnlyList<string> Effects => ["The cluster can be torn down, and its masters can be deleted in the portal."];
+    public override IReadOnlyList<string> Effects =>
+        ["The cluster can be torn down, and its masters can be deleted in the portal."];
 
     public override async Task<string?> MissedAsync(OperationScope scope) =>
         (await scope.PlanAsync()).Spec.Protected ? $"cluster '{scope.Cluster}' is still protected" : null;
