@@ -93,8 +93,11 @@ public sealed class AccessibilityTests(Chromium chromium) : BrowserTests
         await window.Page.EvaluateAsync(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "axe.min.js"), Token));
         await window.OnEachScreenAsync(async width =>
         {
-            await window.ShootAsync($"accessibility-{name}-{width}");
-            (await window.Page.EvaluateAsync<string[]>(Broken)).ShouldBeEmpty(name);
+            var broken = await window.Page.EvaluateAsync<string[]>(Broken);
+            if (broken.Length > 0 || Environment.GetEnvironmentVariable("SCREENSHOTS") == "1")
+                await window.ShootAsync($"accessibility-{name}-{width}");
+
+            broken.ShouldBeEmpty(name);
             if (await window.Page.Locator("main.studio").CountAsync() == 0)
                 (await window.Page.EvaluateAsync<int>("document.documentElement.scrollWidth")).ShouldBeLessThanOrEqualTo(width, name);
         });

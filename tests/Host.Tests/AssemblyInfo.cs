@@ -1,2 +1,2 @@
-// Most of these wait for a host to start, or for an answer.
-[assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.All, MaxThreads = 4)]
+// With ParallelMode.All, the servers of all classes would live at once, and each would listen to all metrics.
+[assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.Collections, MaxThreads = 3)]

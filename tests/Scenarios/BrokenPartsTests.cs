@@ -77,7 +77,7 @@ public sealed class BrokenPartsTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(more: OnlyDns))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(more: OnlyDns));
         (await stage.KubectlAsync(["-n", "kube-system", .. damage.Split(' ')])).ShouldSucceed();
 
         (await stage.ShouldRunAsPlannedAsync()).Steps().ShouldHaveSingleItem().ShouldContain("coredns");

@@ -9,7 +9,7 @@ public sealed class CiliumTests
     {
         await using var stage = new Stage();
         var spec = stage.Spec(more: "network: { plugin: cilium }\nkubernetes: { apiPort: 8443 }\naddOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false }");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         await stage.ShouldBeAsPlannedAsync();
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
         (await stage.RunAsync("artifacts", "list", "demo")).ShouldSucceed().Output.ShouldContain("quay.io/cilium/cilium:v1.");

@@ -215,7 +215,7 @@ public sealed class DrainTests
     {
         var stage = new Stage();
         await stage.BootstrapAsync(workers: workers);
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, workers, $"{NoAddOns}\nmaintenance: {{ {maintenance} }}"))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, workers, $"{NoAddOns}\nmaintenance: {{ {maintenance} }}"));
         return stage;
     }
 

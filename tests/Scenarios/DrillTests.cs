@@ -92,7 +92,7 @@ public sealed class DrillTests
     {
         await using var stage = new Stage();
         var spec = stage.Spec(1, 1, $"{NoAddOns}\nkubernetes: {{ controllerManager: {{ flags: {{ concurrent-service-syncs: '2' }} }} }}");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         (await stage.KubectlAsync("apply", "-f", stage.Write(Objects))).ShouldSucceed();
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.38.0", "--rehearse")).ShouldExitWith(2).Errors.ShouldContain("skips a minor version");
 

@@ -138,7 +138,7 @@ public sealed class PatchTests
     }
 
     private static async Task BootstrapAsync(Stage stage, string more) =>
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1, $"{NoAddOns}\n{more}"))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 1, $"{NoAddOns}\n{more}"));
 
     private static async Task<string> VersionAsync(Stage stage)
     {

@@ -28,7 +28,7 @@ public sealed class ReleasedWorkflowsTests
     public async Task The_first_teardown_leaves_no_volume_key_and_refuses_an_input_that_it_would_ignore()
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1, more: ""))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 1, more: ""));
         await stage.ShouldBeAsPlannedAsync();
         await PublishAsync(stage, First, id => id is "cluster-teardown" or "worker-remove");
 

@@ -227,7 +227,7 @@ public sealed class RepairTests
     private static async Task<RepairDrill> BeginAsync(Stage stage, string more, string volumes = "false")
     {
         var addOns = $"addOns: {{ coreDns: false, metricsServer: false, ingress: none, volumes: {volumes}, networkPolicies: false }}";
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, $"{addOns}\n{more}"))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 2, $"{addOns}\n{more}"));
         return await ListenAsync(stage);
     }
 

@@ -38,7 +38,7 @@ public sealed class SteeringTests
     public async Task Cancelled_upgrade_gives_back_the_disruption_lock_and_uncordons_its_node()
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, WithDns))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 2, WithDns));
         using var running = stage.Start("upgrade", "demo", "--to", "v1.37.1", "--faults", FaultNames.PdbBlocks);
         var blocked = await running.NextAsync(line => line["message"].Contains("may not leave", StringComparison.Ordinal));
         (await IsCordonedAsync(stage)).ShouldBeTrue();

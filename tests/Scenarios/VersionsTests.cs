@@ -9,7 +9,7 @@ public sealed class VersionsTests
     {
         await using var stage = new Stage();
         var spec = stage.Spec(more: "kubernetes: { version: v1.37.4 }\netcd: { version: v3.7.4 }\naddOns: { ingress: none, volumes: false }");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.38.0")).ShouldSucceed();
         (await stage.KubectlAsync("get", "nodes", "-o", "jsonpath={.items[*].status.nodeInfo.kubeletVersion}")).ShouldSucceed().Output.ShouldBe("v1.38.0 v1.38.0");
         (await stage.RunAsync("plan", "demo")).ShouldSucceed().Summary["version"].ShouldBe("v1.38.0");

@@ -36,7 +36,7 @@ public sealed class VolumesTests
     public async Task A_claim_gets_a_volume_that_follows_its_pod_to_another_node()
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, AddOns))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 2, AddOns));
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
         (await stage.KubectlAsync("apply", "-f", stage.Write(Workloads.Database))).ShouldSucceed();
         (await stage.KubectlAsync("rollout", "status", "statefulset", "database", "--timeout=120s")).ShouldSucceed();
@@ -72,7 +72,7 @@ public sealed class VolumesTests
     public async Task A_restore_returns_a_moved_volume_after_it_is_unmounted(string record)
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, AddOns))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 2, AddOns));
         using var cloud = stage.Cloud();
         (await stage.KubectlAsync("apply", "-f", stage.Write(Workloads.Database))).ShouldSucceed();
         (await stage.KubectlAsync("rollout", "status", "statefulset", "database", "--timeout=120s")).ShouldSucceed();
@@ -101,7 +101,7 @@ public sealed class VolumesTests
     public async Task Volumes_cannot_be_switched_off_while_some_exist_and_leave_nothing_behind()
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 1));
         await stage.ShouldBeAsPlannedAsync();
         (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1, AddOns))).ShouldSucceed();
         await stage.ShouldBeAsPlannedAsync();
@@ -127,7 +127,7 @@ public sealed class VolumesTests
     public async Task Volumes_grow_and_are_copied_from_snapshots_and_a_teardown_deletes_all_if_it_is_asked_to()
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1, AddOns))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 1, AddOns));
         (await stage.KubectlAsync("apply", "-f", stage.Write(Workloads.Database), "-f", stage.Write(Copy))).ShouldSucceed();
         (await stage.KubectlAsync("rollout", "status", "statefulset", "database", "--timeout=120s")).ShouldSucceed();
         (await stage.KubectlAsync("apply", "-f", stage.Write(Snapshot))).ShouldSucceed();

@@ -14,7 +14,7 @@ public sealed class WorkerPoolTests
     {
         await using var stage = new Stage();
         var spec = stage.Spec(more: $"workerPools: [{{name: gpu, {Small}, taints: ['gpu=true:NoSchedule']}}]");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         (await stage.RunAsync("worker-remove", "demo", "--workers", "0")).ShouldExitWith(2).Errors.ShouldContain("the add-ons would stop");
         (await stage.RunAsync("worker-remove", "demo", "--node", "demo-gpu-1")).ShouldSucceed();
 
@@ -63,7 +63,7 @@ public sealed class WorkerPoolTests
     {
         await using var stage = new Stage();
         var spec = stage.Spec(1, 4, "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }\nmaintenance: { maxUnavailable: 2 }");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         var upgrade = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldSucceed();
         var (open, most) = (new HashSet<string>(StringComparer.Ordinal), 0);
         foreach (var line in upgrade.Lines.Where(line => line["node"].StartsWith("demo-worker", StringComparison.Ordinal)))

@@ -86,7 +86,9 @@ public sealed class RabbitMqServer : IAsyncDisposable
         ["RABBITMQ_LOG_BASE"] = $"{_folder}/log",
         ["RABBITMQ_PID_FILE"] = $"{_folder}/pid",
         ["RABBITMQ_ENABLED_PLUGINS_FILE"] = $"{_folder}/plugins",
-        ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-kernel inet_dist_use_interface {127,0,0,1}",
+        // Erlang's schedulers would spin while they are idle.
+        ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] =
+            "+S 1 +sbwt none +sbwtdcpu none +sbwtdio none -kernel inet_dist_use_interface {127,0,0,1}",
     };
 
     /// <summary>True once the broker greets as AMQP says: an open port alone is not enough.</summary>

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Reflection;
 
@@ -6,6 +7,8 @@ namespace Masterplan.Activities.Specs;
 
 public static class ClusterSpecSchema
 {
+    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> MembersByType = new();
+
     private static readonly JsonSerializerOptions Pretty =
         new() { WriteIndented = true, Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -29,8 +32,8 @@ public static class ClusterSpecSchema
             ?? throw new InvalidOperationException($"{member.DeclaringType!.Name}.{member.Name} has no description.");
 
     /// <summary>Those of a base type come first.</summary>
-    internal static IEnumerable<PropertyInfo> Members(Type type) =>
-        type.GetProperties().OrderBy(member => type.IsSubclassOf(member.DeclaringType!) ? 0 : 1);
+    internal static IEnumerable<PropertyInfo> Members(Type type) => MembersByType.GetOrAdd(
+        type, owner => [.. owner.GetProperties().OrderBy(member => member.DeclaringType == owner)]);
 
     internal static bool IsSpec(Type type) => type.Namespace == typeof(ClusterSpec).Namespace && type != typeof(SpecTree);
 

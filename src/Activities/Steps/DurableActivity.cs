@@ -148,9 +148,7 @@ public abstract partial class DurableActivity : Activity
             // Another text means progress, and more may follow soon.
             ? state with { Failures = 0, Waits = last == state.Last ? state.Waits + 1 : 1, Last = last }
             : state with { Failures = state.Failures + 1, Waits = 0, Last = last };
-        var delay = progress?.Delay ?? RetryDelay.After(
-            context.Get(FirstDelay), context.Get(Factor), context.Get(Ceiling), context.Get(Jitter),
-            Math.Max(state.Failures, state.Waits) - 1, Surroundings.Current.Random.NextDouble());
+        var delay = progress?.Delay ?? PauseOf(context, state);
         var deadline = context.Get(Deadline);
         var isExpired = HasDeadline && state.Spent - state.ItemBeganAt + delay > deadline;
         state = await DiagnoseAsync(context, state, isExpired);
@@ -166,6 +164,15 @@ public abstract partial class DurableActivity : Activity
         context.SetProperty(StateProperty, JsonSerializer.Serialize(next));
         context.DelayFor(Tempo.Of(context).ToReal(delay), ContinueAsync);
         return null;
+    }
+
+    private TimeSpan PauseOf(ActivityExecutionContext context, AttemptState state)
+    {
+        var usual = RetryDelay.After(
+            context.Get(FirstDelay), context.Get(Factor), context.Get(Ceiling), context.Get(Jitter),
+            Math.Max(state.Failures, state.Waits) - 1, Surroundings.Current.Random.NextDouble());
+        var untilDeadline = context.Get(Deadline) - (state.Spent - state.ItemBeganAt);
+        return Tempo.Of(context).AfterPolls(state.Waits, usual, untilDeadline);
     }
 
     /// <summary>Short waits are normal, and not worth a look at the nodes.</summary>

@@ -6,6 +6,9 @@ public sealed record Tempo(double Speed = 1)
     /// <summary>An attempt takes this long on an idle machine.</summary>
     private static readonly TimeSpan Usual = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Steps poll less often on a virtual clock, where an attempt costs more than any wait.</summary>
+    internal bool PollsRarely { get; init; }
+
     public static Tempo Of(ActivityExecutionContext context) => context.GetService<Tempo>() ?? new Tempo();
 
     /// <summary>A rehearsal speeds up the cloud, not this machine, so the rest of a long attempt counts in real time.</summary>
@@ -17,6 +20,16 @@ public sealed record Tempo(double Speed = 1)
 
     /// <summary>A wait as the user sees it pass.</summary>
     internal string Wait(TimeSpan cloudTime) => Words(ToReal(cloudTime));
+
+    /// <summary>The pause after a number of polls with the same result. It never skips the deadline.</summary>
+    internal TimeSpan AfterPolls(int polls, TimeSpan usual, TimeSpan untilDeadline)
+    {
+        if (!PollsRarely || polls == 0)
+            return usual;
+
+        var rare = TimeSpan.FromSeconds(Math.Min(2 * Math.Pow(1.5, polls), 45));
+        return rare > usual && rare < untilDeadline ? rare : usual;
+    }
 
     /// <summary>A limit as it was set. A rehearsal adds how long it lasts there.</summary>
     internal string Limit(TimeSpan cloudTime) =>

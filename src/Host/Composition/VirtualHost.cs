@@ -17,6 +17,7 @@ internal static class VirtualHost
         if (VirtualProcess.Running is null)
             return;
         MemoryServer.UseIfVirtual(services, setup.Urls);
+        services.AddSingleton(new Tempo { PollsRarely = true });
         var options = (RuntimeOptions)services.Last(service => service.ServiceType == typeof(RuntimeOptions)).ImplementationInstance!;
         // No other process writes to the database, so polls would find nothing.
         services.AddSingleton(options with { WriteTime = TimeSpan.FromMilliseconds(1), WatchPeriod = TimeSpan.FromHours(1) });

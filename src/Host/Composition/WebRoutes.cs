@@ -31,6 +31,9 @@ internal static class WebRoutes
             .AddSingleton<ClusterRequests>().AddSingleton<RunEventStream>().AddSingleton<FollowedRuns>().AddSingleton<WorkflowNames>();
         services.ConfigureHttpJsonOptions(json => (json.SerializerOptions.DefaultIgnoreCondition,
             json.SerializerOptions.Encoder) = (JsonIgnoreCondition.WhenWritingNull, ElsaJson.Options.Encoder));
+        // With the same resolver, the hosts of one process share their serializers.
+        services.PostConfigure<Microsoft.AspNetCore.Http.Json.JsonOptions>(
+            json => json.SerializerOptions.TypeInfoResolver = JsonSerializerOptions.Web.TypeInfoResolver);
         return setup.IsServing ? services.AddPages(setup) : services.WithoutSessions();
     }
 

@@ -15,10 +15,9 @@ internal sealed partial class WorkflowRuntime(
     RunEventHub events,
     TriggerNotifications notifications,
     StoreHealth health,
+    RuntimeOptions options,
     TimeProvider time) : IWorkflowRuntime, IDisposable
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-
     // Larger transactions would delay the steps of active runs.
     private const int MaxStartsPerWrite = 8;
 
@@ -142,7 +141,8 @@ internal sealed partial class WorkflowRuntime(
     {
         var arrival = reader.WaitToReadAsync(cancellationToken).AsTask();
         // Messages from other hosts may be lost, so this also polls.
-        var first = await Task.WhenAny(arrival, health.Failure, Task.Delay(PollInterval, time, cancellationToken));
+        var pause = TimeSpan.FromSeconds(Math.Clamp(options.WatchPeriod.TotalSeconds, 1, 30));
+        var first = await Task.WhenAny(arrival, health.Failure, Task.Delay(pause, time, cancellationToken));
         if (first == health.Failure)
             throw await health.Failure;
         if (first != arrival)

@@ -3,8 +3,10 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
 using Masterplan.Host.Composition;
+using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Setup;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Nodes.Client;
@@ -12,6 +14,7 @@ using Masterplan.Runtime.Execution;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -26,6 +29,9 @@ internal sealed class TestServer : IAsyncDisposable
     public static readonly TimeSpan Guard = TimeSpan.FromMinutes(3);
 
     private static readonly string Keys = Directory.CreateTempSubdirectory("keys-").FullName;
+
+    /// <summary>It has the shipped workflows, whose publishing takes longer than most tests.</summary>
+    private static readonly Lazy<Task<byte[]>> PreparedDatabase = new(PrepareDatabaseAsync);
 
     /// <summary>One user of each role. Their passwords are hashed with one iteration instead of 210,000, which take 0.2 s.</summary>
     private static readonly IReadOnlyList<UserAccount> Users = [.. Enum.GetValues<AccessRole>().Select(role =>
@@ -60,6 +66,7 @@ internal sealed class TestServer : IAsyncDisposable
     public static async Task<TestServer> StartWithCloudAsync(double speed = 600, Action<IServiceCollection>? replace = null)
     {
         var folder = new TemporaryFolder();
+        await File.WriteAllBytesAsync(new DataFolder(folder.Path).Database, await PreparedDatabase.Value, Token);
         return await StartAsync(await RunningRehearsal.StartAsync(new RehearsalOptions { DataFolder = folder.Path, Speed = speed }, new SimulatedNodesModule(), Token), folder, replace);
     }
 
@@ -72,6 +79,18 @@ internal sealed class TestServer : IAsyncDisposable
         var folder = new TemporaryFolder();
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "appsettings.json"), JsonSerializer.Serialize(new { Postgres = postgres }), Token);
         return await StartAsync(null, folder);
+    }
+
+    private static async Task<byte[]> PrepareDatabaseAsync()
+    {
+        await using var server = await StartAsync();
+        await server.Services.GetRequiredService<ShippedWorkflows>().ProvideAsync(CancellationToken.None);
+
+        var copy = Path.Combine(server.folder.Path, "copy.db");
+        var databases = server.Services.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
+        await using var database = await databases.CreateDbContextAsync();
+        await database.Database.ExecuteSqlAsync($"VACUUM INTO {copy}");
+        return await File.ReadAllBytesAsync(copy);
     }
 
     private static async Task<TestServer> StartAsync(RunningRehearsal? rehearsal, TemporaryFolder folder, Action<IServiceCollection>? replace = null)

@@ -25,11 +25,11 @@ internal sealed record PreparedCluster(string Folder, TimeSpan Age, int LastSeed
     public void CopyTo(string folder) => Copy(Folder, folder);
 }
 
-/// <summary>Builds each size once for all tests of this process, and deletes the folders after the last test.</summary>
+/// <summary>Builds each spec once for all tests of this process, and deletes the folders after the last test.</summary>
 public sealed class PreparedClusters : IDisposable
 {
     private static readonly Lazy<DirectoryInfo> Root = new(() => Directory.CreateTempSubdirectory("masterplan-prepared-"));
-    private static readonly ConcurrentDictionary<(int Masters, int Workers), Lazy<Task<PreparedCluster>>> Sizes = new();
+    private static readonly ConcurrentDictionary<string, Lazy<Task<PreparedCluster>>> BySpec = new();
 
     public void Dispose()
     {
@@ -37,6 +37,8 @@ public sealed class PreparedClusters : IDisposable
             Root.Value.Delete(recursive: true);
     }
 
-    internal static Task<PreparedCluster> FindAsync(int masters, int workers, Func<string, Task<PreparedCluster>> prepare) =>
-        Sizes.GetOrAdd((masters, workers), _ => new(() => prepare(Root.Value.CreateSubdirectory($"{masters}+{workers}").FullName))).Value;
+    internal static Task<PreparedCluster> FindAsync(string spec, Func<string, Task<PreparedCluster>> prepare) =>
+        BySpec.GetOrAdd(spec, _ => new(() => prepare(NewFolder()))).Value;
+
+    private static string NewFolder() => Root.Value.CreateSubdirectory(Path.GetRandomFileName()).FullName;
 }

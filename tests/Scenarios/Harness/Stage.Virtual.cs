@@ -62,18 +62,21 @@ public sealed partial class Stage
         return sent.Task.WaitAsync(Guard, _clock);
     }
 
-    /// <summary>A new small cluster called demo. An unused stage gets a copy of a prepared one.</summary>
-    public async Task BootstrapAsync(int masters = 1, int workers = 1)
+    /// <summary>A new small cluster called demo.</summary>
+    public Task BootstrapAsync(int masters = 1, int workers = 1) => BootstrapAsync(Spec(masters, workers));
+
+    /// <summary>An unused stage gets a copy of a prepared cluster, so the spec must need no listener.</summary>
+    public async Task BootstrapAsync(string specFile)
     {
         if (Directory.Exists(Data) || Directory.Exists(Keys))
         {
-            await BuildAsync(masters, workers);
+            await BuildAsync(specFile);
             return;
         }
 
         PreparedCluster prepared;
         using (_clock.Hold())
-            prepared = await PreparedClusters.FindAsync(masters, workers, PrepareAsync);
+            prepared = await PreparedClusters.FindAsync(File.ReadAllText(specFile), PrepareAsync);
         prepared.CopyTo(root);
         _clock.Sleep(prepared.Age);
         _lastSeed = Math.Max(_lastSeed, prepared.LastSeed);
@@ -82,7 +85,7 @@ public sealed partial class Stage
         async Task<PreparedCluster> PrepareAsync(string folder)
         {
             await using var stage = new Stage();
-            await stage.BuildAsync(masters, workers);
+            await stage.BuildAsync(specFile);
             await stage.StopRehearsalAsync();
             PreparedCluster.Copy(stage.root, folder);
             return new(folder, stage.Clock.GetUtcNow() - Beginning, stage._lastSeed);
@@ -158,7 +161,8 @@ public sealed partial class Stage
 
     private MemoryHandler Transport() => new(_test);
 
-    private async Task BuildAsync(int masters, int workers) => (await RunAsync("bootstrap", "demo", "--spec", Spec(masters, workers))).ShouldSucceed();
+    private async Task BuildAsync(string specFile) =>
+        (await RunAsync("bootstrap", "demo", "--spec", specFile)).ShouldSucceed();
 
     private Task<RunningRehearsal> StartRehearsalAsync()
     {

@@ -107,7 +107,7 @@ public sealed class FindingTests
         const string Nowhere = """{"spec": {"template": {"spec": {"nodeSelector": {"zone": "nowhere"}}}}}""";
         await using var stage = new Stage();
         var spec = stage.Spec(more: "addOns: { metricsServer: false, ingress: none, volumes: false, networkPolicies: false }");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         (await KeysAsync(stage)).ShouldBeEmpty();
 
         (await stage.KubectlAsync("-n", "kube-system", "patch", "deployment", "coredns", "-p", Nowhere)).ShouldSucceed();

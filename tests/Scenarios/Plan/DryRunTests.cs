@@ -56,7 +56,7 @@ public sealed class DryRunTests
     {
         await using var stage = new Stage();
         var spec = stage.Spec(3, 2, "maintenance: { maxSurge: 1 }");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
         var (planned, differences) = (new List<string>(), new List<string>());
 

@@ -52,7 +52,7 @@ public sealed class EveryFieldTests
     public async Task A_change_of_any_field_is_refused_or_has_the_effect_that_the_field_declares()
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Write(Cluster))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Write(Cluster));
         var schema = JsonNode.Parse(await File.ReadAllTextAsync(Repository.PathOf("src/Activities/Specs/cluster-spec.schema.json")))!;
         var fields = Fields(schema, "").ToList();
         var ignored = new List<string>();

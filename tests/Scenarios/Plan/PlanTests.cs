@@ -60,7 +60,7 @@ public sealed class PlanTests
     private static async Task CompareAsync(IEnumerable<int> seeds, int kinds)
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(3, 2, AddOns))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(3, 2, AddOns));
         using var portal = new Portal(stage);
         foreach (var seed in seeds)
         {

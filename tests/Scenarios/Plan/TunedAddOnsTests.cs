@@ -12,7 +12,7 @@ public sealed class TunedAddOnsTests
     {
         await using var stage = new Stage();
         var spec = stage.Spec(1, 2, "addOns: { ingress: none, networkPolicies: false }");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         var storageClass = await KubectlAsync(stage, "get", "storageclass", "-o", "name");
         (await KubectlAsync(stage, "get", "configmap/coredns", "-o", "jsonpath={.data.Corefile}")).ShouldContain("import /etc/coredns-custom/*.server");
 
@@ -41,7 +41,7 @@ public sealed class TunedAddOnsTests
     {
         await using var stage = new Stage();
         var spec = stage.Spec(1, 1, "addOns: { coreDns: false, metricsServer: false, volumes: false, networkPolicies: false }");
-        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+        await stage.BootstrapAsync(spec);
         await stage.CreateConfigMapAsync("mine", "nginx-ingress");
 
         (await stage.ShouldRunAsPlannedAsync("--spec", stage.Spec())).Texts("warnings").ShouldHaveSingleItem().ShouldEndWith(": configmaps/mine.");

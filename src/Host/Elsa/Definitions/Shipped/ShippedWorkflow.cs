@@ -18,12 +18,15 @@ internal sealed class ShippedWorkflow(string path, string json)
 /// <summary>The workflows of a release, by the names of their files.</summary>
 internal sealed class Release(Version version, Func<IReadOnlyList<ShippedWorkflow>> read)
 {
+    private static readonly Release Own = new(
+        typeof(Release).Assembly.GetName().Version!,
+        () => ReadFolder(Path.Combine(AppContext.BaseDirectory, "workflows")));
+
     public Version Version => version;
 
     public IReadOnlyList<ShippedWorkflow> Workflows => field ??= read();
 
-    public static Release OfProgram() =>
-        new(typeof(Release).Assembly.GetName().Version!, () => ReadFolder(Path.Combine(AppContext.BaseDirectory, "workflows")));
+    public static Release OfProgram() => Own;
 
     public static IReadOnlyList<ShippedWorkflow> ReadFolder(string folder) =>
     [
