@@ -51,8 +51,22 @@ internal static class Conditions
 
         var cause = causes.Find(other => other.Node == condition.Node && condition.DependsOn.Contains(other.Part));
         var run = snapshot.Runs.FirstOrDefault(run => Explains(run, condition, snapshot.LockOwner));
+        if (run is { Pace: RunPace.Halted } && condition is { Part: "etcd", IsFalse: true })
+            return BesideHalted(run, condition);
+
         return condition with { ExplainedBy = cause?.Key ?? run?.Id };
     }
+
+    /// <summary>
+    /// A halted run brings no etcd member back, and may be waiting for this one.
+    /// Only a restore or a recovery needs its members to stay stopped.
+    /// </summary>
+    private static Condition BesideHalted(ActiveRun run, Condition etcd) => run.Footprint.Reach switch
+    {
+        Reach.Final => etcd with { ExplainedBy = run.Id },
+        Reach.Alone => etcd.Advise($"Run '{run.Id}' is suspended or paused, and has to continue first."),
+        _ => etcd,
+    };
 
     /// <summary>Whether the run may cause the condition on purpose. That hides a finding, but makes nothing healthy.</summary>
     private static bool Explains(ActiveRun run, Condition condition, string? lockOwner)
@@ -63,7 +77,6 @@ internal static class Conditions
         if (condition is { Kind: ConditionKind.Machine, IsFalse: true })
             return isAtNode && !run.IsQuiet;
 
-        // A halted run starts its etcd member again when it continues.
         var isEtcd = condition.Part == "etcd";
         return run.Footprint.Reach switch
         {

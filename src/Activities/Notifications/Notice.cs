@@ -1,4 +1,5 @@
 using Masterplan.Activities.Steps;
+using System.Text.Json.Serialization;
 
 namespace Masterplan.Activities.Notifications;
 
@@ -25,7 +26,8 @@ public sealed record Notice(string Subject, string Message)
     /// <summary>What the message advises, as data.</summary>
     public IReadOnlyList<Remedy> Remedies { get; init; } = [];
 
-    /// <summary>The nodes that a problem names, if more of them may join it.</summary>
+    /// <summary>The nodes that a problem names. It is sent again when another one joins them.</summary>
+    [JsonInclude]
     internal IReadOnlyList<string> Nodes { get; init; } = [];
 
     /// <summary>A subject is one line. Slack cuts longer messages.</summary>

@@ -49,7 +49,7 @@ public sealed class FindClustersToRepair : DurableActivity
         return Progress.Done;
 
         bool WasChecked(Notice problem) => problem.Cause!.StartsWith(RepairNotices.Prefix, StringComparison.Ordinal)
-            && problem.Cluster is { } cluster && findings.GetValueOrDefault(cluster)?.IsComplete != false;
+            && problem.Cluster is { } cluster && findings.GetValueOrDefault(cluster)?.Covers(problem) != false;
     }
 
     private static async Task<Finding> CheckAsync(ClusterScope scope)
@@ -75,7 +75,8 @@ public sealed class FindClustersToRepair : DurableActivity
         var mayStart = finding.IsDue
             && getsLock
             && await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.WorkerRepair, scope.Cluster, scope.CancellationToken);
-        return finding with { IsDue = mayStart };
+        var busy = runs.Where(run => run.Pace != RunPace.Halted).SelectMany(run => run.BusyNodes);
+        return finding with { IsDue = mayStart, Unchecked = [.. busy.Select(node => node.Name)] };
     }
 
     /// <summary>Whether the run accounts for the state of the whole cluster. A repair reports its own result.</summary>
@@ -116,6 +117,11 @@ public sealed class FindClustersToRepair : DurableActivity
         public bool IsComplete { get; init; } = true;
 
         public string? Warning { get; private init; }
+
+        /// <summary>The nodes that a run is changing. They may still be down.</summary>
+        public IReadOnlyList<string> Unchecked { get; init; } = [];
+
+        public bool Covers(Notice problem) => IsComplete && !problem.Nodes.Intersect(Unchecked).Any();
 
         public static Finding Skipped(string? warning) => new() { IsComplete = false, Warning = warning };
     }

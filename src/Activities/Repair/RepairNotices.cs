@@ -37,6 +37,7 @@ internal sealed class RepairNotices(ClusterPlan plan)
         return Problem($"worker/{node}", $"Worker '{node}' could not be repaired", message) with
         {
             Run = failure.Run,
+            Nodes = [node],
             Remedies = [.. ByHand, Remedy.Run(Remedy.Always, $"bootstrap {Cluster}")],
         };
     }
@@ -104,6 +105,7 @@ internal sealed class RepairNotices(ClusterPlan plan)
 
         return Problem($"master/{master.Name}", $"Master '{master.Name}' is not Ready", message) with
         {
+            Nodes = [master.Name],
             Remedies = isOnly ? Remedy.OfLostQuorum(Cluster) : remedies,
         };
     }

@@ -71,9 +71,11 @@ public sealed class ConditionsTests
     [Theory]
     [InlineData("Disruptive", RunPace.Working, 1, true)]
     [InlineData("Disruptive", RunPace.Waiting, 1, false)]
-    [InlineData("Disruptive", RunPace.Halted, 2, true)]
+    [InlineData("Disruptive", RunPace.Halted, 2, false)]
     [InlineData("Disruptive", RunPace.Halted, 1, false)]
-    [InlineData("Alone", RunPace.Halted, 1, true)]
+    [InlineData("Alone", RunPace.Working, 1, true)]
+    [InlineData("Alone", RunPace.Halted, 1, false)]
+    [InlineData("Final", RunPace.Halted, 1, true)]
     [InlineData("Harmless", RunPace.Working, 1, false)]
     public void A_run_explains_only_the_members_that_it_may_stop(string reach, RunPace pace, int master, bool explains)
     {

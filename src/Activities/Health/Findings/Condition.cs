@@ -41,6 +41,10 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     [JsonIgnore]
     public bool IsOfFailedNode { get; init; }
 
+    /// <summary>The nodes that the cause names.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> Nodes { get => field ?? (Node is null ? [] : [Node]); init; }
+
     /// <summary>Only a workload has it: the number of its available pods.</summary>
     [JsonIgnore]
     public long? Available { get; init; }

@@ -90,7 +90,8 @@ internal sealed class EtcdRule : IHealthRule
         var text = stopped.Count > 0
             ? $"{id}-etcd has no quorum. Its member is stopped on {Names(stopped)}."
             : $"{id}-etcd has no quorum, although these masters run: {Names(running)}. At least one of their members is down.";
-        return Restore(quorum with { Cause = text }, snapshot.Cluster, id, stopped.FirstOrDefault("MASTER"));
+        quorum = quorum with { Cause = text, Nodes = stopped.Count > 0 ? stopped : running };
+        return Restore(quorum, snapshot.Cluster, id, stopped.FirstOrDefault("MASTER"));
 
         static string Names(List<string> masters) => string.Join(", ", masters.Select(master => $"'{master}'"));
     }

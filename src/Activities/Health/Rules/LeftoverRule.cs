@@ -30,7 +30,7 @@ internal sealed class LeftoverRule : IHealthRule
 
         var command = $"recover {snapshot.Cluster}";
         var names = string.Join(" and ", masters.Select(name => $"'{name}'"));
-        return (condition with { ExplainedBy = snapshot.Runs.FirstOrDefault(MayReplace)?.Id })
+        return (condition with { ExplainedBy = snapshot.Runs.FirstOrDefault(MayReplace)?.Id, Nodes = masters })
             .Fails("A master is out of service", $"A run has left {names} out of service.")
             .Advise($"Run `masterplan {command}`.", Remedy.Run(Remedy.Always, command));
 

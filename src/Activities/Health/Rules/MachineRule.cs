@@ -68,6 +68,7 @@ internal sealed class MachineRule : IHealthRule
             Kind = ConditionKind.Machine,
             IsOfFailedNode = true,
             IsGrave = true,
+            Nodes = lost,
         };
         var names = string.Join(" and ", lost.Select(name => $"'{name}'"));
         var cause = hasLostQuorum ? $"etcd has no quorum without {names}." : $"The restore cannot continue without {names}.";

@@ -13,7 +13,7 @@ internal static class ConditionAlerts
         {
             if (condition.Alert is { } subject)
                 yield return NoticeOf(condition, CareOf(status), subject);
-            else if (Counts(condition, status) && !condition.IsOfFailedNode)
+            else if (Counts(condition, status) && !IsLeftToRepairs(condition, status))
                 yield return NoticeOf(condition, FoundIn(status), $"{condition.Title} in cluster '{status.Cluster}'");
         }
 
@@ -21,6 +21,7 @@ internal static class ConditionAlerts
         {
             Cause = prefix + condition.Key,
             Cluster = status.Cluster,
+            Nodes = condition.Nodes,
             Remedies = condition.Remedies,
         };
     }
@@ -54,6 +55,13 @@ internal static class ConditionAlerts
     public static bool Counts(Condition condition, ClusterStatus status) =>
         condition.IsFinding
         && (condition.Kind != ConditionKind.Check || status.Health != HealthVerdict.Changing);
+
+    /// <summary>The check of repairs needs the API to name a failed machine.</summary>
+    private static bool IsLeftToRepairs(Condition condition, ClusterStatus status)
+    {
+        var namesMachines = condition is { Kind: ConditionKind.Machine, Nodes.Count: > 0 };
+        return condition.IsOfFailedNode && (status.ApiServer is not null || !namesMachines);
+    }
 
     private static string CareOf(ClusterStatus status) => $"cluster/{status.Cluster}/";
 

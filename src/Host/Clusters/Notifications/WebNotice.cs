@@ -48,11 +48,15 @@ internal sealed record NoticeLine(
     /// <summary>Null if the message advises nothing.</summary>
     public IReadOnlyList<Remedy>? Remedies { get; init; }
 
+    /// <summary>Null if the message names no node.</summary>
+    public IReadOnlyList<string>? Nodes { get; init; }
+
     public static NoticeLine Of(Notice notice) => new(
         notice.Id, notice.Kind.ToString().ToLowerInvariant(), notice.Subject, notice.Message, notice.Cause, notice.Cluster, notice.Run,
         notice.At)
     {
         Remedies = notice.Remedies.Count == 0 ? null : notice.Remedies,
+        Nodes = notice.Nodes.Count == 0 ? null : notice.Nodes,
     };
 
     public static string Title(Notice notice) => notice.Kind == NoticeKind.Resolved ? $"Resolved: {notice.Subject}" : notice.Subject;
