@@ -1,5 +1,6 @@
 using k8s.Models;
 using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Records;
@@ -12,14 +13,14 @@ namespace Masterplan.Activities.Kubernetes;
 [Activity("Masterplan", "Kubernetes",
     "Scales CoreDNS with the workers. Evicts a replica of each add-on whose replicas share a node while another worker has none.",
     DisplayName = "Spread add-ons")]
-public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
+public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 {
     /// <summary>The scheduler may put a replica back, as when the other workers are full.</summary>
     private const int MostEvictions = 3;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var deployments = AddOnManifests.All.SelectMany(name => AddOnManifests.Render(name, scope.Plan)).Where(IsSpread).ToList();
+        var deployments = DeploymentsOf(scope);
         if (deployments.Count == 0)
             return Progress.Done;
         var api = await scope.AnyApiServerAsync();
@@ -50,13 +51,60 @@ public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
         return fullest.OrderBy(pod => pod.Metadata.CreationTimestamp).Last();
     }
 
+    /// <summary>The scheduler decides where drained pods go, so a plan with drains lists no eviction.</summary>
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var deployments = DeploymentsOf(scope);
+        if (deployments.Count == 0 || await scope.FindApiServerAsync() is not { } api)
+            return;
+
+        var moment = FutureCluster.Now(scope);
+        if (!deployments.Exists(deployment => moment.Find(FutureCluster.IdOf(deployment)) is not null))
+            await CoreDnsAddOn.ResizeAsync(scope, api);
+
+        var nodes = await api.NodesAsync(scope.CancellationToken);
+        if (nodes.Count == 0 || nodes.Any(node => DrainPreview.Of(scope).Drains(node.Name())))
+            return;
+
+        var kept = nodes.Where(node => !scope.IsAssumed(node.Name())).ToDictionary(node => node.Name());
+        var staying = kept.Values.Where(TakesPods).Select(node => node.Name()).ToList();
+        var joining = scope.Plan.Workers
+            .Where(worker => !kept.ContainsKey(worker.Name) && worker.Pool.Taints.Count == 0)
+            .Select(worker => worker.Name);
+        List<string> workers = [.. staying, .. joining];
+        foreach (var deployment in workers.Count < 2 ? [] : deployments)
+        {
+            // The pods of a lost node move before its successor has joined.
+            var pods = await PodsAsync(scope, api, deployment);
+            foreach (var homeless in pods.Where(pod => !kept.ContainsKey(pod.Spec.NodeName ?? "")))
+                homeless.Spec.NodeName = staying.MinBy(name => pods.Count(pod => pod.Spec.NodeName == name));
+
+            if (Crowded(pods, workers) is not null)
+                await scope.ListAsync(Eviction(deployment));
+        }
+    }
+
+    private static List<JsonObject> DeploymentsOf(ClusterScope scope) =>
+        [.. AddOnManifests.All.SelectMany(name => AddOnManifests.Render(name, scope.Plan)).Where(IsSpread)];
+
+    /// <summary>It names no pod, because that may be newer than the plan.</summary>
+    private static Change Eviction(JsonObject deployment) =>
+        Change.Of(Verbs.Evict, Subjects.AddOn, $"{deployment["metadata"]!["name"]}");
+
+    private static async Task<List<V1Pod>> PodsAsync(
+        ClusterScope scope, KubernetesApi api, JsonObject deployment)
+    {
+        var all = await api.PodsOfAsync(deployment, scope.CancellationToken);
+        var unfinished = all.Where(pod => pod.Status?.Phase is not ("Succeeded" or "Failed"));
+        return [.. unfinished.Where(pod => pod.Metadata.DeletionTimestamp is null)];
+    }
+
     private static async Task<Progress?> SpreadAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment, List<string> workers)
     {
         var name = $"{deployment["metadata"]!["name"]}";
         var key = $"Evictions of {name}";
         var evictions = int.Parse(scope.Context.GetProperty<string>(key) ?? "0", CultureInfo.InvariantCulture);
-        var all = await api.PodsOfAsync(deployment, scope.CancellationToken);
-        var pods = all.Where(pod => pod.Metadata.DeletionTimestamp is null && pod.Status?.Phase is not ("Succeeded" or "Failed")).ToList();
+        var pods = await PodsAsync(scope, api, deployment);
         // The scheduler counts the old pods of a rollout too, so the new ones may end on one node.
         if (pods.DistinctBy(pod => pod.GetLabel("pod-template-hash")).Count() > 1)
             return Progress.NotYet($"The pods of '{name}' are being replaced");
@@ -73,8 +121,7 @@ public sealed class SpreadAddOns : ClusterActivity, IUnplanned, IOnlyChanges
         if (evictions >= MostEvictions)
             return GiveUp(scope, name, node);
 
-        var change = Change.Of(
-            Verbs.Evict, Subjects.Pod, $"{crowded.Namespace()}/{crowded.Name()}", node, cause: name);
+        var change = Eviction(deployment);
         var refusal = await scope.ChangeAsync([change], () => api.EvictAsync(crowded, dryRun: false, scope.CancellationToken),
             refused => refused is null);
         if (refusal is not null)

@@ -53,7 +53,7 @@ internal sealed record ChangeData(
     };
 
     /// <summary>
-    /// No plan can know whether a run makes this change. docs/reference/plan.md has the list.
+    /// Two plans of the same spec may differ in this change, because pods and data come and go.
     /// </summary>
     [JsonIgnore]
     public bool DependsOnTheMoment => Kind == Subjects.RebootLock || Verb

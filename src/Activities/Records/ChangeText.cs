@@ -125,8 +125,8 @@ internal static class ChangeText
         var (verb, kind, name, node, cause, detail) = change;
         return (verb, kind) switch
         {
-            (Verbs.Evict, _) when cause is null => $"pod '{name}' from '{node}'",
-            (Verbs.Evict, _) => $"pod '{name}' from '{node}' to spread '{cause}'",
+            (Verbs.Evict, Subjects.AddOn) => $"a replica of '{name}' that shares its node with another",
+            (Verbs.Evict, _) => $"pod '{name}' from '{node}'",
             (Verbs.Delete, Subjects.Pod) => $"pod '{name}' of stopped node '{node}'",
             (Verbs.Scale, _) => $"{name} to {detail} replicas",
             (Verbs.ScaleUp, _) => $"{kind} '{name}' up by an extra replica",
