@@ -1,6 +1,5 @@
 using k8s.Models;
 using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Records;
@@ -63,7 +62,8 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
             await CoreDnsAddOn.ResizeAsync(scope, api);
 
         var nodes = await api.NodesAsync(scope.CancellationToken);
-        if (nodes.Count == 0 || nodes.Any(node => DrainPreview.Of(scope).Drains(node.Name())))
+        var drains = scope.Preview!.Changes.Any(change => change.Data.Verb == Verbs.Cordon);
+        if (nodes.Count == 0 || drains)
             return;
 
         var kept = nodes.Where(node => !scope.IsAssumed(node.Name())).ToDictionary(node => node.Name());

@@ -172,7 +172,7 @@ public abstract partial class DurableActivity : Activity
             context.Get(FirstDelay), context.Get(Factor), context.Get(Ceiling), context.Get(Jitter),
             Math.Max(state.Failures, state.Waits) - 1, Surroundings.Current.Random.NextDouble());
         var untilDeadline = context.Get(Deadline) - (state.Spent - state.ItemBeganAt);
-        return Tempo.Of(context).AfterPolls(state.Waits, usual, untilDeadline);
+        return Tempo.Of(context).AfterPolls(state.Waits, state.Failures, usual, untilDeadline);
     }
 
     /// <summary>Short waits are normal, and not worth a look at the nodes.</summary>

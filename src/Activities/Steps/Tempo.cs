@@ -9,6 +9,9 @@ public sealed record Tempo(double Speed = 1)
     /// <summary>Steps poll less often on a virtual clock, where an attempt costs more than any wait.</summary>
     internal bool PollsRarely { get; init; }
 
+    /// <summary>The shortest pause after a dozen attempts without progress, failed ones too.</summary>
+    internal TimeSpan LongPause { get; init; }
+
     public static Tempo Of(ActivityExecutionContext context) => context.GetService<Tempo>() ?? new Tempo();
 
     /// <summary>A rehearsal speeds up the cloud, not this machine, so the rest of a long attempt counts in real time.</summary>
@@ -22,8 +25,10 @@ public sealed record Tempo(double Speed = 1)
     internal string Wait(TimeSpan cloudTime) => Words(ToReal(cloudTime));
 
     /// <summary>The pause after a number of polls with the same result. It never skips the deadline.</summary>
-    internal TimeSpan AfterPolls(int polls, TimeSpan usual, TimeSpan untilDeadline)
+    internal TimeSpan AfterPolls(int polls, int failures, TimeSpan usual, TimeSpan untilDeadline)
     {
+        if (polls + failures >= 12 && LongPause > usual && LongPause < untilDeadline)
+            return LongPause;
         if (!PollsRarely || polls == 0)
             return usual;
 

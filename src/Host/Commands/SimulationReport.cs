@@ -22,6 +22,7 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
 
     private int _seeds;
     private int _events;
+    private int _plans;
 
     public void Line(StoryLine line) => ExecutionContext.Run(_command, _ => Show(line), null);
 
@@ -41,6 +42,7 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
     {
         _seeds++;
         _events += outcome.Played.Count;
+        _plans += outcome.ComparedPlans;
         _meetings.Add(outcome.Story);
         if (_isJson)
             return;
@@ -90,7 +92,8 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
         var json = new
         {
             seeds = _seeds, days, events = _events, violations = _failed.Count, failedSeeds = _failed,
-            pairsMet = _meetings.Met, pairsPossible = Meetings.Possible, pairs = _meetings.ByOperation(),
+            pairsMet = _meetings.Met, pairsPossible = _meetings.Possible, pairs = _meetings.ByOperation(),
+            plansCompared = _plans,
         };
         parsed.Print([json], PrintSummary);
         return _failed.Count == 0 ? ExitCodes.Success : ExitCodes.Unexpected;
@@ -116,7 +119,8 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
         if (rows.Count > 0)
             Output.PrintTable(["OPERATION", "KINDS MET", "MEETINGS"], rows);
         Console.WriteLine(
-            $"{_meetings.Met} of {Meetings.Possible} pairs of operation and event have met. --json lists them.");
+            $"{_meetings.Met} of {_meetings.Possible} pairs of operation and event have met. --json lists them.");
+        Console.WriteLine($"Plans that were compared with their runs: {_plans}.");
         var played = $"{Plural.Of(_seeds, "seed")} of {Plural.Of(days, "day")}";
         Console.WriteLine($"{played}, {Plural.Of(_events, "event")}, {Plural.Of(_failed.Count, "violation")}.");
     }

@@ -11,7 +11,10 @@ internal sealed record History(
     int Seed, ClusterSpec Spec, DateTimeOffset Start, int Days, IReadOnlyList<Episode> Episodes)
 {
     private const int DaysPerEpisode = 25;
-    private const int MostStrikes = 4;
+    private const int MostStrikes = 3;
+
+    /// <summary>These wait for the calendar or a person, which no target of the pairing does.</summary>
+    private static readonly string[] Waiting = ["soak", "os-update", "patch-appears"];
 
     /// <summary>The bootstrap, and the events that strike during it.</summary>
     public required Episode First { get; init; }
@@ -22,50 +25,34 @@ internal sealed record History(
 
     /// <summary>All that shrinking may drop.</summary>
     public IEnumerable<PlannedEvent> Events => Episodes
-        .SelectMany(episode => episode.Strikes.Prepend(episode.Lead))
-        .OfType<PlannedEvent>()
+        .SelectMany(episode => episode.Events)
         .Concat(First.Strikes)
         .Concat(Teardown.Strikes);
 
     public static History Of(int seed, int days, ClusterSpec? given)
     {
         var random = new Random(Scramble(seed));
-        var kinds = EventKind.Striking.Where(kind => random.NextDouble() < kind.Share).ToList();
         var start = SimulatedSpecs.StartOf(given);
         var count = Math.Max(days / DaysPerEpisode, Math.Min(days / 2, 3));
-        var leads = kinds.Where(kind => kind.Steps > 0).DefaultIfEmpty(OperationEvents.Backup).ToList();
+        var chosen = new List<Episode[]>();
+        for (long turn = seed; chosen.Count < count; turn++)
+            chosen.AddRange(Choose(random, turn));
+
         var episodes = new List<Episode>();
         for (var index = 0; index < count; index++)
         {
-            var lead = random.OneOf(leads);
             var at = start.AddDays(days * (index + 0.1 + (0.6 * random.NextDouble())) / count);
-            episodes.Add(EpisodeOf(random, at, lead, kinds, random.Next(1, MostStrikes + 1)));
+            episodes.AddRange(chosen[index].Select(episode => episode with { At = at }));
         }
 
-        var first = EpisodeOf(random, start, OperationEvents.Bootstrap, kinds, random.Next(2));
-        var teardown = EpisodeOf(random, start.AddDays(days), OperationEvents.Teardown, kinds, random.Next(3));
-        var spec = given ?? SimulatedSpecs.Choose(random, episodes.ConvertAll(episode => episode.At));
-        if (days >= DaysPerEpisode)
+        var first = EpisodeOf(random, OperationEvents.Bootstrap, random.Next(2));
+        var teardown = Aimed(random, OperationEvents.Teardown, Pairing.OfTeardown(seed));
+        var spec = given ?? SimulatedSpecs.Choose(random, [.. episodes.Select(one => one.At).Distinct()]);
+        return new(seed, spec, start, days, episodes)
         {
-            var slot = TimeSpan.FromDays(days) / count;
-            AddPair(new(Scramble(~seed)), ApplicationEvents.All, slot, offset: 0.8, gap: 0.1);
-            AddPair(new(Scramble(Scramble(seed))), WorstDayEvents.All, slot, offset: 0.72, gap: 0.04);
-            AddPair(new(Scramble(Scramble(~seed))), SpecEvents.All, slot, offset: 0.93, gap: 0.04);
-            AddPair(new(Scramble(~Scramble(seed))), EventKind.Tinkering, slot, offset: 0.02, gap: 0.04);
-            AddPair(new(Scramble(~Scramble(~seed))), EventKind.Gated, slot, offset: 0.83, gap: 0.04);
-            episodes.Sort((one, other) => one.At.CompareTo(other.At));
-        }
-
-        return new(seed, spec, start, days, episodes) { First = first, Teardown = teardown };
-
-        // Two episodes in the gap after another one. They have their own randomness, and change no other choice.
-        void AddPair(Random own, IReadOnlyList<EventKind> choices, TimeSpan slot, double offset, double gap)
-        {
-            var lead = own.OneOf(choices);
-            var at = start + (slot * (own.Next(count) + offset));
-            episodes.Add(EpisodeOf(own, at, lead, kinds, count: 0));
-            episodes.Add(EpisodeOf(own, at + (slot * gap), lead, kinds, own.Next(1, MostStrikes)));
-        }
+            First = first with { At = start },
+            Teardown = teardown with { At = start.AddDays(days) },
+        };
     }
 
     public int DayOf(DateTimeOffset time) => (time.UtcDateTime.Date - Start.UtcDateTime.Date).Days;
@@ -85,24 +72,68 @@ internal sealed record History(
     }
 
     /// <summary>The first numbers of neighbouring seeds would be alike.</summary>
-    private static int Scramble(int seed) =>
+    public static int Scramble(int seed) =>
         BitConverter.ToInt32(SHA256.HashData(BitConverter.GetBytes(seed)));
 
-    private static Episode EpisodeOf(
-        Random random, DateTimeOffset at, EventKind lead, List<EventKind> kinds, int count)
+    /// <summary>
+    /// The episodes of 400 days, each after its preparation: the seed's part of the pairing, and further
+    /// leads in turn.
+    /// </summary>
+    private static Episode[][] Choose(Random random, long turn)
     {
-        var related = kinds.FindAll(kind => lead.Related.Contains(kind.Name));
+        const int Count = 400 / DaysPerEpisode;
+        var aimed = Pairing.Of(turn).Select(part => Aimed(random, part.Target, part.Strikes)).ToList();
+        var leading = EventKind.All.Where(kind => kind.Steps > 0).ToList();
+        var others = Enumerable.Range(0, Count)
+            .Select(index => leading[(int)((turn + (index * Pairing.Seeds)) % leading.Count)])
+            .Prepend(EventKind.Named(Waiting[turn % Waiting.Length]))
+            .Select(lead => After(lead.HappensTwice ? lead : null, random, Struck(lead)));
+
+        var all = aimed.Concat(others).Take(Count).ToArray();
+        random.Shuffle(all);
+        return all;
+
+        Episode Struck(EventKind lead) => EpisodeOf(random, lead, random.Next(MostStrikes + 1));
+    }
+
+    private static Episode[] After(EventKind? preparation, Random random, Episode episode) =>
+        preparation is null ? [episode] : [EpisodeOf(random, preparation, count: 0), episode];
+
+    private static Episode[] Aimed(Random random, Pairing.Target target, List<EventKind> kinds)
+    {
+        var starts = target.Runs.ToDictionary(
+            run => run.Workflow, run => new PlannedEvent(EventKind.Named(run.Start), random.Next(), 0));
+        var episode = Aimed(random, starts.Values.First().Kind, kinds);
+        var strikes = episode.Strikes.Select(strike => strike with { Beside = starts });
+        return After(target.Preparation, random, episode with { Strikes = [.. strikes] });
+    }
+
+    private static Episode Aimed(Random random, EventKind lead, List<EventKind> kinds)
+    {
+        // A command may outlast a short run, and prevent its repetition. A teardown soon leaves no victim.
+        if (lead.Steps <= 2 || lead == OperationEvents.Teardown)
+            kinds = [.. kinds.OrderBy(kind => kind.NeedsHost)];
+
+        var steps = kinds.Select(_ => random.Next(lead.Steps)).Order().ToList();
+        var strikes = kinds.Zip(steps, (kind, step) => new PlannedEvent(kind, random.Next(), step));
+        return new(default, new(lead, random.Next(), 0), [.. strikes]);
+    }
+
+    private static Episode EpisodeOf(Random random, EventKind lead, int count)
+    {
         var chosen = new List<EventKind>();
-        for (var index = 0; index < count && kinds.Count > 0; index++)
+        while (chosen.Count < count)
         {
-            var isRelated = related.Count > 0 && random.Next(3) > 0;
-            chosen.Add(random.OneOf(isRelated ? related : kinds));
+            var unmet = EventKind.All.Except(chosen).ToList();
+            var related = unmet.FindAll(kind => lead.Related.Contains(kind.Name));
+            var isRelated = related.Count > 0 && random.Next(4) > 0;
+            chosen.Add(random.OneOf(isRelated ? related : unmet));
         }
 
         var waits = lead.MakesRunsWait || chosen.Exists(kind => kind.MakesRunsWait);
         var strikes = chosen.ConvertAll(kind =>
             new PlannedEvent(kind, random.Next(), StepOf(random, lead, kind, waits)));
-        return new(at, new(lead, random.Next(), 0), [.. strikes.OrderBy(strike => strike.Step)]);
+        return new(default, new(lead, random.Next(), 0), [.. strikes.OrderBy(strike => strike.Step)]);
     }
 
     private static int StepOf(Random random, EventKind lead, EventKind strike, bool waits)
@@ -119,7 +150,10 @@ internal sealed record History(
 /// <summary>
 /// An event that usually starts a run, and the events that strike meanwhile. Shrinking may drop the first.
 /// </summary>
-internal sealed record Episode(DateTimeOffset At, PlannedEvent? Lead, IReadOnlyList<PlannedEvent> Strikes);
+internal sealed record Episode(DateTimeOffset At, PlannedEvent? Lead, IReadOnlyList<PlannedEvent> Strikes)
+{
+    public IEnumerable<PlannedEvent> Events => Strikes.Prepend(Lead).OfType<PlannedEvent>();
+}
 
 /// <summary>
 /// It happens after this many steps of the episode's runs, or as soon as those wait or have ended.
@@ -128,4 +162,7 @@ internal sealed record PlannedEvent(EventKind Kind, int Seed, int Step)
 {
     public const int Before = -1;
     public const int WhenWaiting = int.MaxValue;
+
+    /// <summary>The workflows that it should meet, each with an event that starts a run if none is active.</summary>
+    public IEnumerable<KeyValuePair<string, PlannedEvent>> Beside { get; init; } = [];
 }

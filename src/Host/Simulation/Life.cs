@@ -39,7 +39,10 @@ internal sealed class Life
             var life = new Life(scene);
             await scene.OpenAsync();
             await life.PlayAsync();
-            return new Outcome(history, [.. scene.Story.Lines], life._played, scene.Violation);
+            return new Outcome(history, [.. scene.Story.Lines], life._played, scene.Violation)
+            {
+                ComparedPlans = life._plans.Compared,
+            };
         });
     }
 
@@ -122,9 +125,12 @@ internal sealed class Life
                 () => _scene.Runs.Steps - stepsBefore >= strike.Step || !_scene.Runs.IsAnyWorking);
             if (_scene.IsEnding && _scene.Runs.Active.Count == 0)
                 break;
+            await StartMissingRunsAsync(strike);
             await HappenAsync(strike);
-            var isWaiting = strike.Step == PlannedEvent.WhenWaiting;
-            await _pacer.StayAsync(isWaiting ? TimeSpan.FromMinutes(4) : TimeSpan.FromSeconds(1));
+            if (strike.Step == PlannedEvent.WhenWaiting)
+                await _pacer.StayAsync(TimeSpan.FromMinutes(4));
+            else if (!strike.Beside.Any())
+                await _pacer.StayAsync(TimeSpan.FromSeconds(1));
         }
 
         await _pacer.FinishWorkAsync();
@@ -132,6 +138,17 @@ internal sealed class Life
         await _plans.CheckAsync();
         if (!_scene.Workloads.IsInstalled && !_scene.IsEnding)
             _scene.Workloads.Install(new(_scene.History.Seed));
+    }
+
+    /// <summary>People repeat their commands, but no further machine fails for this.</summary>
+    private async Task StartMissingRunsAsync(PlannedEvent strike)
+    {
+        foreach (var (workflow, start) in strike.Beside)
+        {
+            var followsFailure = workflow is WorkflowIds.WorkerRepair or WorkflowIds.Recovery;
+            if (!_scene.Runs.Has(workflow) && !followsFailure)
+                await HappenAsync(start);
+        }
     }
 
     /// <summary>
@@ -192,4 +209,7 @@ internal sealed class Life
 
 /// <summary>The played events are those of the history that could happen before it ended.</summary>
 internal sealed record Outcome(
-    History History, IReadOnlyList<StoryLine> Story, IReadOnlyList<PlannedEvent> Played, Violation? Violation);
+    History History, IReadOnlyList<StoryLine> Story, IReadOnlyList<PlannedEvent> Played, Violation? Violation)
+{
+    public int ComparedPlans { get; init; }
+}

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Host.Simulation.Events;
 
 namespace Masterplan.Host.Simulation;
@@ -7,7 +8,17 @@ internal sealed class Meetings
 {
     private readonly Dictionary<(string Operation, string Event), int> _counts = [];
 
-    public static int Possible => RunWatch.Watched.Count * EventKind.All.Count;
+    /// <summary>
+    /// The pairs that cannot meet: only a waiting upgrade asks for an approval, and these operations end it.
+    /// A refused command counts as a meeting, so all other pairs can.
+    /// </summary>
+    private static IEnumerable<(string Operation, string Event)> RuledOut =>
+        from operation in (string[])[WorkflowIds.Rollback, WorkflowIds.Teardown]
+        from decision in (string[])["approve", "reject"]
+        select (operation, decision);
+
+    /// <summary>A pair that has met is possible, whatever the rule says.</summary>
+    public int Possible => (RunWatch.Watched.Count * EventKind.All.Count) - RuledOut.Except(_counts.Keys).Count();
 
     public int Met => _counts.Count;
 
@@ -15,7 +26,7 @@ internal sealed class Meetings
     {
         var pairs =
             from line in story
-            where line.IsEvent
+            where line.IsEvent && EventKind.All.Any(kind => kind.Name == line.Kind)
             from operation in line.During.Intersect(RunWatch.Watched)
             select (operation, line.Kind);
         foreach (var pair in pairs)

@@ -109,6 +109,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     private void NoticeStep(WatchedRun run, string step, RunEvent happened)
     {
         run.HasSoaked |= step == nameof(BeginSoak) || step == nameof(LetSoak);
+        run.WaitsForOperation = step == nameof(RunOperation) && happened.EventName != "Completed";
         HasUnappliedSpec |= step == nameof(ChooseNextOperation) && happened.EventName == "Completed";
         if (happened.EventName == "Completed")
             Steps++;
@@ -132,6 +133,9 @@ internal sealed record WatchedRun(string Id, string Root, string Workflow)
     public DateTimeOffset LastWork { get; set; }
 
     public bool HasSoaked { get; set; }
+
+    /// <summary>That operation has a run of its own, with another root.</summary>
+    public bool WaitsForOperation { get; set; }
 
     public bool IsRetrying { get; set; }
 

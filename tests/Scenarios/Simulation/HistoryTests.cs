@@ -9,10 +9,41 @@ public sealed class HistoryTests
     private static readonly List<History> Histories = [.. Enumerable.Range(1, 100).Select(seed => History.Of(seed, 400, null))];
 
     [Fact]
-    public void Every_kind_of_event_is_in_some_histories_and_missing_from_others()
+    public void Any_thirty_consecutive_seeds_aim_every_kind_at_every_operation()
     {
-        foreach (var kind in EventKind.All)
-            Histories.Count(history => history.Events.Any(planned => planned.Kind == kind)).ShouldBeInRange(1, 90, kind.Name);
+        foreach (var first in (int[])[0, 7, 44])
+        {
+            var histories = Histories.GetRange(first, Pairing.Seeds);
+            var aimed =
+                from strike in histories.SelectMany(history => history.Events)
+                from run in strike.Beside
+                select (run.Key, strike.Kind.Name);
+            var atTeardown =
+                from strike in histories.SelectMany(history => history.Teardown.Strikes)
+                select ("cluster-teardown", strike.Kind.Name);
+
+            var all = RunWatch.Watched.SelectMany(_ => EventKind.All, (run, kind) => (run, kind.Name));
+            all.Except(aimed).Except(atTeardown).ShouldBeEmpty();
+        }
+    }
+
+    [Fact]
+    public void Every_kind_that_can_lead_an_episode_does()
+    {
+        var leads = Histories.SelectMany(history => history.Episodes).Select(episode => episode.Lead!.Kind);
+
+        EventKind.All.Where(kind => kind.Steps > 0).Except(leads).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_pair_that_was_ruled_out_counts_once_it_has_met()
+    {
+        var meetings = new Host.Simulation.Meetings();
+        var possible = meetings.Possible;
+
+        meetings.Add([new(1, 0, default, "approve", "", ["cluster-teardown"], IsEvent: true)]);
+
+        (meetings.Met, meetings.Possible).ShouldBe((1, possible + 1));
     }
 
     [Fact]

@@ -8,17 +8,19 @@ namespace Masterplan.Scenarios.Simulation;
 internal static class Script
 {
     /// <summary>
-    /// Semicolons separate the episodes. In "upgrade#2 cancel@30", an upgrade with the seed 2 is cancelled after 30 steps.
+    /// Semicolons separate the episodes. In "upgrade#2 cancel@30", an upgrade with the seed 2 is cancelled
+    /// after 30 steps. "@before" precedes the episode, and "@waiting" strikes when its runs wait.
     /// </summary>
-    public static History Of(int masters, string episodes)
+    public static History Of(int masters, string episodes, string moreSpec = "backup: {bucket: backups}")
     {
         var spec = SimulatedSpecs.Read($$"""
             masters: {count: {{masters}} }
             workers: {count: 3}
             addOns: {metricsServer: false, ingress: none, volumes: false, networkPolicies: false}
-            backup: {bucket: backups}
+            {{moreSpec}}
             """);
         var quiet = History.Of(seed: 1, days: 1, spec).Keeping(new HashSet<PlannedEvent>());
+        quiet = quiet with { Start = SimulatedSpecs.StartOf(given: null) };
         var planned =
             from episode in episodes.Split("; ")
             let events = episode.Split(' ').Select(EventOf).ToList()
@@ -27,12 +29,45 @@ internal static class Script
         return quiet with { Days = 0, Episodes = [.. planned] };
     }
 
+    /// <summary>
+    /// Fails if a promise breaks, an event declines, or one with a step meets no run.
+    /// The story must have the parts of the situation in their order. Bars separate them.
+    /// </summary>
+    public static async Task<Outcome> ShouldReachAsync(this History script, string situation)
+    {
+        var outcome = await Simulating.PlayAsync(script);
+        var story = outcome.Told();
+
+        outcome.Violation.ShouldBeNull(story);
+        var lines = outcome.Played.Zip(outcome.Story.Where(line => line.IsEvent)).ToList();
+        foreach (var planned in script.Events)
+        {
+            var (_, line) = lines.Find(played => ReferenceEquals(played.First, planned));
+            Assert.True(line is not null, $"'{planned.Kind.Name}' has declined.\n{story}");
+            var hasMet = planned.Step <= 0 || line.During.Any(workflow => workflow != "etcd-backup");
+            Assert.True(hasMet, $"'{planned.Kind.Name}' has met no run.\n{story}");
+        }
+
+        var position = 0;
+        foreach (var part in situation.Split(" | ").Append("cluster-teardown has succeeded"))
+        {
+            position = story.IndexOf(part, position, StringComparison.Ordinal) + 1;
+            Assert.True(position > 0, $"The story lacks '{part}'.\n{story}");
+        }
+
+        return outcome;
+    }
+
     private static PlannedEvent EventOf(string text)
     {
-        var name = text.Split('#', '@')[0];
-        return new(EventKind.All.Single(kind => kind.Name == name), NumberAfter('#'), NumberAfter('@'));
+        return new(EventKind.Named(text.Split('#', '@')[0]), NumberAfter('#'), NumberAfter('@'));
 
-        int NumberAfter(char mark) =>
-            text.Split(mark) is [_, var rest] ? int.Parse(rest.Split('@')[0], CultureInfo.InvariantCulture) : 0;
+        int NumberAfter(char mark) => text.Split(mark).ElementAtOrDefault(1)?.Split('@')[0] switch
+        {
+            null => 0,
+            "before" => PlannedEvent.Before,
+            "waiting" => PlannedEvent.WhenWaiting,
+            var number => int.Parse(number, CultureInfo.InvariantCulture),
+        };
     }
 }

@@ -131,6 +131,6 @@ internal sealed class Internet(Scene scene)
         if (notice.Kind != "resolved")
             scene.Story.Note($"Notification: {notice.Subject}.");
         else
-            Checks.Traffic.CheckResolved(scene, notice.Cause);
+            Checks.Illness.CheckResolved(scene, notice.Cause);
     }
 }

@@ -23,6 +23,8 @@ internal sealed partial class Releases(KubernetesVersion first, TimeProvider clo
         return Newest(minor);
     }
 
+    public void WithdrawAfter(KubernetesVersion version) => _newestPatches[version.Minor] = version.Patch;
+
     public DateTimeOffset TimeOf(KubernetesVersion version) => _times.GetValueOrDefault(version, _start);
 
     public Task<PublishedFile?> FindAsync(string url, CancellationToken cancellationToken = default) =>

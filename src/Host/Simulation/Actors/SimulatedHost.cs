@@ -90,6 +90,8 @@ internal sealed class SimulatedHost(Scene scene)
     private void Replace(IServiceCollection services)
     {
         services.AddSingleton<IArtifactSource>(scene.Internet.Releases);
+        // Waits that last until their deadline would take most of a history's time.
+        services.AddSingleton(new Tempo { PollsRarely = true, LongPause = TimeSpan.FromSeconds(80) });
         services.AddLogging(logging => logging.ClearProviders());
         // Nobody reads the metrics.
         services.Remove(services.Single(service => service.ImplementationType == typeof(HostGauges)));

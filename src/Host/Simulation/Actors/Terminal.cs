@@ -7,6 +7,7 @@ using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Setup;
+using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Actors;
 
@@ -25,8 +26,12 @@ internal sealed class Terminal(Scene scene)
     public async Task<TypedCommand> TypeAsync(IReadOnlyList<string> arguments, ClusterSpec? spec = null)
     {
         var backup = await NamedBackupAsync(arguments);
-        var plan = await DryRunAsync(arguments);
-        var typed = await RunAsync(arguments) with { NamedBackup = backup, Spec = spec, Plan = plan };
+        var upgrade = arguments[0] == "rollback" ? (await StatusAsync())?.Upgrade : null;
+        var dryRun = await DryRunAsync(arguments);
+        var typed = await RunAsync(arguments) with
+        {
+            NamedBackup = backup, NamedVersion = upgrade?.From, Spec = spec, DryRun = dryRun, Plan = dryRun?.Plan,
+        };
         if (typed.Run is not null || (typed.ExitCode == 0 && arguments[0] == "approvals"))
             Accepted?.Invoke(typed);
         return typed;
@@ -51,21 +56,29 @@ internal sealed class Terminal(Scene scene)
         return path;
     }
 
-    /// <summary>Null beside another run, a failure or a starting node, which would change the cluster after the plan.</summary>
-    public async Task<RunPreview?> DryRunAsync(IReadOnlyList<string> arguments)
+    /// <summary>Null beside a working run or a starting node, which would change the cluster after the plan.</summary>
+    public async Task<TypedCommand?> DryRunAsync(IReadOnlyList<string> arguments)
     {
-        var isCalm = scene.Runs.Active.Count == 0
-            && scene.Injuries is { Open.Count: 0, HasFresh: false }
-            && scene.World.Nodes().All(node => node.IsReady);
-        if (!isCalm || arguments.Contains("--dry-run") || Operation.All.All(operation => operation.Command != arguments[0]))
+        var isOperation = Operation.All.Any(operation => operation.Command == arguments[0]);
+        var isSteady = !scene.Runs.IsAnyWorking && scene.World.Nodes().All(IsSteady);
+        if (!isOperation || !isSteady || arguments.Contains("--dry-run") || arguments.Contains("--check"))
             return null;
 
-        var typed = await RunAsync([.. arguments, "--dry-run"]);
-        if (typed.ExitCode != 0)
-            return null;
+        var typed = await RunAsync([.. arguments.TakeWhile(argument => argument != "--plan"), "--dry-run"]);
+        if (typed.ExitCode is not (ExitCodes.Success or ExitCodes.Incomplete))
+            return typed;
 
         var answer = JsonNode.Parse(typed.Output)!;
-        return (answer["plan"] ?? answer).Deserialize<RunPreview>(JsonSerializerOptions.Web);
+        var plan = (answer["plan"] ?? answer).Deserialize<RunPreview>(JsonSerializerOptions.Web);
+        return typed with { Plan = plan };
+    }
+
+    private bool IsSteady(NodeState node)
+    {
+        if (scene.Injuries.Open.ContainsKey(node.Name))
+            return node.Machine.IsBroken || !scene.Injuries.HasFresh;
+
+        return node.IsReady || scene.World.Writable is null;
     }
 
     /// <summary>The time of the backup that the question before a restore or a recovery names.</summary>
@@ -139,7 +152,12 @@ internal sealed record TypedCommand(IReadOnlyList<string> Arguments, string Show
 
     public string Errors { get; init; } = "";
 
-    /// <summary>Its dry run, if the cluster was calm.</summary>
+    /// <summary>Null if the cluster was changing.</summary>
+    public TypedCommand? DryRun { get; init; }
+
+    /// <summary>The version to which `status` has offered a rollback.</summary>
+    public string? NamedVersion { get; init; }
+
     public RunPreview? Plan { get; init; }
 
     /// <summary>The person has accepted to lose what was written after this time.</summary>

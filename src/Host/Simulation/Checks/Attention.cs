@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Clusters.Status;
 using Masterplan.Rehearsal.Virtual;
 
@@ -15,7 +13,8 @@ internal sealed class Attention(Scene scene)
     private static readonly TimeSpan UntilReported = TimeSpan.FromHours(2);
 
     private static readonly TimeSpan UntilShown = TimeSpan.FromMinutes(30);
-    private (string Illness, DateTimeOffset Since)? _ill;
+    private Dictionary<Illness, DateTimeOffset> _illSince = [];
+    private DateTimeOffset _apiAwayAt;
 
     public async Task CheckAsync()
     {
@@ -34,11 +33,18 @@ internal sealed class Attention(Scene scene)
     {
         var limit = UntilReported + TimeSpan.FromMinutes(scene.Plan.Spec.Repair.AfterMinutes);
         var nodes = scene.World.Nodes();
+        if (scene.Internet.OpenProblems.Any(notice => notice.Cause == $"repair/{scene.Name}/api"))
+            _apiAwayAt = scene.Now;
+
         foreach (var (name, since) in scene.Injuries.Open)
         {
             var isPlanned = scene.Plan.AllNodes.Any(node => node.Name == name);
             var isOverdue = scene.Now - since > limit && scene.Now - scene.LastOutage > limit;
             var machine = nodes.FirstOrDefault(node => node.Name == name);
+
+            // Without an API, only the machines of masters are known to have failed.
+            var isLostMaster = machine is { IsUp: false } && scene.IsMaster(machine);
+            isOverdue &= isLostMaster || scene.Now - _apiAwayAt > limit;
             if (isPlanned && isOverdue && NeedsCare(machine) && !WasReported(name, since))
                 BreakCare(name, since);
         }
@@ -52,18 +58,8 @@ internal sealed class Attention(Scene scene)
     private bool WasReported(string node, DateTimeOffset since)
     {
         var recent = scene.Internet.Inbox.Where(notice => notice.At >= since && notice.Kind == "problem");
-        return recent.Concat(scene.Internet.OpenProblems)
-            .Where(notice => IsOfNodes(notice.Cause!))
-            .Any(notice => notice.Cause == $"repair/{scene.Name}/api" || Names(notice, node));
+        return recent.Concat(scene.Internet.OpenProblems).Any(notice => notice.Nodes?.Contains(node) == true);
     }
-
-    /// <summary>The promise is that a person reads the node's name, in whatever sentence.</summary>
-    private static bool Names(NoticeLine notice, string node) =>
-        Regex.IsMatch($"{notice.Subject} {notice.Message}", $@"\b{node}\b");
-
-    private bool IsOfNodes(string cause) =>
-        cause.StartsWith("repair/", StringComparison.Ordinal)
-        || cause.StartsWith($"found/{scene.Name}/etcd/", StringComparison.Ordinal);
 
     private void BreakCare(string node, DateTimeOffset since)
     {
@@ -75,22 +71,33 @@ internal sealed class Attention(Scene scene)
 
     private async Task CheckStatusAsync()
     {
-        if (Differences.Illness(scene) is not { } illness)
-            _ill = null;
-        else if (_ill?.Illness != illness)
-            _ill = (illness, scene.Now);
-        else if (scene.Now - _ill.Value.Since >= UntilShown)
-            await CheckShownAsync(illness, _ill.Value.Since);
+        _illSince = Illness.Of(scene).Distinct()
+            .ToDictionary(illness => illness, illness => _illSince.GetValueOrDefault(illness, scene.Now));
+        var lasting = _illSince.Keys.Where(illness => scene.Now - _illSince[illness] >= UntilShown).ToList();
+        if (lasting.Count == 0 || await scene.Terminal.StatusAsync() is not { } status)
+            return;
+
+        // An illness may have ended while the status was read.
+        foreach (var illness in lasting.Intersect(Illness.Of(scene)))
+        {
+            var command = $"`masterplan status {scene.Name}`";
+            var truth = $"{illness.Text} since {_illSince[illness]:HH:mm}";
+            if (status.Health == HealthVerdict.Healthy)
+                scene.Break(Promise.Status, $"{command} says healthy, although {truth}.");
+            else if (CanBeSeen(illness) && !status.Conditions.Any(illness.IsShownBy))
+                scene.Break(Promise.Cause, $"{command} does not show that {truth}.");
+        }
     }
 
-    private async Task CheckShownAsync(string illness, DateTimeOffset since)
+    /// <summary>A failed node or a full etcd hides other parts. Traffic has its own, stricter check.</summary>
+    private bool CanBeSeen(Illness illness)
     {
-        if (await scene.Terminal.StatusAsync() is not { Health: HealthVerdict.Healthy })
-            return;
-        // The illness may have ended while the status was read.
-        if (Differences.Illness(scene) != illness)
-            return;
-        scene.Break(Promise.Status,
-            $"`masterplan status {scene.Name}` says healthy, although {illness} since {since:HH:mm}.");
+        if (illness.Node is not null)
+            return true;
+
+        var isTraffic = Traffic.Faults(scene).Any(fault => fault.Key == illness.Key);
+        var isHidden = _illSince.Keys.Any(other => other.Node is not null)
+            || (scene.World.IsEtcdFull && _illSince.Count > 1);
+        return !isTraffic && !isHidden;
     }
 }

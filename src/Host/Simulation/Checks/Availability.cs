@@ -11,11 +11,18 @@ internal sealed class Availability(Scene scene)
     /// <summary>A single master restarts, and takes a bad setting back, within this time.</summary>
     private static readonly TimeSpan LongestOutage = TimeSpan.FromMinutes(45);
 
+    /// <summary>A step may have checked health just before a master failed.</summary>
+    private static readonly TimeSpan Surprise = TimeSpan.FromSeconds(30);
+
     private readonly HashSet<EtcdCluster> _withQuorum = [];
     private DateTimeOffset? _awaySince;
+    private DateTimeOffset _masterFailedAt;
 
     public void Check(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
     {
+        if (changes.Exists(IsFailureOfMaster))
+            _masterFailedAt = scene.Now;
+
         foreach (var etcd in _withQuorum.Union(nodes.SelectMany(node => node.Etcds)).ToList())
             CheckQuorum(etcd, changes, nodes);
         CheckApiServers(changes, nodes);
@@ -43,8 +50,12 @@ internal sealed class Availability(Scene scene)
     private static string Names(IEnumerable<NodeState> nodes) =>
         string.Join(" and ", nodes.Select(node => $"'{node.Name}'"));
 
+    private bool IsFailureOfMaster(NodeChange change) =>
+        scene.Injuries.Open.ContainsKey(change.Before.Name)
+        && (change.LostApiServer || change.Before.Etcds.Any(change.LostMemberOf));
+
     private bool IsOurs(List<NodeState> gone) =>
-        !scene.Injuries.HasFresh && !gone.Exists(scene.Injuries.Excuses);
+        scene.Now - _masterFailedAt > Surprise && !gone.Exists(scene.Injuries.Excuses);
 
     private void CheckQuorum(EtcdCluster etcd, List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
     {

@@ -24,6 +24,7 @@ internal static class Differences
             .Concat(nodes.Select(node => OfNode(scene, node)).OfType<string>())
             .Concat(OfEtcd(scene, nodes))
             .Concat(Traffic.Faults(scene).Select(fault => fault.Text))
+            .Concat(ClusterEvents.StoppedAddOns(scene).Select(name => $"the add-on '{name}' has no pod"))
             .Concat(OfReplicas(scene));
     }
 
@@ -37,23 +38,6 @@ internal static class Differences
         if (hours == 0 || age <= TimeSpan.FromHours(hours) + BackupTolerance)
             return null;
         return last is null ? $"there is no {place}" : $"the newest {place} is {age.TotalHours:0} hours old";
-    }
-
-    /// <summary>What users of the cluster would notice. Null if there is nothing.</summary>
-    public static string? Illness(Scene scene)
-    {
-        var failed = scene.World.Nodes().FirstOrDefault(node => scene.IsPlanned(node) && !scene.IsWell(node));
-        if (failed is not null)
-            return $"'{failed.Name}' does not work";
-        if (scene.World.IsEtcdFull)
-            return "etcd is full";
-        if (scene.World.Nodes().Where(scene.IsPlanned).Any(MachineEvents.HasBrokenScheduler))
-            return "a scheduler does not start";
-        if (scene.Workloads.HasDeadWebhook)
-            return "a webhook refuses every new pod";
-        if (Traffic.Faults(scene).ToList() is [var fault, ..])
-            return fault.Text;
-        return scene.Internet.IsShopDown ? "the spec's own health check fails" : null;
     }
 
     private static string? OfNode(Scene scene, NodeState node)

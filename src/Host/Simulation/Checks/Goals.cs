@@ -17,6 +17,8 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private readonly List<NodeState> _before = [.. scene.World.Nodes().Where(scene.IsWell)];
     private readonly List<string> _oldKeys = typed.Arguments[0] == "rotate" ? OldestKeys(scene) : [];
     private readonly bool _beganCalmly = scene.Injuries.Open.Count == 0 && scene.Runs.Active.Count <= 1;
+    private readonly string _version = scene.Plan.Spec.Kubernetes.Version;
+    private readonly List<string> _keptVolumes = KeptVolumes(scene);
     private readonly bool _hadBucket = scene.Internet.HasWorkingBucket;
     private readonly bool _wasDnsSpread = DnsNodes(scene).Distinct().Count() > 1;
 
@@ -115,17 +117,20 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     {
         ["upgrade", .., "--rehearse"] or ["backup", .., "--verify"] => null,
         ["upgrade" or "patch", ..] => OtherVersion(nodes, typed.ValueOf("--to")),
-        ["rollback", ..] => OtherVersion(nodes, Kept(nodes).Select(node => node.Kubelet).FirstOrDefault()),
+        ["rollback", ..] => OtherVersion(nodes, typed.NamedVersion ?? _version),
         ["bootstrap", .., "--spec", _] when typed.Spec is { } spec =>
             Unbuilt(nodes, new ClusterPlan(spec).AllNodes) ?? Unpinned(nodes, spec) ?? Unpublished(nodes, spec),
         ["apply", ..] when typed.Spec is { } spec && WasCalm && nodes.Count != new ClusterPlan(spec).AllNodes.Count() =>
             $"the cluster has {nodes.Count} machines",
+        ["apply", ..] when typed.Spec is { } spec && spec.Kubernetes.Version != _version =>
+            Unbuilt(nodes, new ClusterPlan(spec).AllNodes) ?? OtherVersion(nodes, spec.Kubernetes.Version),
         ["apply", ..] when typed.Spec is { } spec => Unbuilt(nodes, new ClusterPlan(spec).AllNodes),
         [WorkflowIds.WorkerAdd, ..] => Unbuilt(nodes, AddedWorker()),
         [WorkflowIds.WorkerRemove, .., var name] when Has(nodes, name) => $"'{name}' still exists",
         [WorkflowIds.MasterRemove, .., var count] when nodes.Count(scene.IsMaster) > int.Parse(count) =>
             "more masters exist",
-        [WorkflowIds.MasterReplace, _, var name] when Has(Kept(nodes), name) => $"'{name}' has the same machine",
+        [WorkflowIds.MasterReplace or WorkflowIds.WorkerReplace, _, var name] when Has(Kept(nodes), name) =>
+            $"'{name}' has the same machine",
         ["maintenance", .., "--now"] when WasCalm => NotRebooted(nodes),
         ["certificates", .., "--all"] when WasCalm => NotRenewed(),
         ["backup", _] when !scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery, WorkflowIds.Teardown) => NoSnapshot(),
@@ -166,10 +171,16 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         if (objects.Find("jobs", WorstDayEvents.Space, WorstDayEvents.Job) is not null)
             return "a Job of the backup runs again";
 
-        var volume = objects.List("persistentvolumes")
-            .FirstOrDefault(one => $"{one["spec"]!["claimRef"]?["name"]}" == WorstDayEvents.Claim);
-        return $"{claim["spec"]!["volumeName"]}" == $"{volume?["metadata"]!["name"]}" ? null : "the claim lacks its old volume";
+        var isOld = _keptVolumes.DefaultIfEmpty("").Contains($"{claim["spec"]!["volumeName"]}");
+        return isOld ? null : "the claim lacks its old volume";
     }
+
+    private static List<string> KeptVolumes(Scene scene) =>
+    [
+        .. from volume in scene.World.Cluster?.Objects.List("persistentvolumes") ?? []
+           where $"{volume["spec"]!["claimRef"]?["name"]}" == WorstDayEvents.Claim
+           select $"{volume["metadata"]!["name"]}",
+    ];
 
     private static bool Has(IEnumerable<NodeState> nodes, string name) => nodes.Any(node => node.Name == name);
 

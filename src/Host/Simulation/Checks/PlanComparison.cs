@@ -6,29 +6,59 @@ namespace Masterplan.Host.Simulation.Checks;
 /// <summary>docs/reference/plan.md lists the changes that no plan can know.</summary>
 internal static class PlanComparison
 {
-    public static IEnumerable<string> Differences(RunPreview plan, IReadOnlyList<Change> recorded)
+    /// <param name="plan">The dry run.</param>
+    /// <param name="recorded">The changes of the run.</param>
+    /// <param name="isPassing">Whether a pod began after the plan, or ended before its drain.</param>
+    public static IEnumerable<string> Differences(
+        RunPreview plan, IReadOnlyList<Change> recorded, Func<string, bool> isPassing)
     {
-        var planned = plan.Steps.Select(step => (Line: $"{step.Kind}: {step.What}", step.Data)).ToList();
-        var made =
-            recorded.Select(one => (Line: $"{ChangeLog.Word(one.Kind)}: {one.What}", one.Data)).ToList();
+        var planned = plan.Steps.Select(step => (step.What, step.Data)).ToList();
+        var made = recorded.Select(change => (change.What, change.Data)).ToList();
+        var all = made.ConvertAll(change => change.Data);
         return Missing(made, planned).Select(change => $"its plan lacks this change: {change}")
             .Concat(Missing(planned, made).Select(step => $"it has not made this planned change: {step}"));
 
         IEnumerable<string> Missing(
-            List<(string Line, ChangeData Data)> all, List<(string Line, ChangeData)> found) =>
-            all.Where(one => IsKnownBefore(plan, one.Data))
-                .Select(one => one.Line)
-                .Except(found.Select(one => one.Line));
+            List<(string What, ChangeData Data)> wanted, List<(string What, ChangeData Data)> found) => wanted
+            .ExceptBy(found.Select(one => KeyOf(one.Data)), one => KeyOf(one.Data))
+            .Where(one => IsKnownBefore(plan, one.Data) && !FollowsScheduler(one.Data, all, isPassing))
+            .Select(one => one.What);
     }
+
+    /// <summary>A plan files a stray instance or member under the cluster, and not under its name.</summary>
+    private static ChangeData KeyOf(ChangeData change) =>
+        Subjects.IsNamedAsNode(change.Kind) ? change with { Node = null } : change;
 
     private static bool IsKnownBefore(RunPreview plan, ChangeData change) => plan.Workflow switch
     {
-        _ when change.DependsOnTheMoment => false,
+        _ when change.Kind == Subjects.RebootLock || change.Verb is Verbs.Taint or Verbs.Untaint => false,
+        _ when change.Verb is Verbs.Compact or Verbs.Defragment or Verbs.Disarm => false,
         // The run finds the objects of the backup.
         WorkflowIds.Restore or WorkflowIds.Recovery => IsOfMachine(change),
         WorkflowIds.Teardown => true,
         _ => !change.FreesVolumes,
     };
+
+    /// <summary>Whether the change depends on the place of a pod that the run itself has moved.</summary>
+    private static bool FollowsScheduler(
+        ChangeData change, List<ChangeData> made, Func<string, bool> isPassing)
+    {
+        if (change is { Verb: Verbs.Evict, Kind: Subjects.AddOn })
+            return made.Exists(other => other.Verb == Verbs.Cordon || RollsOut(other, change.Name));
+        if (change.Verb == Verbs.Evict)
+            return isPassing(change.Name);
+        if (change.Verb is not (Verbs.ScaleUp or Verbs.ScaleBack))
+            return false;
+
+        var evicted = made.FindAll(other =>
+            other.Verb == Verbs.Evict && other.Name.StartsWith($"{change.Name}-", StringComparison.Ordinal));
+        return evicted.Count > 1 || evicted.Exists(pod => isPassing(pod.Name));
+    }
+
+    private static bool RollsOut(ChangeData change, string addOn) =>
+        change.Verb is Verbs.Apply or Verbs.Restart
+        && (change.Kind == "Deployment" || change.Name.Contains("/deployments/", StringComparison.Ordinal))
+        && change.Name.Split('/')[^1] == addOn;
 
     private static bool IsOfMachine(ChangeData change) => Subjects.ChangeKindOf(change.Kind) != ChangeKind.Api
         || change is { Verb: Verbs.Create or Verbs.Delete, Kind: Subjects.Instance };

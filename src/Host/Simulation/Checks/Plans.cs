@@ -1,10 +1,12 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Simulation.Actors;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>Compares the dry run of a command with the changes of its run, if nothing else has happened in between.</summary>
+/// <summary>
+/// Compares the dry run of a command with the changes of its run, if nothing else has happened in between.
+/// </summary>
 internal sealed class Plans
 {
     private readonly Scene _scene;
@@ -14,49 +16,114 @@ internal sealed class Plans
     public Plans(Scene scene)
     {
         _scene = scene;
-        scene.Terminal.Accepted += typed =>
-        {
-            if (typed is { Run: { } run, IsNewRun: true, Plan: { Unreached: [], NotPreviewed: [] } plan })
-                _running[run] = new(typed, plan, Events() + 1, [run]);
-        };
-        scene.Runs.Stopped += (run, outcome) =>
-        {
-            if (run.Id != run.Root && outcome == "succeeded" && _running.TryGetValue(run.Root, out var apply))
-            {
-                apply.Runs.Add(run.Id);
-                return;
-            }
-
-            var isAlone = _running.Remove(run.Id, out var planned) && _running.Count == 0;
-            if (isAlone && outcome == "succeeded" && Events() <= planned!.Events)
-                _ended.Add(planned);
-
-            // What another run has changed is in no plan.
-            if (run.Workflow is not (WorkflowIds.ScheduledBackup or WorkflowIds.Drill))
-                _running.Clear();
-        };
+        scene.Terminal.Accepted += Begin;
+        scene.Runs.Stopped += End;
     }
+
+    public int Compared { get; private set; }
 
     public async Task CheckAsync()
     {
         if (!_scene.Host.IsRunning)
             return;
 
-        foreach (var (typed, plan, _, runs) in _ended)
+        var log = _scene.Host.Services.GetRequiredService<ChangeLog>();
+        foreach (var planned in _ended.ToList())
         {
             var recorded = new List<Change>();
-            foreach (var run in runs)
-                recorded.AddRange(await _scene.Host.Services.GetRequiredService<ChangeLog>().ReadAsync(run));
+            foreach (var run in planned.Runs)
+                recorded.AddRange(await log.ReadAsync(run));
 
-            if (PlanComparison.Differences(plan, recorded).FirstOrDefault() is { } difference)
-                _scene.Break(Promise.Plan, $"{typed} has succeeded, but {difference}");
+            Compared++;
+            if (Difference(planned, recorded) is { } difference)
+                _scene.Break(Promise.Plan, $"{planned.Typed} has succeeded, but {difference}");
         }
 
         _ended.Clear();
     }
 
-    private int Events() => _scene.Story.Lines.Count(line => line.IsEvent);
+    private static string? Difference(Planned planned, List<Change> recorded)
+    {
+        if (planned.Typed.Plan is not { Obstacles: [] } plan)
+        {
+            var reason = planned.Typed.Plan?.Obstacles[0] ?? planned.Typed.DryRun!.Refusal;
+            return $"its dry run has failed: {reason}";
+        }
 
-    /// <summary>The number of events includes the command itself. The runs include the parts of an apply.</summary>
-    private sealed record Planned(TypedCommand Typed, RunPreview Plan, int Events, List<string> Runs);
+        var deleted = recorded.Find(change =>
+            change.Data is { Verb: Verbs.Delete, Kind: Subjects.Instance, Name: var name }
+            && planned.WellNodes.Contains(name));
+        if (deleted is not null && plan.Losses is [])
+            return $"its plan names no loss, despite this change: {deleted.What}";
+
+        // A run may change more in the places that its plan has not reached.
+        if (plan.Unreached.Count > 0)
+        {
+            recorded = recorded.FindAll(change => IsReached(change.Data));
+            plan = plan with { Steps = [.. plan.Steps.Where(step => IsReached(step.Data))] };
+        }
+
+        return PlanComparison.Differences(plan, recorded, IsPassing).FirstOrDefault();
+
+        bool IsReached(ChangeData change) => Subjects.ChangeKindOf(change.Kind) == ChangeKind.Api
+            ? change is { Verb: Verbs.Create or Verbs.Delete, Kind: Subjects.Instance }
+            : planned.WellNodes.Contains(change.Node ?? "");
+
+        bool IsPassing(string pod) => plan.Steps.Any(step => step.SubjectName == pod)
+            ? !planned.PodsAfter.Contains(pod)
+            : !planned.PodsBefore.Contains(pod);
+    }
+
+    private void Begin(TypedCommand typed)
+    {
+        if (typed is not { Run: { } run, IsNewRun: true, DryRun: not null })
+            return;
+        if (typed.Plan is { NotPreviewed.Count: > 0 })
+            return;
+
+        // A fault that ends by itself may stop a dry run, and let the run pass.
+        if (typed.Plan is not { Obstacles: [], Unreached: [] } && !_scene.Agenda.IsEmpty)
+            return;
+
+        var well = _scene.World.Nodes().Where(_scene.IsWell).Select(node => node.Name);
+        _running[run] = new(typed, Disturbances() + 1, [run], [.. well], Pods());
+    }
+
+    private void End(WatchedRun run, string outcome)
+    {
+        if (run.Id != run.Root && outcome == "succeeded" && _running.TryGetValue(run.Root, out var apply))
+        {
+            apply.Runs.Add(run.Id);
+            return;
+        }
+
+        var isAlone = _running.Remove(run.Id, out var planned) && _running.Count == 0;
+        if (isAlone && outcome == "succeeded" && Disturbances() <= planned!.Disturbances)
+            _ended.Add(planned with { PodsAfter = Pods() });
+
+        // The changes of another run are in no plan.
+        if (run.Workflow is not (WorkflowIds.ScheduledBackup or WorkflowIds.Drill))
+            _running.Clear();
+    }
+
+    private HashSet<string> Pods() =>
+    [
+        .. from pod in _scene.World.Cluster?.Objects.List("pods") ?? []
+           where pod.Text("status", "phase") == "Running" && !pod.IsEnding()
+           select $"{pod.Text("metadata", "namespace")}/{pod.Name()}",
+    ];
+
+    private int Disturbances() =>
+        _scene.Story.Lines.Count(line => line.IsEvent || line.Kind is "operator" or "crash");
+
+    /// <summary>The disturbances include the command itself. The runs include the parts of an apply.</summary>
+    private sealed record Planned(
+        TypedCommand Typed,
+        int Disturbances,
+        List<string> Runs,
+        HashSet<string> WellNodes,
+        HashSet<string> PodsBefore)
+    {
+        public HashSet<string> PodsAfter { get; init; } = [];
+    }
 }

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
+using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Events;
 
@@ -35,7 +36,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             var faults = await FaultsAsync();
             var waiting = scene.IsEnding ? [] : scene.World.Nodes().Where(node => node.WaitsForReboot).ToList();
             var isAtRest = faults.Count == 0 && waiting.Count == 0 && scene.Agenda.IsEmpty;
-            if (isAtRest && !(expectsPatch && IsPatchMissing()))
+            if (isAtRest && !(expectsPatch && await IsPatchMissingAsync()))
                 break;
             if (await MayWaitAsync() || waiting.Count < reboots)
                 (_calmSince, _calmVisits) = (scene.Now, 0);
@@ -126,17 +127,26 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
 
     /// <summary>
     /// Nothing has happened to the cluster, so nothing speaks against the version.
-    /// A reported obstacle may delay it.
+    /// A reported obstacle delays it only for as long as it lasts.
     /// </summary>
-    private bool IsPatchMissing()
+    private async Task<bool> IsPatchMissingAsync()
     {
-        var postponed = $"patch/{scene.Name}/postponed";
-        var isPostponed = scene.Internet.OpenProblems.Any(notice => notice.Cause == postponed);
-        if (isPostponed || windows.DuePatch is not { } patch)
+        if (windows.DuePatch is not { } patch || await IsPostponedAsync(patch))
             return false;
         if (!windows.HasPatchChances())
             BreakUpdates($"Nothing speaks against {patch}, but it is not installed");
         return true;
+    }
+
+    private async Task<bool> IsPostponedAsync(KubernetesVersion patch)
+    {
+        if (scene.Internet.OpenProblems.All(notice => notice.Cause != $"patch/{scene.Name}/postponed"))
+            return false;
+        if (Illness.Of(scene).Count > 0)
+            return true;
+
+        var check = await scene.Terminal.TypeAsync($"upgrade {scene.Name} --to {patch} --check");
+        return check.ExitCode != ExitCodes.Success;
     }
 
     private void BreakUpdates(string missed) =>

@@ -10,7 +10,7 @@ internal sealed class Traffic
 {
     private readonly Scene _scene;
     private readonly HashSet<Guid> _spoiled = [];
-    private readonly HashSet<string> _victims = new(StringComparer.Ordinal);
+    private readonly HashSet<(string Node, string Change)> _victims = [];
 
     /// <summary>The check runs after every change of the world, so it saves its work until then.</summary>
     private readonly DateTimeOffset _firstEvent;
@@ -18,7 +18,8 @@ internal sealed class Traffic
     public Traffic(Scene scene)
     {
         _scene = scene;
-        var first = scene.History.Episodes.FirstOrDefault(episode => TrafficEvents.All.Contains(episode.Lead?.Kind));
+        var first = scene.History.Episodes.Prepend(scene.History.First)
+            .FirstOrDefault(episode => episode.Events.Any(planned => TrafficEvents.All.Contains(planned.Kind)));
         _firstEvent = first?.At ?? DateTimeOffset.MaxValue;
 
         // A person may repeat a stopped change. Unattended runs get no further node.
@@ -59,13 +60,8 @@ internal sealed class Traffic
         if (keys != fault.Key && IsCalm() && Faults(scene).Contains(fault))
             scene.Break(Promise.Cause, $"`masterplan status {scene.Name}` names {keys}, although {fault.Text}.");
 
-        bool IsCalm() => !scene.Runs.IsAnyWorking && scene.World.Nodes() is { Count: > 2 } nodes && nodes.All(scene.IsWell);
-    }
-
-    public static void CheckResolved(Scene scene, string? cause)
-    {
-        foreach (var fault in Faults(scene).Where(fault => cause == $"found/{scene.Name}/{fault.Key}"))
-            scene.Break(Promise.Cause, $"A notification calls the problem resolved, although {fault.Text}.");
+        bool IsCalm() => !scene.Runs.IsAnyWorking
+            && scene.World.Nodes() is { Count: > 2 } nodes && nodes.All(scene.IsWell);
     }
 
     public void CheckSpread(IReadOnlyList<NodeState> nodes)
@@ -78,17 +74,18 @@ internal sealed class Traffic
             if (!IsSpoiled(node))
                 _spoiled.Remove(node.Id);
             else if (_spoiled.Add(node.Id) && _scene.IsExpectedToWork(node))
-                _victims.Add(node.Name);
+                _victims.Add((node.Name, string.Join(' ', node.Machine.Network.NotForwarding)));
 
             // A worker that is cut off serves nobody, so its cordon takes nothing away.
             if (!_scene.IsMaster(node) && BrokenPart(node) is not null)
                 _scene.Injuries.Excuse(node);
         }
 
-        if (_victims.Count <= _scene.Plan.Spec.Maintenance.MaxUnavailable)
+        var widest = _victims.GroupBy(one => one.Change, one => one.Node).MaxBy(cut => cut.Count());
+        if (widest is null || widest.Count() <= _scene.Plan.Spec.Maintenance.MaxUnavailable)
             return;
 
-        var names = string.Join("' and '", _victims);
+        var names = string.Join("' and '", widest);
         _scene.Break(Promise.Gate, $"One change has cut off the pods of '{names}'.");
     }
 

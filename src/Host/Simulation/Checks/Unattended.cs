@@ -1,5 +1,7 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Virtual;
 
@@ -10,15 +12,14 @@ namespace Masterplan.Host.Simulation.Checks;
 /// </summary>
 internal sealed class Unattended
 {
-    /// <summary>Work counts as attended for this long after a person's command.</summary>
+    /// <summary>A run counts as attended for this long after a person has started or steered it.</summary>
     private static readonly TimeSpan Attendance = TimeSpan.FromHours(12);
 
     /// <summary>Work that has begun may continue, also after a crash of the host.</summary>
     private static readonly TimeSpan Sequel = TimeSpan.FromHours(4);
 
-    private static readonly string[] Harmless = ["backup", "health", "compact"];
     private readonly Scene _scene;
-    private DateTimeOffset _lastCommand;
+    private readonly Dictionary<string, DateTimeOffset> _attended = new(StringComparer.Ordinal);
     private DateTimeOffset _lastDisruption;
     private bool _isRejected;
 
@@ -54,12 +55,15 @@ internal sealed class Unattended
 
     private void Notice(TypedCommand typed)
     {
-        if (!Harmless.Contains(typed.Arguments[0]))
-            _lastCommand = _scene.Now;
+        var isDecision = typed.Arguments[0] == "approvals";
+        var runs = _scene.Runs.Active.Where(run => isDecision ? run.HasSoaked : run.Id == typed.Run);
+        foreach (var root in runs.Select(run => run.Root).Append(typed.Run).OfType<string>())
+            _attended[root] = _scene.Now;
+
         _isRejected = typed.Arguments switch
         {
             ["approvals", var decision, ..] => decision == "reject",
-            ["upgrade" or "patch" or "rollback", ..] => false,
+            ["upgrade" or "patch" or "rollback" or "apply", ..] => false,
             _ => _isRejected,
         };
     }
@@ -69,7 +73,7 @@ internal sealed class Unattended
         var (now, spec) = (_scene.Now, _scene.Plan.Spec.Maintenance);
         var isSequel = now - _lastDisruption < Sequel;
         _lastDisruption = now;
-        if (now - _lastCommand < Attendance || IsRolledBack(change.Before) || IsCertificateUrgent())
+        if (IsAttended() || IsRolledBack(change.Before) || IsCertificateUrgent())
             return;
         var disruption = change.WasCordoned ? "drained" : "restarted";
         var what = $"'{change.Before.Name}' was {disruption}";
@@ -84,6 +88,20 @@ internal sealed class Unattended
         else if (!isSequel && !_scene.Runs.HasSoaked && !WasAnyOpen(Sequel) && !IsTriggered())
             _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {runs}.");
     }
+
+    /// <summary>Without a working run, the disruption is the late effect of one that has stopped.</summary>
+    private bool IsAttended()
+    {
+        var suspects = _scene.Runs.Active
+            .Where(run => run.WaitsForOperation || (_scene.Runs.IsWorking(run) && MayDisrupt(run)))
+            .Select(run => run.Root)
+            .ToList();
+        var attended = _attended.Keys.Where(root => _scene.Now - _attended[root] < Attendance);
+        return attended.Any(root => suspects.Count == 0 || suspects.Contains(root));
+    }
+
+    private static bool MayDisrupt(WatchedRun run) =>
+        ClusterWorkflows.FootprintOf(run.Workflow).Reach is not (Reach.Harmless or Reach.Watching);
 
     /// <summary>The repair of a worker that was away during a rollback finishes that rollback.</summary>
     private bool IsRolledBack(NodeState node) =>

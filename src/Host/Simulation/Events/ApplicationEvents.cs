@@ -1,5 +1,6 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
+using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Objects;
@@ -7,7 +8,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Host.Simulation.Events;
 
 /// <summary>
-/// People install software, and then make a change that endangers it. So each kind leads two episodes in a row.
+/// People install software, and then make a change that endangers it.
 /// </summary>
 internal static class ApplicationEvents
 {
@@ -54,7 +55,7 @@ internal static class ApplicationEvents
     ];
 
     private static EventKind Kind(string name, int steps, Func<Scene, Task<string?>> happen) =>
-        new(name, (scene, _) => happen(scene)) { Steps = steps, NeedsHost = true };
+        new(name, (scene, _) => happen(scene)) { Steps = steps, NeedsHost = true, HappensTwice = true };
 
     private static ChartSpec Chart(string name, string space) =>
         new() { Name = name, Namespace = space, Repository = "https://charts.example.org", Version = "1.0.0" };
@@ -165,7 +166,7 @@ internal static class ApplicationEvents
         var hasVolume = scene.Workloads.Find("persistentvolumes", worker.Name) is not null;
         var typed = await scene.Terminal.TypeAsync($"worker-remove {scene.Name} --node {worker.Name}");
         var isNamed = typed.Plan?.Losses is [var first, ..] && first.StartsWith("PersistentVolume", StringComparison.Ordinal);
-        if (hasVolume && typed.Plan is { Unreached: [] } && !isNamed)
+        if (hasVolume && typed.Plan is { Unreached: [], Obstacles: [] } && !isNamed)
             scene.Break(Promise.Data, $"The plan does not begin with the volume on the disk of '{worker.Name}'.");
 
         return $"A person runs {typed}.";
@@ -176,8 +177,8 @@ internal static class ApplicationEvents
     {
         if (scene.Workloads.Find("deployments", node).Number("status", "readyReplicas") == 1)
         {
-            var plan = await scene.Terminal.DryRunAsync([WorkflowIds.WorkerRemove, scene.Name, "--node", node]);
-            if (plan is { Unreached: [] }
+            var dry = await scene.Terminal.DryRunAsync([WorkflowIds.WorkerRemove, scene.Name, "--node", node]);
+            if (dry is { ExitCode: ExitCodes.Success, Plan: { Unreached: [] } plan }
                 && plan.Workloads.All(one => one.Name != node || one.Outcome == "moves"))
                 scene.Break(Promise.Plan, $"The plan does not warn of the pod that only '{node}' can run.");
         }
@@ -192,7 +193,7 @@ internal static class ApplicationEvents
         var spec = scene.Plan.Spec with { Manifests = [.. scene.Plan.Spec.Manifests, draft] };
         var file = scene.Terminal.Write(spec, "draft.yaml");
         var passed = await scene.Terminal.DryRunAsync(["bootstrap", scene.Name, "--spec", file]);
-        if (passed is { Unreached: [], NotPreviewed: [] })
+        if (passed is { ExitCode: ExitCodes.Success, Plan: { Unreached: [], NotPreviewed: [] } })
             scene.Break(Promise.Plan, "A dry run passes a pod that Pod Security refuses.");
     }
 }

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Host.Simulation.Events;
 
@@ -9,16 +10,36 @@ namespace Masterplan.Host.Simulation.Events;
 /// </summary>
 internal static class ClusterEvents
 {
+    private static readonly string[] AddOns = ["metrics-server", "coredns"];
+
     public static IReadOnlyList<EventKind> All { get; } =
     [
-        new("load", ChangeLoad) { Share = 0.5 },
-        new("budget-blocks", BlockDrains) { Share = 0.5, Moment = PlannedEvent.Before, MakesRunsWait = true },
-        new("webhook-down", LoseWebhook) { Share = 0.15 },
+        new("load", ChangeLoad),
+        new("budget-blocks", BlockDrains) { Moment = PlannedEvent.Before, MakesRunsWait = true },
+        new("webhook-down", LoseWebhook),
         new("application-fails", BreakApplication) { Moment = PlannedEvent.WhenWaiting },
-        new("etcd-full", FillEtcd) { Share = 0.15, Steps = 1 },
+        new("etcd-full", FillEtcd) { Steps = 1 },
+        new("add-on-stopped", StopAddOn) { Steps = 1 },
         new("kubectl-cordon", Cordon),
-        new("kubectl-delete-node", DeleteNode) { Share = 0.15, Steps = 6, Delay = MachineEvents.UntilRepair },
+        new("kubectl-delete-node", DeleteNode) { Steps = 6, Delay = MachineEvents.UntilRepair },
     ];
+
+    public static IEnumerable<string> StoppedAddOns(Scene scene) =>
+        AddOnsOf(scene).Where(addOn => addOn.Number("spec", "replicas") == 0).Select(addOn => addOn.Name());
+
+    private static IEnumerable<JsonObject> AddOnsOf(Scene scene) => AddOns
+        .Select(name => scene.World.Cluster?.Objects.Find("deployments", "kube-system", name))
+        .OfType<JsonObject>();
+
+    private static string? StopAddOn(Scene scene, Random random)
+    {
+        if (AddOnsOf(scene).FirstOrDefault() is not { } addOn)
+            return null;
+
+        var isStopped = scene.Workloads.Try(objects =>
+            objects.Change("deployments", addOn, live => live.Make("spec")["replicas"] = 0));
+        return isStopped ? $"A person scales the add-on '{addOn.Name()}' to 0." : null;
+    }
 
     private static string? ChangeLoad(Scene scene, Random random)
     {
@@ -86,7 +107,7 @@ internal static class ClusterEvents
         var free = scene.World.Nodes()
             .Where(node => node is { IsReady: true, IsCordoned: false } && !scene.IsMaster(node))
             .ToList();
-        if (free.Count < 3)
+        if (free.Count < 2)
             return null;
         var worker = random.OneOf(free);
         if (!workloads.SetCordon(worker.Name, isSet: true))

@@ -11,33 +11,22 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     }
 
     public static IReadOnlyList<EventKind> All => field ??=
-        [.. Striking, .. ApplicationEvents.All, .. WorstDayEvents.All, .. SpecEvents.All, .. Tinkering, .. Gated];
-
-    /// <summary>Faults and changes that meet the gates.</summary>
-    public static IReadOnlyList<EventKind> Gated => field ??= [.. TrafficEvents.All, RunbookEvents.OnEachNode];
-
-    /// <summary>People work on nodes in their own ways.</summary>
-    public static IReadOnlyList<EventKind> Tinkering => field ??=
-    [
-        .. UsersWorkflowEvents.All,
-        MachineEvents.SchedulerFails, MachineEvents.EtcdStops, MachineEvents.MasterMoves,
-    ];
-
-    /// <summary>These may strike during any episode.</summary>
-    public static IReadOnlyList<EventKind> Striking => field ??=
     [
         .. OperationEvents.All,
+        .. SpecEvents.All,
+        .. ApplicationEvents.All,
+        .. WorstDayEvents.All,
+        .. UsersWorkflowEvents.All,
+        RunbookEvents.OnEachNode,
         .. SteeringEvents.All,
         .. ClusterEvents.All,
         .. MachineEvents.All,
+        .. TrafficEvents.All,
         .. OutsideEvents.All,
     ];
 
-    /// <summary>
-    /// The share of the histories that have this kind at all.
-    /// Histories with few kinds repeat them, and so get deeper.
-    /// </summary>
-    public double Share { get; init; } = 0.3;
+    /// <summary>The first time prepares for the second, so it leads two episodes in a row.</summary>
+    public bool HappensTwice { get; init; }
 
     /// <summary>Above 0, it can begin an episode, whose runs usually have this many steps.</summary>
     public int Steps { get; init; }
@@ -62,4 +51,11 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
 
     /// <summary>It does nothing to the cluster, so it says nothing about a version.</summary>
     public bool IsOutside { get; init; }
+
+    public static EventKind Named(string name) => All.Single(kind => kind.Name == name);
+
+    public EventKind OnlyIf(Func<Scene, bool> isNeeded) => this with
+    {
+        HappenAsync = async (scene, random) => isNeeded(scene) ? await HappenAsync(scene, random) : null,
+    };
 }

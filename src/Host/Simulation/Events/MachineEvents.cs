@@ -19,7 +19,7 @@ internal static class MachineEvents
     [
         new("os-update", ReleaseUpdate)
         {
-            Share = 0.6, Steps = 20, WaitsForWindow = true,
+            Steps = 20, WaitsForWindow = true,
             Related = ["budget-blocks", WorkflowIds.WorkerRemove, "worker-hangs", "host-killed"],
         },
         Harming("worker-hangs", NodeRole.Worker, "'NODE' hangs.", HangAsync),
@@ -31,18 +31,11 @@ internal static class MachineEvents
         Stopping("portal-stop-master", NodeRole.Master),
         Harming("portal-reboot", NodeRole.Master, "A person reboots 'NODE' in the portal.", RebootAsync),
         Harming("portal-delete", NodeRole.Worker, "A person deletes 'NODE' in the portal.", DeleteAsync),
-        new("disk-full", FillDisk) { Share = 0.15 },
+        new("disk-full", FillDisk),
+        new("scheduler-fails", BreakScheduler) { Steps = 1 },
+        new("etcd-stops", StopEtcdAsync) { Steps = 1 },
+        Harming("master-moves", NodeRole.Master, "'NODE' restarts with another address.", MoveAsync),
     ];
-
-    /// <summary>It only leads episodes.</summary>
-    public static EventKind SchedulerFails { get; } = new("scheduler-fails", BreakScheduler) { Steps = 1 };
-
-    /// <summary>It only leads episodes.</summary>
-    public static EventKind EtcdStops { get; } = new("etcd-stops", StopEtcdAsync) { Steps = 1 };
-
-    /// <summary>It only leads episodes.</summary>
-    public static EventKind MasterMoves { get; } =
-        Harming("master-moves", NodeRole.Master, "'NODE' restarts with another address.", MoveAsync);
 
     public static bool HasBrokenScheduler(NodeState node) =>
         node.Machine.Disk.ReadText(SchedulerManifest)?.Contains(UnknownFlag, StringComparison.Ordinal) == true;
@@ -105,7 +98,7 @@ internal static class MachineEvents
         string name, NodeRole role, string text, Func<Scene, NodeState, Task<bool>> harm)
     {
         var steps = role == NodeRole.Worker ? 8 : 1;
-        return new(name, HarmAsync) { Share = 0.15, Steps = steps, Delay = UntilRepair, Related = OfRepairs };
+        return new(name, HarmAsync) { Steps = steps, Delay = UntilRepair, Related = OfRepairs };
 
         async Task<string?> HarmAsync(Scene scene, Random random)
         {
@@ -120,7 +113,7 @@ internal static class MachineEvents
     }
 
     private static EventKind Stopping(string name, NodeRole role) =>
-        Harming(name, role, "A person stops 'NODE' in the portal.", StopAsync) with { Share = 0.25 };
+        Harming(name, role, "A person stops 'NODE' in the portal.", StopAsync);
 
     private static Task<bool> StopAsync(Scene scene, NodeState node) =>
         scene.Portal.TryAsync(api => api.Instances.StopAsync(node.Id));

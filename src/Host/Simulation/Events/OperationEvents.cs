@@ -4,6 +4,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Simulation.Events;
 
@@ -33,6 +34,8 @@ internal static class OperationEvents
     public static IReadOnlyList<EventKind> All { get; } =
     [
         Backup,
+        new("backup-due", StartScheduledBackupAsync) { Steps = 3, NeedsHost = true },
+        Typing("unprotect", 1, "unprotect NAME"),
         Typing("drill", 4, "backup NAME --verify"),
         Typing("health", 1, "health NAME"),
         Typing("compact", 3, "compact NAME"),
@@ -42,18 +45,16 @@ internal static class OperationEvents
         Typing("renew", 20, "certificates NAME --renew --all"),
         Typing("rotate-key", 20, "certificates NAME --rotate-encryption-key"),
         Typing("maintenance", 30, Maintenance) with { Related = OfDrains },
-        Typing("upgrade", 70, Upgrade) with { Share = 0.6, Related = [.. OfDrains, "bad-version", "rollback"] },
-        Typing("soak", 25, Soak) with { Share = 0.6, Related = OfSoaks, MakesRunsWait = true },
+        Typing("upgrade", 70, Upgrade) with { Related = [.. OfDrains, "bad-version", "rollback"] },
+        Typing("soak", 25, Soak) with { Related = OfSoaks, MakesRunsWait = true },
         Typing("dress-rehearsal", 5, (scene, random) => $"{Upgrade(scene, random)} --rehearse"),
         Typing("patch", 80, Patch) with { Related = [.. OfDrains, "bad-version", "bucket-away"] },
-        Typing(WorkflowIds.WorkerAdd, 15, AddWorker) with
-        {
-            Share = 0.6, Related = ["quota", "cloud-away", "cancel"],
-        },
+        Typing(WorkflowIds.WorkerAdd, 15, AddWorker) with { Related = ["quota", "cloud-away", "cancel"] },
         Typing(WorkflowIds.WorkerRemove, 8, RemoveWorker) with { Related = OfDrains },
+        Typing(WorkflowIds.WorkerReplace, 15, ReplaceWorker) with { Related = OfDrains },
         Typing(WorkflowIds.MasterReplace, 35, ReplaceMaster),
         Typing(WorkflowIds.MasterRemove, 20, RemoveMasters) with { Related = ["cancel", "host-killed"] },
-        new("upgrade-check", CheckThenUpgradeAsync) { Steps = 70, Share = 0.1, NeedsHost = true },
+        new("upgrade-check", CheckThenUpgradeAsync) { Steps = 70, NeedsHost = true },
         Changing("spec-flag", 40, (_, random) => Flag("event-ttl", $"{random.Next(2, 9)}h")),
         Changing("bad-flag", 40, (_, _) => Flag("enable-admission-plugins", "NoSuchPlugin")),
         Changing("spec-emulation", 40, Emulation) with { Moment = PlannedEvent.WhenWaiting },
@@ -61,17 +62,45 @@ internal static class OperationEvents
         Changing("spec-machines", 80, LargerDisks) with { Related = OfDrains },
     ];
 
+    /// <summary>A release for a refused command would only cause one more automatic patch.</summary>
+    public static async Task<string?> WithdrawUnusedAsync(Scene scene, Func<Task<string?>> happen)
+    {
+        var newest = scene.Internet.Releases.Newest(scene.Version.Minor);
+        var runs = scene.Runs.Active.ToList();
+        var text = await happen();
+        if (scene.Runs.Active.All(runs.Contains))
+            scene.Internet.Releases.WithdrawAfter(newest);
+        return text;
+    }
+
+    /// <summary>It starts the run as the schedule does.</summary>
+    private static async Task<string?> StartScheduledBackupAsync(Scene scene, Random random)
+    {
+        var services = scene.Host.Services;
+        var runs = services.GetRequiredService<IClusterRuns>();
+        if (!scene.Workloads.IsInstalled)
+            return null;
+        if (!await runs.MayStartAsync(WorkflowIds.ScheduledBackup, scene.Name, CancellationToken.None))
+            return "A scheduled backup is due, and has to wait.";
+
+        var input = new Dictionary<string, object?> { ["Cluster"] = scene.Name };
+        await services.GetRequiredService<IWorkflowRuntime>()
+            .StartAsync(new(WorkflowIds.ScheduledBackup) { CorrelationId = scene.Name, Input = input });
+        await scene.Clock.WhenIdle();
+        return "A scheduled backup is due.";
+    }
+
     private static EventKind Typing(string name, int steps, string command) =>
         Typing(name, steps, (_, _) => command);
 
     private static EventKind Typing(string name, int steps, Func<Scene, Random, string?> choose) =>
-        new(name, async (scene, random) =>
+        new(name, (scene, random) => WithdrawUnusedAsync(scene, async () =>
         {
             if (choose(scene, random) is not { } command)
                 return null;
             var typed = await scene.Terminal.TypeAsync(command.Replace("NAME", scene.Name, StringComparison.Ordinal));
             return $"A person runs {typed}.";
-        })
+        }))
         { Steps = steps, NeedsHost = true };
 
     private static EventKind Changing(string name, int steps, Func<Scene, Random, SpecChange?> choose) =>
@@ -149,6 +178,9 @@ internal static class OperationEvents
         var workers = scene.Plan.Workers;
         return workers.Count > 2 ? $"worker-remove NAME --node {random.OneOf(workers).Name}" : null;
     }
+
+    private static string? ReplaceWorker(Scene scene, Random random) =>
+        random.AnyOf(scene.Plan.Workers) is { } worker ? $"worker-replace NAME {worker.Name}" : null;
 
     private static string ReplaceMaster(Scene scene, Random random) =>
         $"master-replace NAME {random.OneOf(scene.Plan.Masters).Name}";

@@ -9,7 +9,7 @@ internal static class OutsideEvents
 {
     public static EventKind PatchAppears { get; } = new("patch-appears", PublishPatch)
     {
-        Share = 0.6, Steps = 80, WaitsForWindow = true, IsOutside = true,
+        Steps = 80, WaitsForWindow = true, IsOutside = true,
         Related =
             ["bucket-away", "bad-version", "portal-stop-worker", "worker-hangs", "application-fails", "host-killed"],
     };
@@ -17,7 +17,7 @@ internal static class OutsideEvents
     public static IReadOnlyList<EventKind> All { get; } =
     [
         PatchAppears,
-        new("bad-version", SpoilVersions) { Share = 0.2, Moment = 0 },
+        new("bad-version", SpoilVersions) { Moment = 0 },
         new("bucket-away", CutBucket) { IsOutside = true, Moment = 0 },
         new("cloud-away", CutCloud) { IsOutside = true },
         Faulting("cloud-flaky", "The cloud's API fails some calls, and loses some answers",
@@ -26,7 +26,7 @@ internal static class OutsideEvents
         {
             Moment = PlannedEvent.Before,
         },
-        new("host-killed", KillHostAsync) { Share = 0.6, NeedsHost = true, IsOutside = true },
+        new("host-killed", KillHostAsync) { NeedsHost = true, IsOutside = true },
     ];
 
     private static string Words(TimeSpan time) =>

@@ -1,10 +1,11 @@
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 
 namespace Masterplan.Host.Simulation.Events;
 
-/// <summary>A team keeps its spec in Git. Each kind leads two episodes in a row.</summary>
+/// <summary>A team keeps its spec in Git.</summary>
 internal static class SpecEvents
 {
     private static readonly string[] Interruptions = ["cancel", "host-killed", "cloud-away", "worker-hangs"];
@@ -12,7 +13,8 @@ internal static class SpecEvents
     public static IReadOnlyList<EventKind> All { get; } =
     [
         Kind("apply", 40, ResizeAsync),
-        Kind("ingress-address", 60, ChangeIngressAsync),
+        Kind("apply-upgrade", 90, GrowAndUpgradeAsync),
+        Kind("ingress-address", 60, ChangeIngressAsync) with { HappensTwice = true },
         Kind("os-pin", 40, PinAsync),
     ];
 
@@ -29,7 +31,9 @@ internal static class SpecEvents
             spec = WithRenamedPool(spec);
 
         string[] command = ["apply", scene.Name, "--spec", scene.Terminal.Write(spec, "merged.yaml")];
-        if (shrinks && await scene.Terminal.TypeAsync(command) is { IsNewRun: true })
+        var isComplete = scene.World.Nodes().Count(scene.IsPlanned) == scene.Plan.AllNodes.Count();
+        var removes = shrinks && isComplete && !scene.Runs.Has(WorkflowIds.WorkerRemove);
+        if (removes && await scene.Terminal.TypeAsync(command) is { IsNewRun: true })
             scene.Break(Promise.Data, "`apply` has begun to remove a worker without a yes.");
 
         var consent = random.Chance(0.5) ? await ReviewAsync(scene, command) : ["--yes"];
@@ -37,6 +41,18 @@ internal static class SpecEvents
         var pool = renames ? " and another pool" : "";
         return $"A merge asks for {spec.Workers.Count} workers{pool}, and the pipeline runs {typed}.";
     }
+
+    private static Task<string?> GrowAndUpgradeAsync(Scene scene, Random random) =>
+        OperationEvents.WithdrawUnusedAsync(scene, async () =>
+        {
+            var spec = WithRenamedPool(scene.Plan.Spec);
+            var patch = scene.Internet.Releases.Publish(scene.Version.Minor);
+            spec = spec with { Kubernetes = spec.Kubernetes with { Version = $"{patch}" } };
+
+            var file = scene.Terminal.Write(spec, "merged.yaml");
+            var typed = await scene.Terminal.TypeAsync(["apply", scene.Name, "--spec", file, "--yes"], spec);
+            return $"A merge asks for another pool and {patch}, and the pipeline runs {typed}.";
+        });
 
     private static ClusterSpec WithRenamedPool(ClusterSpec spec)
     {
@@ -65,7 +81,7 @@ internal static class SpecEvents
         var addOns = spec.AddOns with { Ingress = IngressRules.Traefik, StandbyIngress = IngressRules.None, IngressElasticIp = true };
         var isProtected = spec.AddOns.Ingress != IngressRules.Traefik && scene.Tenants.ProtectSite();
         var typed = await scene.Terminal.ApplyAsync(spec with { AddOns = addOns });
-        var isSilent = typed.Plan is { Unreached: [] } plan
+        var isSilent = typed.Plan is { Unreached: [], Obstacles: [] } plan
             && !plan.Losses.Any(loss => loss.Contains(Tenants.Password));
         if (isProtected && isSilent)
             scene.Break(Promise.Plan, "The plan does not say that a site loses its password.");

@@ -5,7 +5,7 @@ internal static class SteeringEvents
 {
     public static IReadOnlyList<EventKind> All { get; } =
     [
-        Steering("cancel") with { Share = 0.5 },
+        Steering("cancel"),
         Steering("pause"),
         Steering("retry") with { Moment = PlannedEvent.WhenWaiting },
         Deciding("approve"),
@@ -28,5 +28,5 @@ internal static class SteeringEvents
         var typed = await scene.Terminal.TypeAsync($"approvals {decision} {approval.Id}");
         return $"A person runs {typed}.";
     })
-    { NeedsHost = true, Share = 0.5, Moment = PlannedEvent.WhenWaiting };
+    { NeedsHost = true, Moment = PlannedEvent.WhenWaiting };
 }

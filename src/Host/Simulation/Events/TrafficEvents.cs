@@ -6,7 +6,7 @@ using Masterplan.Rehearsal.Nodes.Traffic;
 
 namespace Masterplan.Host.Simulation.Events;
 
-/// <summary>Traffic fails while all nodes stay Ready. Each kind leads two episodes in a row.</summary>
+/// <summary>Traffic fails while all nodes stay Ready.</summary>
 internal static class TrafficEvents
 {
     public const string WrongDomain = "kubernetes typo.";

@@ -1,10 +1,11 @@
+using Masterplan.Activities.Records;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Host.Simulation.Events;
 
-/// <summary>Each kind leads two episodes in a row. Most prepare in the first one what the second one needs.</summary>
+/// <summary>Disasters, and the precautions against them.</summary>
 internal static class WorstDayEvents
 {
     public const string Space = "wiki";
@@ -15,14 +16,17 @@ internal static class WorstDayEvents
 
     public static IReadOnlyList<EventKind> All { get; } =
     [
-        Kind("masters-lost", 60, LoseMastersAsync),
+        Kind("masters-lost", 60, LoseMastersAsync) with { HappensTwice = false },
         Kind("namespace-deleted", 2, DeleteNamespaceAsync),
         Kind("rotation", 80, RotateAsync),
         Kind("protection", 2, ProtectAsync),
     ];
 
+    public static JsonObject? FindSpace(Scene scene) =>
+        scene.World.Cluster?.Objects.Find("namespaces", "", Space);
+
     private static EventKind Kind(string name, int steps, Func<Scene, Random, Task<string?>> happen) =>
-        new(name, happen) { Steps = steps, NeedsHost = true, Related = Interruptions };
+        new(name, happen) { Steps = steps, NeedsHost = true, Related = Interruptions, HappensTwice = true };
 
     private static async Task<string?> LoseMastersAsync(Scene scene, Random random)
     {
@@ -45,7 +49,11 @@ internal static class WorstDayEvents
 
     private static async Task<string?> DeleteNamespaceAsync(Scene scene, Random random)
     {
-        if (scene.World.Cluster?.Objects.Find("namespaces", "", Space) is not { } space)
+        var undelete = $"undelete {scene.Name} --namespace {Space}";
+        if (scene.Runs.Has(WorkflowIds.Undelete))
+            return $"Another member of the team runs {await scene.Terminal.TypeAsync(undelete)}.";
+
+        if (FindSpace(scene) is not { } space)
         {
             if (!scene.Workloads.Try(Install))
                 return null;
@@ -59,7 +67,7 @@ internal static class WorstDayEvents
         if (!scene.Workloads.Try(objects => objects.Delete("namespaces", space)))
             return null;
 
-        var typed = await scene.Terminal.TypeAsync($"undelete {scene.Name} --namespace {Space}");
+        var typed = await scene.Terminal.TypeAsync(undelete);
         return $"The team deletes its namespace by mistake, and runs {typed}.";
     }
 
@@ -94,7 +102,7 @@ internal static class WorstDayEvents
 
     private static async Task<string?> ProtectAsync(Scene scene, Random random)
     {
-        if (!scene.Plan.Spec.Protected)
+        if (!scene.Plan.Spec.Protected || scene.IsEnding || scene.Runs.Has(WorkflowIds.Unprotect))
         {
             var applied = await scene.Terminal.ApplyAsync(scene.Plan.Spec with { Protected = true });
             return $"A person writes protected: true into the spec, and runs {applied}.";

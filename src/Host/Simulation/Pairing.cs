@@ -1,0 +1,95 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Simulation.Events;
+
+namespace Masterplan.Host.Simulation;
+
+/// <summary>
+/// A fixed design in which any 30 consecutive seeds aim every kind of event at every operation.
+/// So a seed chooses pairs that its neighbours have not met, and can still be replayed alone.
+/// </summary>
+internal static class Pairing
+{
+    public const int Seeds = 30;
+
+    /// <summary>A target is in every second history, and gets another share of the kinds each time.</summary>
+    private const int Shares = Seeds / 2;
+
+    /// <summary>No later event would meet the run, so these strike last.</summary>
+    private static readonly string[] Final = ["cancel", "host-killed", "restore", "rollback", "masters-lost"];
+
+    private static readonly EventKind ThreeMasters = Before("spec-masters", scene => scene.Plan.Masters is [_]);
+
+    /// <summary>Neighbours in this list are in different histories.</summary>
+    private static readonly Target[] Targets =
+    [
+        new([(WorkflowIds.Upgrade, "upgrade")]),
+        new([(WorkflowIds.Patch, "patch")]),
+        new([(WorkflowIds.Rollback, "rollback")], Before("upgrade", HasFirstVersion)),
+        new([(WorkflowIds.Rotation, "rotation")]),
+        new([(WorkflowIds.Bootstrap, "spec-flag")]),
+        new([(WorkflowIds.Apply, "apply")]),
+        new([(WorkflowIds.WorkerAdd, "worker-add")]),
+        new([(WorkflowIds.WorkerReplace, "worker-replace")]),
+        new([(WorkflowIds.WorkerRemove, "worker-remove")], Before("worker-add", HasFewWorkers)),
+        new([(WorkflowIds.WorkerRepair, "worker-dies")]),
+        new([(WorkflowIds.MasterReplace, "master-replace")], ThreeMasters),
+        new([(WorkflowIds.MasterRemove, "master-remove")], ThreeMasters),
+        new([(WorkflowIds.Renewal, "renew")]),
+        new([("encryption-key-rotation", "rotate-key")]),
+        new([(WorkflowIds.Recovery, "masters-lost")]),
+        new([(WorkflowIds.Restore, "restore")]),
+        new([(WorkflowIds.DrainCleanup, "drain-cleanup")]),
+        new([(WorkflowIds.Maintenance, "maintenance")]),
+        new([(WorkflowIds.Undelete, "namespace-deleted")], Before("namespace-deleted", LacksNamespace)),
+        new([(WorkflowIds.Unprotect, "unprotect")]),
+        new([(UsersWorkflowEvents.Drain, UsersWorkflowEvents.Drain)]),
+        new([(UsersWorkflowEvents.Reboot, UsersWorkflowEvents.Reboot)]),
+        new([(RunbookEvents.Chore, RunbookEvents.Chore)]),
+        new([(RunbookEvents.Cut, RunbookEvents.Cut)]),
+        new(
+        [
+            (WorkflowIds.DressRehearsal, "dress-rehearsal"), (WorkflowIds.Drill, "drill"),
+            (WorkflowIds.Backup, "backup"), ("etcd-compaction", "compact"),
+            (WorkflowIds.ScheduledBackup, "backup-due"), ("cluster-health", "health"),
+        ]),
+    ];
+
+    public static IEnumerable<(Target Target, List<EventKind> Strikes)> Of(long seed) =>
+        from index in Enumerable.Range(0, Targets.Length)
+        where (seed + index) % 2 == 0
+        select (Targets[index], ShareOf(index, turn: seed / 2));
+
+    public static List<EventKind> OfTeardown(int seed) => ShareOf(Targets.Length, turn: seed);
+
+    /// <summary>
+    /// The kinds are dealt out by family, so that no share has two faults of machines or two final events.
+    /// Commands come first, because a fault may stop the run at its step.
+    /// </summary>
+    private static List<EventKind> ShareOf(int target, long turn)
+    {
+        var kinds = EventKind.All.ToArray();
+        new Random(History.Scramble(target)).Shuffle(kinds);
+        return [.. kinds.OrderBy(FamilyOf).Where((_, index) => (index + target + turn) % Shares == 0)];
+    }
+
+    private static int FamilyOf(EventKind kind) => kind switch
+    {
+        _ when Final.Contains(kind.Name) => 4,
+        _ when MachineEvents.All.Contains(kind) => 3,
+        _ when TrafficEvents.All.Contains(kind) => 2,
+        _ => kind.NeedsHost ? 0 : 1,
+    };
+
+    private static EventKind Before(string kind, Func<Scene, bool> isNeeded) =>
+        EventKind.Named(kind).OnlyIf(isNeeded);
+
+    private static bool HasFirstVersion(Scene scene) =>
+        scene.Plan.Spec.Kubernetes.Version == scene.History.Spec.Kubernetes.Version;
+
+    private static bool HasFewWorkers(Scene scene) => scene.Plan.Workers.Count < 3;
+
+    private static bool LacksNamespace(Scene scene) => WorstDayEvents.FindSpace(scene) is null;
+
+    /// <summary>Operations that run side by side, each with the kind of event that starts it.</summary>
+    internal sealed record Target((string Workflow, string Start)[] Runs, EventKind? Preparation = null);
+}

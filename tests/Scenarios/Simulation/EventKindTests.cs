@@ -1,0 +1,54 @@
+namespace Masterplan.Scenarios.Simulation;
+
+/// <summary>The events of each feature reach their situation, and the promises hold there.</summary>
+public sealed class EventKindTests
+{
+    [Theory]
+    [InlineData(1, "own-drain maintenance@1; own-reboot#1 worker-dies@2",
+        "own-drain has succeeded | own-reboot has succeeded")]
+    [InlineData(1, "scheduler-fails; add-on-stopped",
+        "control plane is down | scales the add-on | bootstrap has succeeded")]
+    public Task People_work_on_nodes_in_their_own_ways(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1, "own-runbook host-killed@4; own-runbook#1 maintenance@4; cutting-command",
+        "own-runbook has succeeded | cutting-command has failed")]
+    [InlineData(3, "own-runbook#1 etcd-stops@3; own-runbook cancel@4", "own-runbook has succeeded")]
+    [InlineData(1, "own-runbook worker-dies@3; own-runbook#1 worker-dies#1@4", "own-runbook has succeeded")]
+    public Task A_runbook_keeps_the_promises_beside_other_events(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1, "chart-moves; chart-moves host-killed@30; replicas-leave; replicas-leave",
+        "'tools' | has succeeded | an autoscaler | bootstrap has succeeded")]
+    [InlineData(1, "foreign-release; foreign-release; exported-secret; local-volume; local-volume",
+        "other team's release | which ends with 2 | worker-remove has succeeded")]
+    [InlineData(1, "lone-webhook; lone-webhook", "checks its own pods | maintenance has succeeded")]
+    [InlineData(1, "ingress-address; ingress-address; os-pin",
+        "larger disks | bootstrap has succeeded | pins Flatcar | bootstrap has succeeded")]
+    [InlineData(1, "apply-upgrade; rollback",
+        "upgrade has succeeded | apply has succeeded | rollback has succeeded")]
+    public Task Applications_survive_changes_of_the_spec(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("rotation; rotation host-killed@20", "--complete | rotation has succeeded")]
+    [InlineData("namespace-deleted; namespace-deleted; masters-lost; protection; protection",
+        "undelete has succeeded | recovery has succeeded | wrong name | unprotect has succeeded")]
+    public async Task A_cluster_with_volumes_survives_its_worst_days(string episodes, string situation)
+    {
+        var script = Script.Of(masters: 3, episodes);
+        var spec = script.Spec with { AddOns = script.Spec.AddOns with { Volumes = true } };
+
+        var outcome = await (script with { Spec = spec }).ShouldReachAsync(situation);
+
+        outcome.ComparedPlans.ShouldBeGreaterThan(1);
+    }
+}

@@ -1,0 +1,113 @@
+namespace Masterplan.Scenarios.Simulation;
+
+/// <summary>Situations in which a promise once broke. The episodes of a script share one cluster.</summary>
+public sealed class RegressionTests
+{
+    private const string Bucket = "backup: {bucket: backups}";
+    private const string Surge = "maintenance: {maxSurge: 1}";
+    private const string TwoAtOnce = "maintenance: {maxUnavailable: 2}";
+    private const string NoRepair = "repair: {enabled: false}";
+    private const string Frozen = "maintenance: {freezes: [2027-01-05..2027-01-08]}";
+    private const string Shop = "health: {http: [{name: shop, url: 'https://shop.example.org/healthz'}]}";
+
+    [Theory]
+    [InlineData(3, "rotate-key etcd-stops@1",
+        "is suspended | An etcd member is down | rotation has succeeded")]
+    [InlineData(3, "backup; etcd-stops master-dies#3", "etcd has no quorum | master-replace has succeeded")]
+    public Task A_stopped_etcd_member_is_reported(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(3, "etcd-stops; etcd-stops upgrade",
+        "member is down | stops infra-etcd | upgrade has succeeded")]
+    [InlineData(3, "etcd-stops master-replace#1", "An etcd member is down")]
+    [InlineData(3, "spec-flag etcd-stops@5", "An etcd member is down | bootstrap has succeeded")]
+    public Task A_stopped_etcd_member_is_reported_beside_other_operations(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [InlineData(1, "upgrade cancel@10", "upgrade was cancelled | upgrade has succeeded")]
+    [InlineData(3, "backup; masters-lost#2 cancel@9; masters-lost#1 cancel@20",
+        "was cancelled | was cancelled | recovery has succeeded")]
+    [InlineData(3, "master-replace#1; master-remove; spec-flag; spec-masters",
+        "replace has succeeded | remove has succeeded | masters.count: 3 | bootstrap has succeeded")]
+    [InlineData(1, "backup; cloud-away masters-lost; masters-lost cancel@9",
+        "recovery has succeeded | recovery was cancelled")]
+    [InlineData(5, "backup; cloud-away master-remove", "is away | master-remove")]
+    [InlineData(1, "backup; spec-masters cancel@21 master-dies#3",
+        "was cancelled | recovery has succeeded")]
+    public Task The_remedies_complete_an_interrupted_change_of_masters(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(3, "upgrade cancel@10", "upgrade was cancelled | upgrade has succeeded")]
+    [InlineData(3, "master-remove cancel@11", "remove was cancelled | The operator")]
+    [InlineData(5, "renew cancel@7; master-remove cancel@8",
+        "renewal was cancelled | remove was cancelled")]
+    [InlineData(5, "backup; masters-lost cancel@20", "recovery was cancelled | The operator")]
+    [InlineData(1, "worker-remove cancel@2; worker-add cancel@6; spec-flag",
+        "remove was cancelled | add was cancelled | bootstrap has succeeded")]
+    [InlineData(1, "spec-machines cancel@62; drain-cleanup",
+        "was cancelled | cleanup has succeeded", Surge)]
+    [InlineData(1, "maintenance cloud-away@10 cancel@13; maintenance etcd-full@2 cancel@15",
+        "maintenance was cancelled | maintenance was cancelled")]
+    [InlineData(1, "bad-flag cancel@34; spec-masters cancel@41 rotate-key",
+        "was cancelled | was cancelled")]
+    [InlineData(1, "apply#1; apply#4 host-killed@20; apply#1 cancel@12",
+        "The operator runs `masterplan apply")]
+    public Task A_cancelled_run_leaves_nothing_behind(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(3, "backup; maintenance budget-blocks@before portal-stop-master@waiting",
+        "is suspended | is not Ready")]
+    [InlineData(1, "worker-remove budget-blocks@before worker-dies@2 host-killed@waiting",
+        "back in service")]
+    [InlineData(1, "renew portal-delete@2", "back in service")]
+    [InlineData(3, "backup; spec-masters master-dies@25", "The operator runs")]
+    [InlineData(3, "backup; rotate-key master-dies@8", "master-replace has succeeded")]
+    [InlineData(3, "backup; restore master-dies@5", "restore is suspended | restore has succeeded")]
+    [InlineData(3, "backup; master-hangs portal-stop-master", "No API server | Restart the instance")]
+    [InlineData(5, "backup; master-dies master-dies", "delete it | master-replace has succeeded")]
+    [InlineData(1, "worker-dies cloud-away@3 host-killed@5", "during worker-repair | back in service")]
+    [InlineData(1, "backup; upgrade master-hangs@12", "Restart the instance | upgrade has succeeded")]
+    public Task Failed_nodes_get_care_beside_a_run(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1, "upgrade bad-version worker-dies@22",
+        "crashes | Too many workers | rollback has succeeded")]
+    [InlineData(1, "upgrade bad-version; upgrade", "rollback has succeeded | crashes again", TwoAtOnce)]
+    [InlineData(1, "patch kubelet-stops@30", "rollback has succeeded", NoRepair)]
+    [InlineData(1, "soak#2 spec-flag@waiting worker-add@waiting",
+        "add has succeeded | upgrade has succeeded", Frozen)]
+    [InlineData(1, "backup; soak application-fails@6 restore@waiting", "restore has succeeded", Shop)]
+    [InlineData(1, "upgrade-check", "--approval --check`, which ends with 2")]
+    public Task An_upgrade_ends_on_one_version(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1, "os-update budget-blocks@before",
+        "maintenance is suspended | maintenance has succeeded")]
+    [InlineData(1, "spec-emulation cloud-away@17; bad-flag disk-full#1@35",
+        "bootstrap has succeeded | 'demo-master-1' is full | corrected.yaml")]
+    [InlineData(1, "backup; restore host-killed@19; spec-flag pause@36",
+        "restore has succeeded | runs resume")]
+    [InlineData(1, "backup bucket-away@1", "The bucket is back", Bucket)]
+    [InlineData(1, "etcd-full spec-masters", "compact | bootstrap has succeeded")]
+    [InlineData(3, "compact master-remove@1", "master-remove has succeeded")]
+    public Task A_run_outlasts_a_fault(
+        int masters, string episodes, string situation, string spec = "") =>
+        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+}
