@@ -1,4 +1,5 @@
 using Masterplan.Activities.Backups;
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
@@ -28,7 +29,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
 
         // These do not wait for a scheduled backup, which may be retrying because the masters are lost.
         var other = runs.FirstOrDefault(run =>
-            run.Id != scope.Run && run.Workflow is WorkflowIds.Restore or WorkflowIds.Recovery or WorkflowIds.Teardown);
+            run.Id != scope.Run && run.Footprint.Reach is Reach.Alone or Reach.Final);
         if (other is not null)
         {
             var warning = $"No backup was taken, because run '{other.Id}' of '{other.Workflow}' began.";

@@ -67,7 +67,7 @@ public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
         var busy =
             from run in await scope.OtherRunsAsync()
             from node in run.BusyNodes
-            where node.Workflow != WorkflowIds.NodeReboot
+            where !node.KeepsFiles
             select (Node: node.Name, Run: run.Id);
         return busy.ToLookup(pair => pair.Node, pair => pair.Run, StringComparer.Ordinal);
     }

@@ -51,7 +51,7 @@ internal static class Arbiter
             return run.Pace == RunPace.Halted && start.Footprint.Takes != Parts.None;
 
         // It gives way by itself. Nobody attends it, so a suspended one must not be the last.
-        if (run.Footprint is { Reach: Reach.Harmless, Priority: Priority.Background })
+        if (run.Footprint.IsInBackground)
             return isSame && run.Pace != RunPace.Halted;
 
         if (isSame || own == Reach.Final || other == Reach.Final)

@@ -17,8 +17,8 @@ public interface IClusterRuns
         Task.FromResult<IReadOnlyList<ActiveRun>>([]);
 
     /// <summary>For an engine that cannot describe its runs.</summary>
-    internal Task<string?> WorkflowOfAsync(string run, CancellationToken cancellationToken) =>
-        Task.FromResult<string?>(null);
+    internal Task<Duties> DutiesOfAsync(string run, CancellationToken cancellationToken) =>
+        Task.FromResult(Duties.None);
 
     /// <summary>
     /// This workflow's runs with an open incident, of all clusters.
@@ -58,11 +58,16 @@ public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOn
 
     internal bool IsUsers => Footprint.Reach == Reach.Undeclared;
 
+    internal bool Does(Duties any) => Footprint.Does(any);
+
     internal bool IsAt(string node) => BusyNodes.Any(busy => busy.Name == node);
 }
 
-/// <summary>A node on which a child run of this workflow has begun and not ended.</summary>
-public sealed record BusyNode(string Name, string Workflow);
+/// <summary>A node that an instance of this workflow has claimed.</summary>
+public sealed record BusyNode(string Name, string Workflow)
+{
+    internal bool KeepsFiles => Workflow == WorkflowIds.NodeReboot;
+}
 
 public enum RunPace
 {

@@ -7,86 +7,80 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
 {
     public static readonly TimeSpan Lease = TimeSpan.FromHours(1);
 
+    private readonly ClaimBook _claims = new(databases);
+
     public static string Turn(string run, string node) => $"{run}/{node}";
 
     internal static string RunOf(string owner) => owner.Split('/')[0];
 
     /// <summary>Returns the current holder, which may be another run.</summary>
-    public async Task<LockHolding> TakeAsync(
+    public Task<LockHolding> TakeAsync(
         string cluster, string owner, string purpose, CancellationToken cancellationToken = default)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var now = clock.GetUtcNow();
-        var row = await database.DisruptionLocks.FindAsync([cluster], cancellationToken);
-        if (row is null)
+        cancellationToken.ThrowIfCancellationRequested();
+        var end = ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow() + Lease);
+        var stored = _claims.Change<Claim>(KeyOf(cluster), claim =>
         {
-            row = new() { Cluster = cluster };
-            database.DisruptionLocks.Add(row);
-        }
+            claim ??= Claim.Free(fence: 0);
+            if (claim.Owner == owner)
+                return claim with { Purpose = purpose, ExpiresAt = end };
 
-        var isOfAnother = row.Owner is not null && row.Owner != owner;
-        if (isOfAnother && row.ExpiresAt > now)
-            return Holding(row);
+            return InForce(claim) is null ? new(owner, purpose, claim.Fence + 1, end) : claim;
+        });
 
-        if (row.Owner != owner)
-            row.Fence++;
-        row.Owner = owner;
-        row.Purpose = purpose;
-        row.ExpiresAt = now + Lease;
-
-        try
-        {
-            await database.SaveChangesAsync(cancellationToken);
-            return Holding(row);
-        }
-        catch (DbUpdateException)
-        {
-            if (await FindAsync(cluster, cancellationToken) is not { } winner)
-                throw;
-            return winner;
-        }
+        return Task.FromResult(stored.ToHolding());
     }
 
     public Task ReleaseAsync(string cluster, string owner, CancellationToken cancellationToken = default)
     {
-        return databases.UseAsync(ClearAsync, cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_claims.Find<Claim>(KeyOf(cluster))?.Owner == owner)
+            _claims.Change<Claim>(KeyOf(cluster), Release);
 
-        Task<int> ClearAsync(ClusterDatabase database) => database.DisruptionLocks
-            .Where(row => row.Cluster == cluster && row.Owner == owner)
-            .ExecuteUpdateAsync(
-                setters => setters
-                    .SetProperty(row => row.Owner, (string?)null)
-                    .SetProperty(row => row.Purpose, (string?)null)
-                    .SetProperty(row => row.ExpiresAt, (DateTimeOffset?)null),
-                cancellationToken);
+        return Task.CompletedTask;
+
+        Claim Release(Claim? claim) =>
+            claim is null || claim.Owner == owner ? Claim.Free(claim?.Fence ?? 0) : claim;
     }
 
     public async Task<LockHolding?> FindAsync(string cluster, CancellationToken cancellationToken = default)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var row = await database.DisruptionLocks
-            .AsNoTracking()
-            .FirstOrDefaultAsync(row => row.Cluster == cluster, cancellationToken);
-        if (row?.Owner is null || row.ExpiresAt <= clock.GetUtcNow())
-            return null;
-
-        return Holding(row);
+        var found = await _claims.ListAsync<Claim>(cluster, ClaimKinds.Lock, cancellationToken);
+        return found is [var claim] ? InForce(claim) : null;
     }
 
-    public Task<bool> IsHeldByAsync(string run, CancellationToken cancellationToken = default)
+    public async Task<bool> IsHeldByAsync(string run, CancellationToken cancellationToken = default)
     {
-        return databases.UseAsync(IsHeldAsync, cancellationToken);
-
-        Task<bool> IsHeldAsync(ClusterDatabase database) => database.DisruptionLocks
-            .AnyAsync(row => row.Owner == run || row.Owner!.StartsWith(run + "/"), cancellationToken);
+        var found = await _claims.SearchAsync<Claim>(ClaimKinds.Lock, run, cancellationToken);
+        return found.Exists(claim => claim.Owner is { } owner && IsOf(run, owner));
     }
 
     /// <summary>Whether the owner is this run, or its turn at a node.</summary>
     internal static bool IsOf(string run, string owner) =>
         owner == run || owner.StartsWith($"{run}/", StringComparison.Ordinal);
 
-    private static LockHolding Holding(DisruptionLockRow row) =>
-        new(row.Owner!, row.Purpose ?? "", row.Fence, row.ExpiresAt!.Value);
+    private static ClaimKey KeyOf(string cluster) => new(cluster, ClaimKinds.Lock);
+
+    private LockHolding? InForce(Claim claim)
+    {
+        if (claim.Owner is null)
+            return null;
+
+        var holding = claim.ToHolding();
+        return holding.ExpiresAt > clock.GetUtcNow() ? holding : null;
+    }
+
+    /// <summary>A free lock keeps its claim, so that its fence never falls.</summary>
+    private sealed record Claim(string? Owner, string? Purpose, long Fence, long? ExpiresAt)
+    {
+        public static Claim Free(long fence) => new(null, null, fence, null);
+
+        public LockHolding ToHolding()
+        {
+            var end = ClusterDatabase.Stamps.ConvertFromProviderTyped(ExpiresAt ?? 0);
+            return new(Owner!, Purpose ?? "", Fence, end);
+        }
+    }
 }
 
 public sealed record LockHolding(string Owner, string Purpose, long Fence, DateTimeOffset ExpiresAt);

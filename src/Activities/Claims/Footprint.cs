@@ -29,7 +29,14 @@ internal sealed record Footprint(Reach Reach)
     /// <summary>It may be the only way on for a run that has stopped at a master.</summary>
     public bool RecoversMasters { get; init; }
 
+    public Duties Duties { get; init; }
+
     public bool IsRecovery => Priority == Priority.Recovery;
+
+    /// <summary>It gives way to all other work, and explains no state of the cluster.</summary>
+    public bool IsInBackground => Reach == Reach.Harmless && Priority == Priority.Background;
+
+    public bool Does(Duties any) => (Duties & any) != Duties.None;
 }
 
 /// <summary>Which other runs of the cluster may work at the same time.</summary>
@@ -52,6 +59,29 @@ internal enum Reach
 
     /// <summary>All. Only its claims keep their steps waiting.</summary>
     Undeclared,
+}
+
+/// <summary>What the runs of a workflow do. Features ask for these, and never for a workflow's id.</summary>
+[Flags]
+internal enum Duties
+{
+    None = 0,
+    SaveData = 1,
+    RestoreData = 2,
+    ReplaceLostMasters = 4,
+    AddWorkers = 8,
+    RemoveWorkers = 16,
+    RemoveMasters = 32,
+    RepairWorkers = 64,
+    RotateAuthorities = 128,
+    ConfigureCluster = 256,
+    ChangeVersion = 512,
+
+    /// <summary>It may wait for days at its end, and blocks nothing meanwhile.</summary>
+    Soak = 1024,
+
+    /// <summary>It runs operations as its parts.</summary>
+    ApplySpec = 2048,
 }
 
 internal enum Priority

@@ -1,11 +1,10 @@
-using k8s.Models;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Records;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-/// <summary>The cordons, extra replicas and spare workers of runs that end early.</summary>
+/// <summary>The extra replicas and spare workers of runs that end early.</summary>
 public sealed class DrainLeftovers(IServiceProvider services)
 {
     private readonly DrainRecords _records = services.GetRequiredService<DrainRecords>();
@@ -23,20 +22,6 @@ public sealed class DrainLeftovers(IServiceProvider services)
     /// <summary>Removes the extra replicas for the drain of one node.</summary>
     public Task UndoDrainAsync(string cluster, string node, CancellationToken cancellationToken) =>
         RestoreAsync(cluster, extra => extra.Node == node, cancellationToken);
-
-    /// <summary>Removes the run's cordon from a Ready node. Asks the cluster only if the run has cordoned it.</summary>
-    internal async Task UncordonAsync(string cluster, string run, string name, CancellationToken cancellationToken)
-    {
-        var changes = services.GetRequiredService<ChangeLog>();
-        if (await changes.TimesAsync(run, Cordon.Adding(name), cancellationToken) == 0)
-            return;
-        if (await FindApiServerAsync(cluster, cancellationToken) is not { } api)
-            return;
-
-        var node = await api.NodeAsync(name, cancellationToken);
-        if (node is not null && node.IsReady() && node.GetAnnotation(Cordon.Annotation) == run)
-            await Cordon.RemoveAsync(api, node, cancellationToken);
-    }
 
     /// <summary>One sentence, or none. Active runs remove their own.</summary>
     public async Task<IReadOnlyList<string>> WarningsAsync(string cluster, CancellationToken cancellationToken)

@@ -1,11 +1,20 @@
+using k8s.Models;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Lifecycle;
 
+/// <summary>
+/// Undoes the temporary changes that no run claims. A cancel leaves them if the cluster does not answer,
+/// and a restore brings back those of its backup, so later runs check for them too.
+/// </summary>
 public sealed class RunCleanup(
     ClusterRegistry registry,
     DisruptionLock disruptionLock,
@@ -21,7 +30,7 @@ public sealed class RunCleanup(
         foreach (var cluster in await registry.ListAsync(cancellationToken))
         {
             var uncordoning = new List<Exception>();
-            await TryAsync(() => UncordonAsync(cluster.Name, run, cancellationToken), uncordoning);
+            await TryAsync(() => UncordonAsync(cluster.Name, run, _ => true, cancellationToken), uncordoning);
 
             // A broken cluster that the run never changed has none of its cordons.
             if (uncordoning.Count > 0 && await registry.WasChangedByAsync(cluster.Name, run, cancellationToken))
@@ -33,6 +42,77 @@ public sealed class RunCleanup(
 
         if (failures.Count > 0)
             throw new AggregateException(failures);
+    }
+
+    /// <summary>The changes are recorded for the scope's run.</summary>
+    internal async Task SweepAsync(
+        ClusterScope scope, KubernetesApi api, Func<string, Task<bool>> isClaimedBy)
+    {
+        var (records, token) = (scope.Service<DrainRecords>(), scope.CancellationToken);
+        var spares = await records.SparesAsync(scope.Cluster, token);
+        foreach (var node in await api.NodesAsync(token))
+        {
+            var run = node.GetAnnotation(Cordon.Annotation);
+            if (run is null && spares.Count == 0)
+                await PendingDrain.RemoveAsync(scope, api, node);
+
+            // The volumes of a node that is not Ready may depend on the taint beside its cordon.
+            if (run is not null && node.IsReady() && !await isClaimedBy(run))
+            {
+                var change = Cordon.Removing(node.Name());
+                await scope.ChangeAsync([change], () => Cordon.RemoveAsync(api, node, token));
+            }
+        }
+
+        foreach (var extra in await records.ReplicasAsync(scope.Cluster, token))
+        {
+            if (!await isClaimedBy(extra.Run))
+                await ExtraReplicas.RestoreAsync(scope, api, extra);
+        }
+
+        foreach (var node in await scope.NodesAsync())
+        {
+            if (node is { RebootRun: { } run, MachineId: not null } && !await isClaimedBy(run))
+                await ReleaseRebootLockAsync(scope.Cluster, run, token);
+        }
+    }
+
+    /// <summary>Lists the cordons that the sweep removes at the end of the previewed run.</summary>
+    internal static async Task PreviewAsync(
+        Preview preview, IEnumerable<V1Node> nodes, Func<string, Task<bool>> isClaimedBy)
+    {
+        foreach (var node in nodes)
+        {
+            var name = node.Name();
+            if (preview.IsGone(ResourceKinds.Instance, name) || preview.GetsNewMachine(name))
+                continue;
+            if (node.GetAnnotation(Cordon.Annotation) is not { } run)
+                continue;
+
+            // The run starts a closed machine, and waits for its node.
+            var endsReady = node.IsReady() || preview.Closed.ContainsKey(name);
+            if (endsReady && !await isClaimedBy(run))
+                preview.Changes.Enqueue(Cordon.Removing(name));
+        }
+    }
+
+    /// <summary>The records know nothing of these changes, because they ended after the backup.</summary>
+    internal async Task SweepRestoredAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var token = scope.CancellationToken;
+        var extras = await scope.Service<DrainRecords>().ReplicasAsync(scope.Cluster, token);
+        foreach (var deployment in await api.ItemsAsync("/apis/apps/v1/deployments", token))
+        {
+            var metadata = deployment["metadata"]!;
+            var id = new WorkloadId(WorkloadId.Deployment, $"{metadata["namespace"]}", $"{metadata["name"]}");
+            var isRecorded = extras.Any(extra => extra.Workload == id);
+            if (!isRecorded && RaisedField.FindReplicas(id, deployment) is { } raised)
+                await scope.ChangeAsync([ExtraReplicas.Removing(id)], () => raised.RestoreAsync(api, token));
+        }
+
+        var rows = await scope.NodesAsync();
+        var rebooting = rows.Where(node => node.RebootRun is not null).Select(node => node.MachineId!);
+        await rebootLock.KeepOnlyAsync(scope.Cluster, [.. rebooting], token);
     }
 
     /// <summary>A cancelled run has no durable waits, so a dropped connection is retried at once.</summary>
@@ -78,14 +158,15 @@ public sealed class RunCleanup(
         }
     }
 
-    private async Task UncordonAsync(string cluster, string run, CancellationToken cancellationToken)
+    internal async Task UncordonAsync(
+        string cluster, string run, Predicate<V1Node> isDue, CancellationToken cancellationToken)
     {
         if (await FindApiServerAsync(cluster, cancellationToken) is not { } api)
             return;
 
         foreach (var node in await api.NodesAsync(cancellationToken))
         {
-            if (node.Metadata.Annotations?.TryGetValue(Cordon.Annotation, out var owner) == true && owner == run)
+            if (node.GetAnnotation(Cordon.Annotation) == run && isDue(node))
                 await Cordon.RemoveAsync(api, node, cancellationToken);
         }
     }

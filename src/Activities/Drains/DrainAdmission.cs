@@ -74,9 +74,9 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         if (!node.IsReady() || (node.IsCordoned() && !HasOurCordon(node)))
             return false;
 
-        var workflow = situation.Find(scope.Run)?.Workflow
-            ?? await scope.Service<IClusterRuns>().WorkflowOfAsync(scope.Run, scope.CancellationToken);
-        var isRemoval = workflow is WorkflowIds.WorkerRemove or WorkflowIds.MasterRemove;
+        var duties = situation.Find(scope.Run)?.Footprint.Duties
+            ?? await scope.Service<IClusterRuns>().DutiesOfAsync(scope.Run, scope.CancellationToken);
+        var isRemoval = duties.HasFlag(Duties.RemoveWorkers) || duties.HasFlag(Duties.RemoveMasters);
         return !isRemoval && scope.Plan.SpareCalled(node.Name()) is null;
     }
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -75,7 +76,8 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
     {
         var holder = (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken))?.Owner.Split('/')[0];
         return (await scope.OtherRunsAsync()).FirstOrDefault(run => (run.Id == holder || run.BusyNodes.Count > 0)
-            && run is { Pace: not RunPace.Halted, Workflow: not WorkflowIds.WorkerRepair });
+            && run.Pace != RunPace.Halted
+            && !run.Does(Duties.RepairWorkers));
     }
 
     private static Progress Wait(ClusterScope scope, WatchState watch, string waiting, TimeSpan pause)

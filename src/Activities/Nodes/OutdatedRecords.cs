@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
@@ -35,7 +36,7 @@ internal static class OutdatedRecords
         var dropped = TextFile.Readable($"{NodePaths.KubernetesPki}/ca.crt", authority.Certificate);
         if (found.GetValueOrDefault(dropped.Path) != dropped.Fact)
             return;
-        if ((await scope.ActiveRunsAsync()).Any(run => run.Id == scope.Run && run.Workflow == WorkflowIds.Rotation))
+        if ((await scope.FootprintAsync()).Does(Duties.RotateAuthorities))
             return;
 
         throw new SecretException($"Node '{node}' has dropped keys that the records still trust, and nothing was replaced. "

@@ -21,6 +21,19 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
         return [.. claims];
     }
 
+    /// <summary>The claims of all clusters whose JSON contains an id.</summary>
+    public async Task<List<T>> SearchAsync<T>(string kind, string id, CancellationToken cancellationToken)
+    {
+        var encoded = JsonEncodedText.Encode(id).Value;
+        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        var found = await database.Claims
+            .Where(row => row.Kind == kind && row.Json.Contains(encoded))
+            .Select(row => row.Json)
+            .ToListAsync(cancellationToken);
+
+        return found.ConvertAll(json => JsonSerializer.Deserialize<T>(json)!);
+    }
+
     public T? Find<T>(ClaimKey key) where T : class => Parse<T>(ReadJson(key));
 
     /// <summary>False if another run was faster.</summary>
@@ -37,7 +50,7 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
         """);
 
     /// <summary>Repeats the change if another run has written the claim meanwhile.</summary>
-    public void Change<T>(ClaimKey key, Func<T?, T> change) where T : class
+    public T Change<T>(ClaimKey key, Func<T?, T> change) where T : class
     {
         while (true)
         {
@@ -47,7 +60,7 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
                 ? TryAdd(key, changed)
                 : TryReplace(key, before, JsonSerializer.Serialize(changed));
             if (isStored)
-                return;
+                return changed;
         }
     }
 
@@ -85,6 +98,8 @@ internal static class ClaimKinds
     /// One list for all drained nodes, so that two runs cannot both take the last free place.
     /// </summary>
     public const string Nodes = "nodes";
+    public const string Work = "work";
+    public const string Lock = "lock";
     public const string ControlPlane = "control-plane";
     public const string Replicas = "replicas";
     public const string Spares = "spares";

@@ -10,6 +10,7 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
 
     public DbSet<NodeRow> Nodes => Set<NodeRow>();
 
+    /// <summary>A view of the claims that are locks.</summary>
     public DbSet<DisruptionLockRow> DisruptionLocks => Set<DisruptionLockRow>();
 
     public DbSet<ChangeRow> Changes => Set<ChangeRow>();
@@ -37,6 +38,7 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
         modelBuilder.Entity<ChangeRow>().Property(row => row.Data);
         modelBuilder.Entity<ArtifactPinRow>().HasKey(row => new { row.Cluster, row.Url });
         modelBuilder.Entity<ClaimRow>().HasKey(row => new { row.Cluster, row.Kind, row.Subject });
+        modelBuilder.Entity<DisruptionLockRow>().ToView("disruptionlocks").ToTable("DisruptionLocks");
         modelBuilder.Entity<BackupRow>().HasKey(row => new { row.Cluster, row.Id });
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Cluster);
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Intent);

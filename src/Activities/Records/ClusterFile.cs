@@ -32,13 +32,17 @@ internal static class ClusterFile
         if (found > 0)
             Copy(path, $"{path}.schema-{found}");
         var result = DeployChanges.To.SqliteDatabase(new SharedConnection(connection))
-            .WithScriptsEmbeddedInAssembly(assembly, resource => NumberOf(resource) > found)
+            .WithScriptsEmbeddedInAssembly(assembly, resource => NumberOf(resource) > found && !ReadsRuns(resource))
             .WithVariablesDisabled().JournalTo(new NullJournal()).LogToNowhere().Build().PerformUpgrade();
         if (!result.Successful)
             throw new InvalidOperationException($"The database '{path}' was not migrated: {result.Error.Message}", result.Error);
         Execute(connection, $"PRAGMA user_version={newest}");
         transaction.Commit();
     }
+
+    /// <summary>An Elsa server keeps its runs elsewhere.</summary>
+    private static bool ReadsRuns(string resource) =>
+        resource.EndsWith("-of-runs.sql", StringComparison.Ordinal);
 
     private static int NumberOf(string resource) => resource.StartsWith(Folder, StringComparison.Ordinal)
         ? int.Parse(resource[Folder.Length..].Split('-')[0], CultureInfo.InvariantCulture)

@@ -142,7 +142,6 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         await database.Nodes.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await database.ArtifactPins.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
-        await database.DisruptionLocks.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         var due = MachineChanges.FolderOf(cluster);
         await database.Documents.Where(row => row.Name.StartsWith(due)).ExecuteDeleteAsync(cancellationToken);
         var repairs = RepairsOf(cluster);

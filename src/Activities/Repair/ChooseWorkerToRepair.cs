@@ -31,7 +31,7 @@ public sealed class ChooseWorkerToRepair : ClusterActivity
     {
         var situation = await scope.SituationAsync();
         var start = new Request.Start(WorkflowIds.WorkerRepair, situation.Find(scope.Run)?.Footprint ?? Footprint.Routine);
-        var others = situation.Runs.Where(run => run.Workflow != WorkflowIds.WorkerRepair);
+        var others = situation.Runs.Where(run => !run.Does(Duties.RepairWorkers));
         return Arbiter.Decide(start, situation with { Runs = [.. others] }).IsYes;
     }
 

@@ -84,7 +84,7 @@ public sealed class FindClustersToRepair : DurableActivity
     {
         Reach.Final => true,
         Reach.Alone => run.Pace != RunPace.Halted,
-        Reach.Disruptive => run.Workflow == WorkflowIds.WorkerRepair || (isApiSilent && run.Pace == RunPace.Working),
+        Reach.Disruptive => run.Does(Duties.RepairWorkers) || (isApiSilent && run.Pace == RunPace.Working),
         _ => false,
     };
 

@@ -27,7 +27,11 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed
         if (scope.Preview is not null)
             return Progress.Done;
 
-        return await scope.Service<IGate>().NoteBaselineAsync(scope) ?? Progress.Done;
+        if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { IsDone: false } waiting)
+            return waiting;
+
+        await scope.ClaimNodeAsync(name);
+        return Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.GateAsync(AttemptAsync);

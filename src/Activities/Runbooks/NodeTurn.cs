@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
@@ -63,6 +64,14 @@ public sealed class NodeTurn : Activity, IComposite, IUnplanned
         return variable;
     }
 
+    private static ValueTask EndAsync(ActivityExecutionContext context)
+    {
+        var node = context.GetProperty<string>(Turn.NodeKey)!;
+        var claim = new NodeClaim(context.WorkflowExecutionContext.Id, node);
+        claim.End(context.GetRequiredService<ClaimBook>(), Turn.ClusterOf(context)!);
+        return context.CompleteActivityAsync();
+    }
+
     private ValueTask OnStepCompletedAsync(ActivityCompletedContext completed)
     {
         var context = completed.TargetContext;
@@ -79,7 +88,7 @@ public sealed class NodeTurn : Activity, IComposite, IUnplanned
             .SkipWhile(step => step != completed.ChildContext.Activity)
             .ElementAtOrDefault(1);
         if (next is null || context.GetProperty<bool>(IsGoneKey))
-            return context.CompleteActivityAsync();
+            return EndAsync(context);
 
         return context.ScheduleActivityAsync(next, OnStepCompletedAsync, variables: [CurrentNode(context)]);
     }

@@ -226,6 +226,10 @@ public abstract class NamedClusterActivity : DurableActivity
         {
             await runs.AdmitAsync(context.WorkflowExecutionContext.Id, GetType(), cancellationToken);
             await runs.RecordClusterAsync(scope.Run, scope.Cluster, cancellationToken);
+
+            var isChild = scope.Run != context.WorkflowExecutionContext.Id;
+            if (isChild && context.TryGetWorkflowInput<string>("Node", out var node) && node is [_, ..])
+                await scope.ClaimNodeAsync(node);
         }
 
         return scope;

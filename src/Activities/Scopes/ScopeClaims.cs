@@ -28,6 +28,15 @@ internal static class ScopeClaims
         return own?.Footprint ?? Footprint.Routine;
     }
 
+    /// <summary>Takes demo-worker-1 or worker-1.</summary>
+    public static Task ClaimNodeAsync(this ClusterScope scope, string node)
+    {
+        var name = scope.Plan.FindNode($"{scope.Cluster}-{node}")?.Name ?? node;
+        var claim = new NodeClaim(scope.Context.WorkflowExecutionContext.Id, name);
+        var (claims, writer) = (scope.Service<ClaimBook>(), scope.Service<RecordWriter>());
+        return claim.TakeAsync(claims, writer, scope.Cluster, scope.CancellationToken);
+    }
+
     /// <summary>Takes the disruption lock, also from a run that lends it. Returns its holder.</summary>
     public static async Task<LockHolding> TakeLockAsync(this ClusterScope scope, string owner, string purpose)
     {

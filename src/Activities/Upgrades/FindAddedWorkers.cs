@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -41,7 +42,7 @@ public sealed class FindAddedWorkers : ClusterActivity, IPreviewed
 
     /// <summary>During a rollback, new machines get the right version by themselves.</summary>
     private static bool MayAdd(ActiveRun run, ClusterScope scope) =>
-        run.Workflow is WorkflowIds.WorkerAdd or WorkflowIds.WorkerRepair
+        run.Does(Duties.AddWorkers | Duties.RepairWorkers)
         && scope.FindUpgrade() is not { Phase: UpgradePhase.RollingBack };
 
     /// <summary>A machine that a repair launches during an upgrade starts with the old version.</summary>

@@ -59,7 +59,8 @@ internal static class HostServices
         .AddMessages(setup.Store)
         .AddSingleton<IStepSecrets, Clusters.Runbooks.StepSecrets>()
         .AddSingleton<IWorkflowCancellationHandler, Clusters.Runbooks.ProgramCleanup>()
-        .AddSingleton<IWorkflowCancellationHandler, CancellationCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, RunEnds>()
+        .AddSingleton<IWorkflowCancellationHandler, RunGoals>()
         .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, ApplyParts>()
@@ -75,7 +76,7 @@ internal static class HostServices
         .AddSingleton(_ => Release.OfProgram())
         .AddSingleton<ShippedWorkflows>()
         .AddSingleton<IActivitySkipHandler, GateCleanup>()
-        .AddSingleton<IActivitySkipHandler, SkipCleanup>();
+        .AddSingleton<IActivitySkipHandler, RunEnds>();
 
     public static IServiceCollection AddStores(this IServiceCollection services, DataFolder folder, StoreSettings settings,
         bool firesSchedules = false, Task? begin = null) => services
@@ -139,8 +140,8 @@ internal static class HostServices
         .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()
         .AddSingleton<ClusterLocks>()
-        .AddSingleton<UnclaimedChanges>()
-        .AddSingleton<IUnclaimedChanges>(provider => provider.GetRequiredService<UnclaimedChanges>())
+        .AddSingleton<RunEnds>()
+        .AddSingleton<IUnclaimedChanges, RunEnds>()
         .AddSingleton<BootstrapPreviews>()
         .AddSingleton<RunPreviews>()
         .AddSingleton<WorkflowWalk>()
@@ -160,16 +161,6 @@ internal static class HostServices
         services.AddSingleton(_ => new Activities.Nodes.Artifacts.PinnedDownloads(Mirrors.CreateHandler()));
         return cloud.IsRehearsal ? services.AddRehearsalNodes() : services.AddNodes(Mirrors.CreateHandler());
     }
-}
-
-/// <summary>A skipped step releases the turn that its node had at the disruption lock.</summary>
-internal sealed class SkipCleanup(RunCleanup cleanup) : IActivitySkipHandler
-{
-    public Task OnSkippingAsync(ActivityExecutionContext context) =>
-        context.GetWorkflowInput<string>("Cluster") is { Length: > 0 } cluster
-            && context.GetWorkflowInput<string>("Node") is { Length: > 0 } node
-            ? cleanup.EndTurnAsync(cluster, ClusterScope.RunOf(context), node)
-            : Task.CompletedTask;
 }
 
 public sealed class LeaseLapsedException(string what)

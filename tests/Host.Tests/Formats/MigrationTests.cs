@@ -1,3 +1,5 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
 using Masterplan.Host.Composition;
 using Masterplan.Host.Setup;
 using Masterplan.Host.Tests.Exports;
@@ -12,15 +14,17 @@ namespace Masterplan.Host.Tests.Formats;
 public sealed class MigrationTests(Server server) : IClassFixture<Server>, IDisposable
 {
     // Defaults are left out, because a column that is added to existing rows needs one, and the model does not.
+    // The model calls the view DisruptionLocks a table, so that it can write there.
     private const string SqliteShape = """
         SELECT m.name, c.name, c.type, c."notnull", c.pk FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'
+            AND m.name <> 'DisruptionLocks'
         UNION ALL SELECT tbl_name, name, sql, 0, 0 FROM sqlite_master WHERE type = 'index' AND sql IS NOT NULL ORDER BY 1, 2
         """;
 
     private const string PostgresShape = """
         SELECT concat_ws(' ', table_name, column_name, data_type, is_nullable, collation_name, is_identity)
-        FROM information_schema.columns WHERE table_schema = 'public'
-        UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'public'
+        FROM information_schema.columns WHERE table_schema = 'public' AND table_name <> 'disruptionlocks'
+        UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'public' AND tablename <> 'disruptionlocks'
         UNION ALL SELECT sequence_name FROM information_schema.sequences WHERE sequence_schema = 'public' ORDER BY 1
         """;
 
@@ -60,9 +64,59 @@ public sealed class MigrationTests(Server server) : IClassFixture<Server>, IDisp
 
         await data.OpenAsync();
 
-        (await data.QueryAsync("SELECT Cluster || '|' || Kind || '|' || Subject || '|' || Json FROM Claims ORDER BY Json"))
+        const string Claims = "SELECT Cluster || '|' || Kind || '|' || Subject || '|' || Json FROM Claims";
+        (await data.QueryAsync($"{Claims} WHERE Kind NOT IN ('lock', 'work') ORDER BY Json"))
             .ShouldBe(["demo|replicas|shop/web|1", "demo|nodes||2", "drains|spares|drains-worker-spare1|3"]);
         (await data.QueryAsync("SELECT Json FROM Documents WHERE Name LIKE '%drains%'")).ShouldBe(["4"]);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_lock_and_the_nodes_of_a_run_become_claims(bool isPostgres)
+    {
+        var data = await ReleasedAsync(DataSet.Format3, isPostgres);
+        var end = new DateTimeOffset(2099, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        var stamp = ClusterDatabase.Stamps.ConvertToProviderTyped(end);
+        var child = (await data.QueryAsync("SELECT Id FROM Instances WHERE Name = 'demo-master-1'"))[0];
+        await data.QueryAsync($"""
+            DELETE FROM DisruptionLocks;
+            INSERT INTO DisruptionLocks VALUES ('demo', 'run/node', 'a "test"', 7, {stamp});
+            UPDATE Instances SET FinishedAt = CASE WHEN Id = '{child}' THEN NULL ELSE CreatedAt END
+            """);
+
+        await using var services = await data.ServicesAsync();
+
+        var databases = services.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
+        var locks = new DisruptionLock(databases, TimeProvider.System);
+        (await locks.TakeAsync("demo", "other", "", Token)).ShouldBe(new("run/node", "a \"test\"", 7, end));
+        (await locks.IsHeldByAsync("run", Token)).ShouldBeTrue();
+        (await NodeClaim.ListAsync(new(databases), "demo", Token)).ShouldBe([new(child, "demo-master-1")]);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Programs_still_read_and_write_locks_as_rows(bool isPostgres)
+    {
+        await using var services = await (await EmptyAsync("new", isPostgres)).ServicesAsync();
+        var databases = services.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
+        var locks = new DisruptionLock(databases, TimeProvider.System);
+        await using var database = await databases.CreateDbContextAsync(Token);
+        var taken = await locks.TakeAsync("demo", "first", "a test", Token);
+
+        var row = await database.DisruptionLocks.AsTracking().SingleAsync(Token);
+        (row.Owner, row.Purpose, row.Fence, row.ExpiresAt).ShouldBe(("first", "a test", 1, taken.ExpiresAt));
+
+        row.Owner = "second";
+        database.DisruptionLocks.Add(new() { Cluster = "other", Owner = "third", ExpiresAt = row.ExpiresAt });
+        await database.SaveChangesAsync(Token);
+        (await locks.FindAsync("demo", Token)).ShouldBe(taken with { Owner = "second" });
+        (await locks.FindAsync("other", Token)).ShouldNotBeNull().Owner.ShouldBe("third");
+
+        database.DisruptionLocks.Remove(row);
+        await database.SaveChangesAsync(Token);
+        (await locks.FindAsync("demo", Token)).ShouldBeNull();
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class ReleasedDataTests(Server server) : IClassFixture<Server>, ID
 
         var expected = await folder.ContentAsync();
         foreach (var (table, count) in stored)
-            expected[table].Count.ShouldBe(count, table);
+            RowsOf(table, expected).Count().ShouldBe(count, table);
         foreach (var data in new[] { folder, postgres, importedFolder, importedPostgres })
         {
             // Each export and migration has added its own lines to the audit log.
@@ -197,6 +197,21 @@ public sealed class ReleasedDataTests(Server server) : IClassFixture<Server>, ID
         (await audit.ReadAsync(null, 0, 1000, Token)).Select(entry => entry.What).TakeLast(recorded.Count).ShouldBe(recorded);
         var edited = await services.GetRequiredService<IWorkflowDefinitions>().FindAsync("worker-add", cancellationToken: Token);
         edited.ShouldNotBeNull().Document["description"]!.ToString().ShouldBe("Edited by a user.");
+    }
+
+    /// <summary>The rows that stem from a table of a release. Locks and runs have added claims.</summary>
+    private static IEnumerable<string> RowsOf(
+        string table, IReadOnlyDictionary<string, IReadOnlyList<string>> content)
+    {
+        return table switch
+        {
+            "DisruptionLocks" => Claims("lock"),
+            "Claims" => content[table].Except(Claims("lock")).Except(Claims("work")),
+            _ => content[table],
+        };
+
+        IEnumerable<string> Claims(string kind) =>
+            content["Claims"].Where(row => row.Contains($"KIND={kind},", StringComparison.Ordinal));
     }
 
     /// <summary>Counted in the release's own files.</summary>

@@ -4,6 +4,7 @@ using Elsa.Mediator.Contracts;
 using Elsa.Workflows.Management;
 using Elsa.Workflows.Management.Filters;
 using Elsa.Workflows.Runtime.Notifications;
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
@@ -31,12 +32,17 @@ internal sealed class ElsaRuns(IServiceScopeFactory scopes) : IClusterRuns
         return await scope.ServiceProvider.GetRequiredService<IWorkflowInstanceStore>().CountAsync(filter, cancellationToken) > 0;
     }
 
-    async Task<string?> IClusterRuns.WorkflowOfAsync(string run, CancellationToken cancellationToken)
+    async Task<Duties> IClusterRuns.DutiesOfAsync(string run, CancellationToken cancellationToken)
     {
         await using var scope = scopes.CreateAsyncScope();
         var store = scope.ServiceProvider.GetRequiredService<IWorkflowInstanceStore>();
         var found = await store.SummarizeManyAsync(new WorkflowInstanceFilter { Id = run }, cancellationToken);
-        return found.FirstOrDefault()?.DefinitionId;
+        return found.FirstOrDefault()?.DefinitionId switch
+        {
+            WorkflowIds.WorkerRemove => Duties.RemoveWorkers,
+            WorkflowIds.MasterRemove => Duties.RemoveMasters,
+            _ => Duties.None,
+        };
     }
 }
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
@@ -57,7 +58,9 @@ internal sealed class MachineRule : IHealthRule
     private static Condition? OfQuorum(ClusterSnapshot snapshot, List<string> lost)
     {
         var cluster = snapshot.Cluster;
-        var isRestoring = snapshot.Runs.Any(run => run is { Workflow: WorkflowIds.Restore, Pace: RunPace.Halted });
+        var isRestoring = snapshot.Runs
+            .Where(run => run.Pace == RunPace.Halted)
+            .Any(run => run.Does(Duties.RestoreData) && !run.Does(Duties.ReplaceLostMasters));
         var lostMembers = snapshot.Members.Count(lost.Contains);
         var hasLostQuorum = snapshot.Nodes.Value is null && lostMembers > 0 && lostMembers * 2 >= snapshot.Members.Count;
         if (!hasLostQuorum && !(isRestoring && lost.Count > 0))

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Apply;
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
@@ -86,7 +87,7 @@ internal sealed class ApplyCourse(
     /// <summary>The input of any other run is not the host's, and could claim any role.</summary>
     private static Admission AdmissionOf(WorkflowInstance run)
     {
-        var isChecked = run is { DefinitionId: WorkflowIds.Apply, ParentInstanceId: null };
+        var isChecked = run is { ParentInstanceId: null } && run.Does(Duties.ApplySpec);
         if (isChecked && Admission.Of(RunInput.Of(run)) is { } admission)
             return admission;
 

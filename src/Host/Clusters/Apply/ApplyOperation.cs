@@ -47,7 +47,11 @@ internal sealed class ApplyOperation : Operation, IOwnPreview
     public override IReadOnlyList<OperationInput> Inputs => [Spec, Plan, AcceptLosses];
 
     /// <summary>It keeps the turn between its parts. Each part has its own footprint.</summary>
-    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.None };
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Keeps = Parts.None,
+        Duties = Duties.ApplySpec,
+    };
 
     public override Consent Consent => Consent.Plan;
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Bootstrap;
@@ -46,9 +47,9 @@ internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances i
     /// <summary>A bootstrap with a file replaces a half-applied spec.</summary>
     public async Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        if (instance is not { DefinitionId: WorkflowIds.Bootstrap, ParentInstanceId: null, CorrelationId: { } cluster })
+        if (instance is not { ParentInstanceId: null, CorrelationId: { } cluster })
             return;
-        if (UnappliedSpec.Find(claims, cluster) is null)
+        if (!instance.Does(Duties.ConfigureCluster) || UnappliedSpec.Find(claims, cluster) is null)
             return;
 
         var input = RunInput.Of(await instances.GetAsync(instance.Id, cancellationToken));

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
@@ -16,7 +17,7 @@ internal sealed record SuspendedApply(string Run, WorkflowInstance? Part)
     {
         var (instances, token) = (scope.Get<IWorkflowInstances>(), scope.CancellationToken);
         var active = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, token);
-        if (active.FirstOrDefault(run => run.DefinitionId == WorkflowIds.Apply) is not { IsPaused: false } apply)
+        if (active.FirstOrDefault(run => run.Does(Duties.ApplySpec)) is not { IsPaused: false } apply)
             return null;
         if (await instances.IncidentsAsync(apply.Id, cancellationToken: token) is [])
             return null;
@@ -36,7 +37,7 @@ internal sealed record SuspendedApply(string Run, WorkflowInstance? Part)
     /// </summary>
     public async Task<string?> ObstacleAsync(OperationScope scope, IEnumerable<ApplyStep> steps)
     {
-        if (Part is not { DefinitionId: WorkflowIds.Upgrade or WorkflowIds.MasterRemove })
+        if (Part is null || !Part.Does(Duties.ChangeVersion | Duties.RemoveMasters))
             return null;
         if (steps.Any(step => step.Operation.Id == Part.DefinitionId))
             return null;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -160,7 +161,7 @@ internal sealed record AutoscaledPool(
         if (run is null)
             return new(plan, name, spec, nodes.Count, nodes, []);
         var input = RunInput.Of(run);
-        if (run.DefinitionId == WorkflowIds.WorkerAdd)
+        if (run.Does(Duties.AddWorkers))
         {
             var isOfThisPool = ClusterPlan.PoolName(input.Text(WorkerAddOperation.Pool)) == name;
             var total = isOfThisPool ? input.Number(WorkerAddOperation.Workers) : null;

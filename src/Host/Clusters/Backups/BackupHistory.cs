@@ -1,5 +1,4 @@
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Runtime.Runs;
 
@@ -41,7 +40,7 @@ internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances inst
         var reason = run?.DefinitionId switch
         {
             null => null,
-            WorkflowIds.ScheduledBackup => "scheduled",
+            var workflow when ClusterWorkflows.FootprintOf(workflow).IsInBackground => "scheduled",
             var workflow => Operation.Find(workflow)?.BackupReason ?? $"by the workflow {workflow}",
         };
         return backup with { Reason = reason };

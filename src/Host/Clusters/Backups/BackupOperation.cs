@@ -22,7 +22,7 @@ internal sealed class BackupOperation : Operation
 
     public override bool ServesAll => true;
 
-    public override Footprint Footprint => Footprint.Harmless;
+    public override Footprint Footprint => Footprint.Harmless with { Duties = Duties.SaveData };
 
     public override IReadOnlyList<string> Effects => ["Both etcd clusters are saved. The cluster is not changed."];
 

@@ -53,6 +53,7 @@ internal sealed class RestoreOperation : Operation
     {
         Priority = Priority.Recovery,
         Takes = Parts.Turn,
+        Duties = Duties.RestoreData,
     };
 
     public override Consent Consent => Consent.Losses;

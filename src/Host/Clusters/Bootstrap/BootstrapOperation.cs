@@ -57,8 +57,12 @@ internal sealed class BootstrapOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Spec, AdoptDefaults, StartEmpty];
 
-    public override Footprint Footprint =>
-        Footprint.Routine with { Keeps = Parts.WorkerList, KeepsUntilBuilt = Parts.WorkerCount };
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Keeps = Parts.WorkerList,
+        KeepsUntilBuilt = Parts.WorkerCount,
+        Duties = Duties.ConfigureCluster,
+    };
 
     public override Consent Consent => Consent.Plan;
 

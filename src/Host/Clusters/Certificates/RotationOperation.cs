@@ -39,7 +39,11 @@ internal sealed class RotationOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Complete, Leak];
 
-    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.WorkerList };
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Keeps = Parts.WorkerList,
+        Duties = Duties.RotateAuthorities,
+    };
 
     public override Consent Consent => Consent.Losses;
 

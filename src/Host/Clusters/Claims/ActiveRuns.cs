@@ -26,9 +26,6 @@ internal sealed class ActiveRuns(
     /// <summary>A run waits if none of its steps has begun for this long, in the cloud's time.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
-    /// <summary>While these steps wait, their node is untouched.</summary>
-    private static readonly string[] BeforeTurn = ["Masterplan.AcquireDisruptionLock", "Masterplan.BeginNodeTurn"];
-
     /// <summary>
     /// Oldest first, with the runs that schedules dispatched, and without soaks. Users' runs come last.
     /// Without a cluster, those of all, but not users' runs.
@@ -48,7 +45,7 @@ internal sealed class ActiveRuns(
 
     public bool IsSoaking(WorkflowInstance run)
     {
-        if (run.DefinitionId != WorkflowIds.Upgrade)
+        if (!run.Does(Duties.Soak))
             return false;
 
         try
@@ -90,7 +87,7 @@ internal sealed class ActiveRuns(
         }
 
         var complete = await services.GetRequiredService<RunClouds>().CompleteAsync(lines, cancellationToken);
-        return [.. complete.OrderBy(line => line.Definition is WorkflowIds.Backup or WorkflowIds.ScheduledBackup)];
+        return [.. complete.OrderBy(line => ClusterWorkflows.Does(line.Definition, Duties.SaveData))];
     }
 
     public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken)
@@ -98,7 +95,8 @@ internal sealed class ActiveRuns(
         var runs = await ListAsync(cluster, cancellationToken);
         return runs
             .Select(run => run.DefinitionId)
-            .Any(workflow => workflow != WorkflowIds.ScheduledBackup && ClusterWorkflows.ExplainsChanges(workflow));
+            .Where(ClusterWorkflows.ExplainsChanges)
+            .Any(workflow => !ClusterWorkflows.FootprintOf(workflow).IsInBackground);
     }
 
     public async Task<bool> MayStartAsync(string workflow, string cluster, CancellationToken cancellationToken)
@@ -219,15 +217,13 @@ internal sealed class ActiveRuns(
         List<WorkflowInstance> tree = [run, .. await instances.DescendantsAsync(run.Id, cancellationToken)];
         var unfinished = tree.FindAll(member => member.FinishedAt is null);
 
-        // The runtime names a child run after its input "Node". The outermost one says what happens to the node.
-        var cluster = run.CorrelationId ?? "";
-        var busy = unfinished
-            .Skip(1)
-            .Where(child => child.Name is not null)
-            .DistinctBy(child => child.Name)
-            .Select(child => new BusyNode(NodeNames.InFull(cluster, child.Name!), child.DefinitionId));
-        if (!ClusterWorkflows.Ids.Contains(run.DefinitionId))
-            busy = busy.UnionBy(await TurnsAsync(unfinished, cancellationToken), node => node.Name);
+        // The outermost holder says what happens to the node.
+        var claimed = await NodeClaim.ListAsync(claims, run.CorrelationId ?? "", cancellationToken);
+        var held =
+            from member in unfinished
+            join claim in claimed on member.Id equals claim.Holder
+            select new BusyNode(claim.Node, member.DefinitionId);
+        var busy = held.DistinctBy(node => node.Name);
 
         var described = ClusterWorkflows.RunOf(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
         if (unfinished.Exists(member => member.IsPaused || member.IncidentCount > 0))
@@ -240,23 +236,6 @@ internal sealed class ActiveRuns(
             return described with { IsQuiet = true };
 
         return described with { Pace = RunPace.Waiting };
-    }
-
-    /// <summary>The steps inside 'For each node' name their node in their journal.</summary>
-    private async Task<List<BusyNode>> TurnsAsync(List<WorkflowInstance> members, CancellationToken token)
-    {
-        var busy = new List<BusyNode>();
-        foreach (var member in members)
-        {
-            var steps = await instances.ExecutionsAsync(member.Id, isCompleted: false, cancellationToken: token);
-            busy.AddRange(
-                from step in steps
-                let node = RunDetail.Noted(step, Turn.NodeKey)
-                where node is not null && !BeforeTurn.Contains(step.ActivityType)
-                select new BusyNode(node, member.DefinitionId));
-        }
-
-        return busy;
     }
 
     private async Task<bool> IsQuietAsync(List<WorkflowInstance> tree, CancellationToken cancellationToken)

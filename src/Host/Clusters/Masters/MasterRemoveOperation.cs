@@ -34,8 +34,11 @@ internal sealed class MasterRemoveOperation : Operation
     public override Consent Consent => Consent.Losses;
 
     /// <summary>It claims the list of masters only when it stops the first of them.</summary>
-    public override Footprint Footprint =>
-        Footprint.Routine with { Keeps = Parts.WorkerCount | Parts.WorkerList | Parts.Drains };
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Keeps = Parts.WorkerCount | Parts.WorkerList | Parts.Drains,
+        Duties = Duties.RemoveMasters,
+    };
 
     public override string BackupReason => "before a removal of masters";
 

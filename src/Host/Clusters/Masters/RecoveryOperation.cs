@@ -25,7 +25,10 @@ internal sealed class RecoveryOperation : Operation
 
     public override int Rank => 84;
 
-    public override Footprint Footprint => Of<RestoreOperation>().Footprint;
+    public override Footprint Footprint => Of<RestoreOperation>().Footprint with
+    {
+        Duties = Duties.RestoreData | Duties.ReplaceLostMasters,
+    };
 
     public override Consent Consent => Consent.Losses;
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Claims;
@@ -86,7 +87,7 @@ internal sealed class ProblemReports(
             where running.ContainsKey(incident.InstanceId)
             let run = Responsible(running[incident.InstanceId], running)
             // The check of repairs cancels these runs, and reports their worker.
-            where run.DefinitionId != WorkflowIds.WorkerRepair
+            where !run.Does(Duties.RepairWorkers)
             select (Run: run, Incident: incident);
 
         var problems = new List<Notice>();

@@ -10,12 +10,17 @@ internal static class ClusterWorkflows
 {
     private static readonly Dictionary<string, Footprint> OfSchedules = new(StringComparer.Ordinal)
     {
-        [WorkflowIds.ScheduledBackup] = Footprint.Harmless with { Priority = Priority.Background },
+        [WorkflowIds.ScheduledBackup] = Footprint.Harmless with
+        {
+            Priority = Priority.Background,
+            Duties = Duties.SaveData,
+        },
         [WorkflowIds.WorkerRepair] = Footprint.Routine with
         {
             Priority = Priority.Recovery,
             Needs = Parts.None,
             Keeps = Parts.WorkerCount | Parts.WorkerList,
+            Duties = Duties.RepairWorkers,
         },
     };
 
@@ -23,6 +28,10 @@ internal static class ClusterWorkflows
 
     public static Footprint FootprintOf(string workflow) =>
         Operation.Find(workflow)?.Footprint ?? OfSchedules.GetValueOrDefault(workflow, Footprint.Routine);
+
+    public static bool Does(string workflow, Duties any) => FootprintOf(workflow).Does(any);
+
+    public static bool Does(this WorkflowInstance run, Duties any) => Does(run.DefinitionId, any);
 
     /// <summary>Such a run explains no outage, and the steps of other runs need not know of it.</summary>
     public static bool OnlyWatches(string workflow) => FootprintOf(workflow).Reach == Reach.Watching;
@@ -47,7 +56,7 @@ internal static class ClusterWorkflows
     /// <summary>Whether it is a part of an apply among these runs.</summary>
     public static bool IsPart(WorkflowInstance run, IEnumerable<WorkflowInstance> among) =>
         MayBePart(run)
-        && among.Any(root => root.Id == run.RootInstanceId && root.DefinitionId == WorkflowIds.Apply);
+        && among.Any(root => root.Id == run.RootInstanceId && root.Does(Duties.ApplySpec));
 
     /// <summary>The ids of a run and of its parts, oldest first.</summary>
     public static IEnumerable<string> WithParts(RunTree tree) =>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Incidents;
@@ -69,7 +70,7 @@ internal sealed record RunSummary(
     /// <summary>An operation of an apply has missed its goal.</summary>
     [JsonIgnore]
     public bool HasFailedPart =>
-        Definition == WorkflowIds.Apply
+        ClusterWorkflows.Does(Definition, Duties.ApplySpec)
         && Missed is not null
         && Incidents is [{ ActivityType: "Elsa.ExecuteWorkflow" }];
 

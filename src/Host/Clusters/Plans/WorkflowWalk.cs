@@ -78,7 +78,7 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         var visitor = new Visitor(preview, new StepPreviews(preview, cancellationToken));
         var previews = services.GetRequiredService<IWorkflowPreviews>();
         await previews.WalkAsync(workflow, input, documents, visitor, cancellationToken);
-        await services.GetRequiredService<UnclaimedChanges>().PreviewAsync(workflow, preview, cancellationToken);
+        await services.GetRequiredService<RunEnds>().PreviewAsync(workflow, preview, cancellationToken);
     }
 
     private sealed class Nesting

@@ -56,7 +56,8 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     };
 
     /// <summary>The run that stands for a cluster where only one is named.</summary>
-    public static RunLine? Primary(IEnumerable<RunLine> runs) => runs.FirstOrDefault(run => run.Definition != WorkflowIds.ScheduledBackup);
+    public static RunLine? Primary(IEnumerable<RunLine> runs) =>
+        runs.FirstOrDefault(run => !ClusterWorkflows.FootprintOf(run.Definition).IsInBackground);
 
     /// <summary>Whether a run of this workflow without a cluster works on all of them.</summary>
     public static bool ServesAll(string workflow) => Operation.Find(workflow)?.ServesAll ?? MayIdle.Contains(workflow);

@@ -1,6 +1,8 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Operations;
 
 namespace Masterplan.Host.Clusters.Status;
 
@@ -19,7 +21,7 @@ internal static class CareConditions
             return null;
 
         var unapplied = Due("apply", "A spec is not fully applied", apply.Describe());
-        if (status.Runs.Any(run => run.Definition == WorkflowIds.Apply))
+        if (status.Runs.Any(run => ClusterWorkflows.Does(run.Definition, Duties.ApplySpec)))
             return unapplied;
 
         return unapplied.AdviseCommand($"apply {status.Cluster} --spec FILE", "completes it, or applies another spec");

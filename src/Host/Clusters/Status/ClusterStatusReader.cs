@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
@@ -161,7 +162,7 @@ internal sealed class ClusterStatusReader(
             return null;
 
         var active = await runs.ListAsync(plan.Name, cancellationToken);
-        if (active.Any(run => run.DefinitionId == WorkflowIds.Bootstrap))
+        if (active.Any(run => run.Does(Duties.ConfigureCluster)))
             return null;
 
         var lacking = behind.Count == 1 ? $"Node '{behind[0].Name}' lacks" : $"{behind.Count} nodes lack";

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
 
@@ -28,7 +28,7 @@ internal static class HealthVerdict
         // A run takes nodes and etcd members away on purpose, unless it only reads.
         var run = cluster.Runs
             .Where(run => ClusterWorkflows.ExplainsChanges(run.Definition))
-            .FirstOrDefault(run => run.Definition is not (WorkflowIds.Backup or WorkflowIds.ScheduledBackup));
+            .FirstOrDefault(run => !ClusterWorkflows.Does(run.Definition, Duties.SaveData));
         if (run is not null)
             return run.Status == RunLine.UnderWay ? Changing : Incomplete;
         if (isWell)

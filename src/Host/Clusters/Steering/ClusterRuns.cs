@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
@@ -119,7 +120,7 @@ internal sealed class ClusterRuns(
         var working = runs.FirstOrDefault(run => run.DefinitionId == definitionId)?.Id;
 
         var same = working;
-        if (same is null && definitionId == WorkflowIds.Upgrade)
+        if (same is null && ClusterWorkflows.Does(definitionId, Duties.Soak))
             same = await active.FindSoakingAsync(cluster, cancellationToken);
         if (same is null)
             return null;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Records;
@@ -39,7 +40,7 @@ internal sealed class RunSummaries(
             [.. detail.Open])
         {
             Cloud = (await clouds.CompleteAsync(detail.Run, cancellationToken)).Cloud,
-            Version = run.DefinitionId is WorkflowIds.Patch or WorkflowIds.Upgrade or WorkflowIds.Rollback
+            Version = run.Does(Duties.ChangeVersion)
                 ? (await registry.FindAsync(run.CorrelationId ?? "", cancellationToken))?.Version
                 : null,
             Blocked = detail.Blocked,

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
@@ -179,10 +180,13 @@ internal sealed class SpecTriggers(
             return true;
 
         var runs = await activeRuns.ListAsync(plan.Name, cancellationToken);
-        return runs.Any(run => run.DefinitionId == WorkflowIds.Teardown || IsFirstBootstrap(run));
+        return runs.Any(run => IsTeardown(run) || IsFirstBootstrap(run));
+
+        static bool IsTeardown(WorkflowInstance run) =>
+            ClusterWorkflows.FootprintOf(run.DefinitionId).Reach == Reach.Final;
 
         bool IsFirstBootstrap(WorkflowInstance run) =>
-            run.DefinitionId == WorkflowIds.Bootstrap && run.CreatedAt <= plan.CreatedAt;
+            run.Does(Duties.ConfigureCluster) && run.CreatedAt <= plan.CreatedAt;
     }
 
     private async Task<WorkflowInstance?> FindActiveAsync(ClusterTrigger trigger, CancellationToken token)

@@ -39,7 +39,7 @@ internal sealed class PatchOperation : Operation
 
     public override IReadOnlyList<OperationInput> Inputs => [Version, WhenDue];
 
-    public override Footprint Footprint => Footprint.Watching;
+    public override Footprint Footprint => Footprint.Watching with { Duties = Duties.ChangeVersion };
 
     public override bool Disrupts => true;
 

@@ -46,6 +46,7 @@ internal sealed class RollbackOperation : Operation
         Takes = Parts.Drains,
         Keeps = Parts.WorkerList,
         RecoversMasters = true,
+        Duties = Duties.ChangeVersion,
     };
 
     public override async Task CheckAsync(OperationScope scope)

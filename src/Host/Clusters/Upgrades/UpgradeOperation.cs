@@ -57,7 +57,11 @@ internal sealed class UpgradeOperation : Operation
 
     public override bool AsksWithPlan => true;
 
-    public override Footprint Footprint => Footprint.Routine with { Keeps = Parts.WorkerList | Parts.Drains };
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Keeps = Parts.WorkerList | Parts.Drains,
+        Duties = Duties.ChangeVersion | Duties.Soak,
+    };
 
     public override string BackupReason => "before an upgrade";
 

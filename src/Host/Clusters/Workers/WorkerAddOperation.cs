@@ -46,8 +46,12 @@ internal sealed class WorkerAddOperation : Operation
 
     public override bool Disrupts => false;
 
-    public override Footprint Footprint =>
-        Footprint.Routine with { Needs = Parts.WorkerCount, Keeps = Parts.WorkerCount | Parts.WorkerList };
+    public override Footprint Footprint => Footprint.Routine with
+    {
+        Needs = Parts.WorkerCount,
+        Keeps = Parts.WorkerCount | Parts.WorkerList,
+        Duties = Duties.AddWorkers,
+    };
 
     /// <summary>Null if the pool has the number of workers that the input names.</summary>
     public static async Task<string?> MissedTotalAsync(OperationScope scope)

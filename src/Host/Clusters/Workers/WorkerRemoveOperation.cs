@@ -50,6 +50,7 @@ internal sealed class WorkerRemoveOperation : Operation
     {
         Needs = Parts.WorkerCount | Parts.WorkerList,
         Keeps = Parts.WorkerCount | Parts.WorkerList,
+        Duties = Duties.RemoveWorkers,
     };
 
     public override Consent Consent => Consent.Losses;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Bootstrap;
 using Masterplan.Host.Clusters.Claims;
@@ -31,7 +32,9 @@ internal sealed class ClusterActions(ActiveRuns active, OwnWorkflows own)
             from operation in Operation.All
             let path = ClusterPath.Below(cluster.Cluster, operation.Page)
             let obstacle = work?.Obstacle(operation.Id)
-            let replaces = operation.Id == WorkflowIds.Apply && obstacle is { Workflow: WorkflowIds.Apply, Pace: RunPace.Halted }
+            let replaces = operation.Footprint.Does(Duties.ApplySpec)
+                && obstacle is { Pace: RunPace.Halted }
+                && obstacle.Does(Duties.ApplySpec)
             select new ActionLink(GroupOf(operation), operation.Label, path, obstacle is null || replaces, operation.NeedsAdmin);
         var workflows =
             from workflow in await own.ListAsync(cluster.Cluster, cancellationToken)

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
@@ -96,7 +97,7 @@ internal static class OperationPages
             if (view.Fields.FirstOrDefault(field => field.Kind == FieldKind.Spec) is not { } spec)
                 return Show(view);
             var choices = await context.Service<SpecChoices>().ReadAsync(context.RequestAborted);
-            var upgrades = operation.Id == WorkflowIds.Apply;
+            var upgrades = operation.Footprint.Does(Duties.ApplySpec);
             return Show(view with { Spec = new(spec.Value, cluster.ReadSpec().LastKnown, choices, upgrades) });
         }
         catch (ConfigurationException broken)

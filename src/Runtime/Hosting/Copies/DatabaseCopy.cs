@@ -108,7 +108,7 @@ public sealed class DatabaseCopy : IAsyncDisposable
     private static List<IEntityType> Tables(TableSet set)
     {
         using var context = set.Open();
-        return [.. context.Model.GetEntityTypes()];
+        return [.. context.Model.GetEntityTypes().Where(entity => entity.GetViewName() is null)];
     }
 
     private static string? PositionOf(IEntityType table) => table.FindProperty(PostgresModel.Position)?.GetColumnName();

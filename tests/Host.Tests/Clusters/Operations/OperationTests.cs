@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Masterplan.Activities.Tests;
 using Masterplan.Host.Clusters.Operations;
 
@@ -58,6 +59,21 @@ public sealed class OperationTests
         var ids = Repository.Workflows.Select(Path.GetFileNameWithoutExtension).Except(["webhook"]);
 
         ids.Where(id => source.Split($"\"{id}\"").Length > 2).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("Activities", "Claims", "Composition")]
+    [InlineData("Host/Clusters", "Operations", "Runs", "Webhooks")]
+    public void No_feature_compares_workflow_ids(string root, params string[] foundations)
+    {
+        var comparison = new Regex(@"(\b(is|not|or)|[=!]=|\w:) \(?WorkflowIds\.|WorkflowIds\.\w+ (=>|[=!]=)");
+        var files = Directory.GetDirectories(Repository.PathOf("src", root))
+            .ExceptBy([.. foundations, "bin", "obj"], Path.GetFileName)
+            .SelectMany(folder => Directory.GetFiles(folder, "*.cs", SearchOption.AllDirectories))
+            .ToList();
+
+        files.ShouldNotBeEmpty();
+        files.Where(file => comparison.IsMatch(File.ReadAllText(file))).ShouldBeEmpty();
     }
 
     private static string TypeOf(InputKind kind) => kind switch

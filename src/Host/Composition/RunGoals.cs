@@ -1,0 +1,63 @@
+using Masterplan.Host.Clusters.Apply;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Steering;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Runs;
+
+namespace Masterplan.Host.Composition;
+
+/// <summary>Lets an operation judge its run, which succeeds only if it has reached its goal.</summary>
+internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IWorkflowCancellationHandler
+{
+    public Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
+    {
+        if (instance is { ParentInstanceId: null, CorrelationId: not null })
+            Operation.Find(instance.DefinitionId)?.OnEnded(ScopeOf(instance, cancellationToken));
+
+        return Task.CompletedTask;
+    }
+
+    public async Task<string?> MissedAsync(
+        WorkflowInstance instance, Action<string> warn, CancellationToken cancellationToken)
+    {
+        var isAskedFor = instance.ParentInstanceId is null
+            || await parts.IsPartAsync(instance, cancellationToken);
+        if (!isAskedFor || Operation.Find(instance.DefinitionId) is not { } operation)
+            return null;
+        var scope = ScopeOf(instance, cancellationToken);
+        if (await scope.FindAsync() is null)
+            return null;
+
+        return await operation.MissedAsync(scope) ?? await MissedLiveAsync(instance, operation, scope, warn);
+    }
+
+    /// <summary>A person who skips a step accepts that its work stays undone.</summary>
+    private static async Task<string?> MissedLiveAsync(
+        WorkflowInstance instance, Operation operation, OperationScope scope, Action<string> warn)
+    {
+        if (await scope.FindPlanAsync() is not { } plan || operation.GoalOf(scope, plan) is not { } goal)
+            return null;
+
+        var conditions = await new LiveGoalCheck(scope, plan).CheckAsync(goal);
+        if (conditions.FirstOrDefault(condition => condition.IsUnknown) is { } unread)
+            warn($"The goal of this run could not be checked. {unread.Cause} `masterplan status {plan.Name}` looks again.");
+        if (conditions.FirstOrDefault(condition => condition.IsFalse) is not { Cause: var missed })
+            return null;
+
+        var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), instance.Id, scope.CancellationToken);
+        var hasSkippedStep = tree.Incidents.Any(incident => incident.Resolution == "Skipped");
+        return hasSkippedStep ? null : missed;
+    }
+
+    private OperationScope ScopeOf(WorkflowInstance instance, CancellationToken cancellationToken)
+    {
+        var input = RunInput.Of(instance);
+        input.Values[RunInput.ClusterName] = instance.CorrelationId ?? "";
+        return new(services, input, cancellationToken) { Run = instance.Id, Began = instance.CreatedAt };
+    }
+}
