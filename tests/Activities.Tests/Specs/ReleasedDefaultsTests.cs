@@ -43,7 +43,7 @@ public sealed class ReleasedDefaultsTests
     [Fact]
     public void Manifests_take_every_image_from_the_spec()
     {
-        var images = Directory.GetFiles(Repository.PathOf("src", "Activities", "Kubernetes", "AddOns"), "*.yaml").SelectMany(File.ReadLines)
+        var images = Directory.GetFiles(Repository.PathOf("src", "Activities", "AddOns"), "*.yaml").SelectMany(File.ReadLines)
             .Where(line => line.TrimStart(' ', '-').StartsWith("image:", StringComparison.Ordinal)).ToList();
         images.ShouldNotBeEmpty();
         images.ShouldAllBe(line => line.Contains("{{images.", StringComparison.Ordinal));
