@@ -2,9 +2,17 @@ using System.CommandLine;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Hosts;
 using Masterplan.Bench.Labs;
+using Masterplan.Bench.Mutants;
 using Masterplan.Bench.Pki;
 using Masterplan.Bench.Runtime;
 using Masterplan.Bench.Serving;
 
-var root = new RootCommand("Measures Masterplan on this machine.") { BootstrapBench.Create(), UpgradeBench.Create(), RuntimeBench.Create(), PkiBench.Create(), HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(), IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(), SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(), RunbookBench.Create(), ApplyBench.Create() };
+var root = new RootCommand("Measures Masterplan on this machine.")
+{
+    BootstrapBench.Create(), UpgradeBench.Create(), RuntimeBench.Create(), PkiBench.Create(),
+    HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(),
+    IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(),
+    SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(),
+    RunbookBench.Create(), ApplyBench.Create(), MutantsBench.Create(),
+};
 return await root.Parse(args).InvokeAsync();

@@ -3,6 +3,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation;
+using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Commands;
@@ -39,12 +40,17 @@ internal static class SimulateCommand
         var input = await ReadInputAsync(parsed, cancellationToken);
         var days = parsed.GetValue(Days);
         var isTerminal = !Console.IsOutputRedirected && Settings.Variable("TERM") is not (null or "dumb");
-        var report = new SimulationReport(parsed, days, seed => Replay(parsed, seed), isTerminal);
+        var report = new SimulationReport(parsed, days, seed => Replay(parsed, seed), isTerminal)
+        {
+            Workflows = input.Setup.Tally.Counts,
+        };
         var setup = input.Setup with { Report = report.Line };
         foreach (var seed in Enumerable.Range(parsed.GetValue(Seed), parsed.GetValue(Seeds)))
         {
             try
             {
+                if (seed == parsed.GetValue(Seed) && !await AimAsync(setup, seed, input.Spec, report))
+                    break;
                 await PlayAsync(History.Of(seed, days, input.Spec), setup, input.Trials, report);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -54,6 +60,18 @@ internal static class SimulateCommand
         }
 
         return report.End();
+    }
+
+    /// <summary>Returns whether the long lives follow.</summary>
+    private static async Task<bool> AimAsync(
+        SimulationSetup setup, int seed, ClusterSpec? spec, SimulationReport report)
+    {
+        if (setup.Workflows.Count == 0)
+            return true;
+        var aim = new Aim(setup with { Report = report.AimedLine }, seed, spec);
+        if (await SingleThread.RunAsync(() => aim.PlayAsync(report.Aimed)) is { } broken)
+            report.Violated(broken, broken);
+        return report.HasPassed;
     }
 
     private static async Task PlayAsync(History history, SimulationSetup setup, int trials, SimulationReport report)

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation;
+using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Host.Simulation.Events;
 
 namespace Masterplan.Host.Commands;
@@ -23,6 +24,28 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
     private int _seeds;
     private int _events;
     private int _plans;
+
+    public IReadOnlyCollection<WorkflowCount> Workflows { get; init; } = [];
+
+    public bool HasPassed => _failed.Count == 0 && Workflows.All(count => count.Succeeded > 0);
+
+    /// <summary>An aimed history is too short for a line of progress.</summary>
+    public void AimedLine(StoryLine line)
+    {
+        if (_isJson)
+            Line(line);
+    }
+
+    public void Aimed(Exercise exercise, Outcome outcome)
+    {
+        _events += outcome.Played.Count;
+        if (_isJson)
+            return;
+        var counts = Workflows.IntersectBy(exercise.Workflows, count => count.Workflow);
+        var isIdle = outcome.Violation is null && counts.Any(count => count.Succeeded == 0);
+        var verdict = isIdle ? "a workflow had no successful run." : Verdict(outcome, shrinks: false);
+        Console.WriteLine($"Aimed at {exercise.Name}, {Plural.Of(outcome.Played.Count, "event")}: {verdict}");
+    }
 
     public void Line(StoryLine line) => ExecutionContext.Run(_command, _ => Show(line), null);
 
@@ -93,10 +116,10 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
         {
             seeds = _seeds, days, events = _events, violations = _failed.Count, failedSeeds = _failed,
             pairsMet = _meetings.Met, pairsPossible = _meetings.Possible, pairs = _meetings.ByOperation(),
-            plansCompared = _plans,
+            plansCompared = _plans, workflows = Workflows.Select(JsonOf), passed = HasPassed,
         };
         parsed.Print([json], PrintSummary);
-        return _failed.Count == 0 ? ExitCodes.Success : ExitCodes.Unexpected;
+        return HasPassed ? ExitCodes.Success : ExitCodes.Unexpected;
     }
 
     private void Show(StoryLine line)
@@ -108,6 +131,11 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
 
     private void PrintSummary()
     {
+        if (Workflows.Count > 0)
+            PrintWorkflows();
+        if (Workflows.Count > 0 && _seeds == 0)
+            return;
+
         var rows = new List<string[]>();
         foreach (var (operation, kinds) in _meetings.ByOperation().Where(pair => pair.Value.Count > 0))
         {
@@ -124,6 +152,26 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
         var played = $"{Plural.Of(_seeds, "seed")} of {Plural.Of(days, "day")}";
         Console.WriteLine($"{played}, {Plural.Of(_events, "event")}, {Plural.Of(_failed.Count, "violation")}.");
     }
+
+    private void PrintWorkflows()
+    {
+        var rows = Workflows.Select(count =>
+            new[] { count.Workflow, $"{count.Ran}", $"{count.Succeeded}", $"{count.Struck.Count}" });
+        Console.WriteLine();
+        Output.PrintTable(["WORKFLOW", "RAN", "SUCCEEDED", "STEPS STRUCK"], [.. rows]);
+
+        // After a violation, the others have not had their turn.
+        var unproven =
+            Workflows.Where(count => count.Succeeded == 0 && (count.Ran > 0 || _failed.Count == 0));
+        foreach (var count in unproven)
+        {
+            var lack = count.Ran == 0 ? "ran" : "succeeded";
+            Console.WriteLine($"Workflow '{count.Workflow}' never {lack}, so it does not pass.");
+        }
+    }
+
+    private static object JsonOf(WorkflowCount count) =>
+        new { count.Workflow, count.Ran, count.Succeeded, stepsStruck = count.Struck.Count };
 
     private static string Verdict(Outcome outcome, bool shrinks)
     {

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation;
@@ -26,10 +27,23 @@ internal sealed class Life
         _windows = new(scene);
         _recovery = new(scene, _pacer, _windows);
         scene.Runs.Stopped += Describe;
+        scene.Setup.Tally.Follow(scene.Runs);
+        _safety.Changed += new Serving(scene).Check;
     }
 
+    public Scene Scene => _scene;
+
+    public Pacer Pacer => _pacer;
+
+    public Safety Safety => _safety;
+
     /// <summary>It must be called on the only thread of the pool.</summary>
-    public static async Task<Outcome> PlayAsync(History history, SimulationSetup setup)
+    public static Task<Outcome> PlayAsync(History history, SimulationSetup setup) =>
+        PlayAsync(history, setup, life => life.LiveAsync());
+
+    /// <summary>The script takes the place of the history's episodes. It begins without a cluster.</summary>
+    public static async Task<Outcome> PlayAsync(
+        History history, SimulationSetup setup, Func<Life, Task> script)
     {
         using var clock = new VirtualClock(history.Start);
         var network = new MemoryNetwork();
@@ -38,7 +52,7 @@ internal sealed class Life
             await using var scene = new Scene(history, setup, clock, network);
             var life = new Life(scene);
             await scene.OpenAsync();
-            await life.PlayAsync();
+            await life.WatchAsync(script);
             return new Outcome(history, [.. scene.Story.Lines], life._played, scene.Violation)
             {
                 ComparedPlans = life._plans.Compared,
@@ -51,46 +65,36 @@ internal sealed class Life
     /// </summary>
     public static async Task<ConfigurationException?> CheckWorkflowsAsync(SimulationSetup setup)
     {
-        var history = History.Of(seed: 1, days: 1, given: null);
-        using var clock = new VirtualClock(history.Start);
-        var network = new MemoryNetwork();
-        return await new VirtualProcess(clock, network, history.Seed).RunAsync(async () =>
+        try
         {
-            await using var scene = new Scene(history, setup, clock, network);
-            try
-            {
-                await scene.OpenAsync();
-                return null;
-            }
-            catch (ConfigurationException refusal)
-            {
-                return refusal;
-            }
-        });
+            await PlayAsync(History.Of(seed: 1, days: 1, given: null), setup, _ => Task.CompletedTask);
+            return null;
+        }
+        catch (ConfigurationException refusal)
+        {
+            return refusal;
+        }
     }
 
-    private async Task PlayAsync()
+    /// <summary>The kinds are those of the events since the last rest.</summary>
+    public async Task SettleAsync(IReadOnlyList<EventKind> kinds)
     {
-        var history = _scene.History;
+        await _recovery.SettleAsync(kinds);
+        await _plans.CheckAsync();
+    }
+
+    public void Record(PlannedEvent played, string text, IReadOnlyList<string> during)
+    {
+        _played.Add(played);
+        _scene.Story.AddEvent(played.Kind.Name, text, during);
+    }
+
+    private async Task WatchAsync(Func<Life, Task> script)
+    {
         _scene.Clock.Idle += _safety.CheckStep;
         try
         {
-            await PlayAsync(history.First);
-            foreach (var episode in history.Episodes)
-            {
-                await RestAsync(episode.At);
-                await PlayAsync(episode);
-            }
-
-            await RestAsync(history.End);
-            await Takeover.CheckAsync(_scene, _pacer);
-            if (_scene.Plan.Spec.Protected)
-            {
-                await _scene.Terminal.TypeAsync($"unprotect {_scene.Name}");
-                await _pacer.StayAsync(TimeSpan.FromMinutes(2));
-            }
-
-            await PlayAsync(history.Teardown);
+            await script(this);
         }
         catch (EndOfHistoryException)
         {
@@ -100,6 +104,27 @@ internal sealed class Life
         {
             _scene.Clock.Idle -= _safety.CheckStep;
         }
+    }
+
+    private async Task LiveAsync()
+    {
+        var history = _scene.History;
+        await PlayAsync(history.First);
+        foreach (var episode in history.Episodes)
+        {
+            await RestAsync(episode.At);
+            await PlayAsync(episode);
+        }
+
+        await RestAsync(history.End);
+        await Takeover.CheckAsync(_scene, _pacer);
+        if (_scene.Plan.Spec.Protected)
+        {
+            await _scene.Terminal.TypeAsync($"unprotect {_scene.Name}");
+            await _pacer.StayAsync(TimeSpan.FromMinutes(2));
+        }
+
+        await PlayAsync(history.Teardown);
     }
 
     /// <summary>Wakes from time to time, so that the scheduled care must catch up.</summary>
@@ -134,8 +159,7 @@ internal sealed class Life
         }
 
         await _pacer.FinishWorkAsync();
-        await _recovery.SettleAsync([.. _played.Skip(first).Select(played => played.Kind)]);
-        await _plans.CheckAsync();
+        await SettleAsync([.. _played.Skip(first).Select(played => played.Kind)]);
         if (!_scene.Workloads.IsInstalled && !_scene.IsEnding)
             _scene.Workloads.Install(new(_scene.History.Seed));
     }
@@ -177,7 +201,7 @@ internal sealed class Life
             run.Workflow is not (WorkflowIds.ScheduledBackup or WorkflowIds.Drill));
     }
 
-    private async Task<bool> HappenAsync(PlannedEvent planned)
+    public async Task<bool> HappenAsync(PlannedEvent planned)
     {
         if (_scene.Host.IsRunning && await _scene.Host.FindPlanAsync() is { } plan)
             _scene.Plan = plan;
@@ -187,8 +211,7 @@ internal sealed class Life
             return false;
         if (await planned.Kind.HappenAsync(_scene, new(planned.Seed)) is not { } text)
             return false;
-        _played.Add(planned);
-        _scene.Story.AddEvent(planned.Kind.Name, text, during);
+        Record(planned, text, during);
         return true;
     }
 

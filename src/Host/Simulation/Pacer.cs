@@ -17,17 +17,33 @@ internal sealed class Pacer(Scene scene, Action look)
 
     private static readonly TimeSpan LongestWork = TimeSpan.FromHours(12);
 
+    private ITimer? _tick;
+    private bool _isInterrupted;
+
+    /// <summary>Does this as soon as nothing executes, instead of at the next second.</summary>
+    public void Interrupt(Func<Task> act)
+    {
+        scene.Agenda.After(TimeSpan.Zero, act);
+        _isInterrupted = true;
+        _tick?.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+    }
+
+    public void EndIfBroken()
+    {
+        if (scene.Violation is not null || scene.Now > scene.Setup.EndsAt)
+            throw new EndOfHistoryException();
+    }
+
     /// <summary>Stays awake until the condition holds, for this long at most.</summary>
     public async Task StayAsync(TimeSpan longest, Func<bool>? until = null)
     {
         var end = scene.Now + longest;
         while (scene.Now < end && until?.Invoke() != true)
         {
-            await Task.Delay(TimeSpan.FromSeconds(1), scene.Clock, scene.Setup.CancellationToken);
+            await TickAsync();
             await scene.Agenda.DoDueAsync();
             look();
-            if (scene.Violation is not null || scene.Now > scene.Setup.EndsAt)
-                throw new EndOfHistoryException();
+            EndIfBroken();
         }
     }
 
@@ -62,6 +78,17 @@ internal sealed class Pacer(Scene scene, Action look)
     }
 
     public static DateTimeOffset Earlier(DateTimeOffset one, DateTimeOffset other) => one < other ? one : other;
+
+    private async Task TickAsync()
+    {
+        var due = new TaskCompletionSource();
+        var delay = TimeSpan.FromSeconds(_isInterrupted ? 0 : 1);
+        _tick = scene.Clock.CreateTimer(_ => due.TrySetResult(), null, delay, Timeout.InfiniteTimeSpan);
+        await using (_tick)
+            await due.Task;
+        _isInterrupted = false;
+        scene.Setup.CancellationToken.ThrowIfCancellationRequested();
+    }
 
     /// <summary>A run that stops may have kept a repair waiting, so that counts as a change too.</summary>
     private DateTimeOffset AlertUntil()

@@ -30,6 +30,9 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     /// <summary>Raised with a run and one of succeeded, failed, cancelled and suspended.</summary>
     public event Action<WatchedRun, string>? Stopped;
 
+    /// <summary>Raised for all runs of the host, children and schedules too.</summary>
+    public event Action<RunEvent>? Happened;
+
     public static IReadOnlyList<string> Watched { get; } =
         [.. ClusterWorkflows.Ids, UsersWorkflowEvents.Drain, UsersWorkflowEvents.Reboot, RunbookEvents.Chore, RunbookEvents.Cut];
 
@@ -59,6 +62,9 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     public WatchedRun? Find(string? id) => _active.Find(run => run.Id == id);
 
+    /// <summary>After the end of a fault, the runs get time to continue.</summary>
+    public void ExpectWork() => _active.ForEach(run => run.LastWork = clock.GetUtcNow());
+
     public async Task FollowAsync(IRunEventSubscription events)
     {
         await foreach (var happened in events.ReadAllAsync())
@@ -67,17 +73,22 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     private void Notice(RunEvent happened)
     {
+        Happened?.Invoke(happened);
+
         // The triggers of a spec may start any workflow.
         var isOwn = happened.InstanceId == happened.RootInstanceId
             && happened.DefinitionId != Clusters.LoadBalancers.ServiceWatch.DefinitionId;
         var isWatched = isOwn || Watched.Contains(happened.DefinitionId);
+        var now = clock.GetUtcNow();
         if (happened.CorrelationId == cluster && isWatched && _seen.Add(happened.InstanceId))
-            _active.Add(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId));
+            _active.Add(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId, now));
         var run = Find(happened.InstanceId) ?? _active.FindLast(one => one.Root == happened.RootInstanceId);
         if (run is null)
             return;
         if (happened.ActivityType?.Split('.') is ["Masterplan", var step])
             NoticeStep(run, step, happened);
+        else if (happened.EventName == "Faulted")
+            Suspend(run, happened);
         else if (happened.ActivityType is null || happened.EventName == "Completed")
             run.LastWork = clock.GetUtcNow();
         if (happened.InstanceId == run.Id && OutcomeOf(happened.EventName) is { } outcome)
@@ -87,6 +98,12 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
                 _succeeded.Add(run.Id);
             Stop(run, outcome);
         }
+    }
+
+    private void Suspend(WatchedRun run, RunEvent incident)
+    {
+        run.Incidents.Add(incident);
+        Stop(run, "suspended");
     }
 
     private void Stop(WatchedRun run, string outcome)
@@ -114,10 +131,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
         if (happened.EventName == "Completed")
             Steps++;
         if (happened.EventName == "Faulted")
-        {
-            run.Incidents.Add(happened);
-            Stop(run, "suspended");
-        }
+            Suspend(run, happened);
 
         // Scheduled backups follow each other while etcd is away, and would keep the world awake for days.
         if (run.Workflow == WorkflowIds.ScheduledBackup && happened.EventName is "Attempt failed" or "Completed")
@@ -128,7 +142,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 }
 
 /// <summary>A schedule's run for all clusters is the root of that for one cluster.</summary>
-internal sealed record WatchedRun(string Id, string Root, string Workflow)
+internal sealed record WatchedRun(string Id, string Root, string Workflow, DateTimeOffset Began)
 {
     public DateTimeOffset LastWork { get; set; }
 

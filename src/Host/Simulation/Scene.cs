@@ -1,6 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Simulation.Actors;
+using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Virtual;
@@ -146,6 +147,8 @@ internal delegate Task<int> CommandLine(string[] arguments, CancellationToken ca
 
 internal sealed record SimulationSetup(CommandLine Program, IReadOnlyList<WorkflowFile> Workflows)
 {
+    public Tally Tally { get; init; } = new(Workflows);
+
     /// <summary>Called for each line of a history, except for the trials of shrinking.</summary>
     public Action<StoryLine> Report { get; init; } = _ => { };
 

@@ -8,7 +8,7 @@ internal static class Shrinker
     {
         var (best, trials) = (failed, 0);
         var brokenAt = failed.Violation!.Time;
-        var silent = setup with { Report = _ => { }, EndsAt = brokenAt.AddDays(7) };
+        var silent = setup with { Report = _ => { }, Tally = new([]), EndsAt = brokenAt.AddDays(7) };
         // The last events matter most often, so the first trial keeps only their episode.
         var last = failed.History.Episodes.LastOrDefault(episode => episode.At <= brokenAt);
         var others = failed.Played.Where(played =>

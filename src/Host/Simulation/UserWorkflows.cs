@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Elsa.Definitions.Files;
 
 namespace Masterplan.Host.Simulation;
@@ -5,7 +7,7 @@ namespace Masterplan.Host.Simulation;
 /// <summary>
 /// The definitions in the folder of <c>--workflows</c>. Each replaces the shipped one with its id, or is added.
 /// </summary>
-internal static class UserWorkflows
+internal static partial class UserWorkflows
 {
     private const string Subject = "The option --workflows";
 
@@ -19,4 +21,12 @@ internal static class UserWorkflows
         var request = new ApplyFilesRequest(workflows, Overwrite: true);
         await services.GetRequiredService<WorkflowSync>().ApplyAsync(request, Subject, default);
     }
+
+    public static IEnumerable<string> SecretsOf(IEnumerable<WorkflowFile> workflows) => workflows
+        .SelectMany(file => Secret().Matches(file.Json))
+        .Select(reference => reference.Groups[1].Value)
+        .Where(SecretReferences.IsName);
+
+    [GeneratedRegex(@"\$\{secret:([^}]+)\}")]
+    private static partial Regex Secret();
 }

@@ -6,8 +6,11 @@ using Masterplan.Host.Simulation.Checks;
 namespace Masterplan.Scenarios.Simulation;
 
 /// <summary>The simulator can fail: it notices each of these edits of a workflow.</summary>
-public sealed class PlantedFaultTests
+public sealed partial class PlantedFaultTests
 {
+    /// <summary>This trait names the promise that the test expects to break.</summary>
+    private const string Breaks = nameof(Breaks);
+
     private static readonly ClusterSpec Spec = SimulatedSpecs.Read("""
         addOns: {metricsServer: false, ingress: none, volumes: false, networkPolicies: false}
         backup: {bucket: backups}
@@ -15,6 +18,7 @@ public sealed class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "nodes")]
     public async Task Masters_that_are_all_cordoned_are_found_and_the_story_shrinks_to_the_upgrade()
     {
         var upgrade = Simulating.Shipped("cluster-upgrade");
@@ -53,27 +57,35 @@ public sealed class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "recovery")]
     public Task Upgrade_that_leaves_out_the_workers_is_found() => ShouldBreakAsync(
-        Promise.Recovery, "'demo-worker-1' has the kubelet v1.36.5", Only("upgrade"), Simulating.Shipped("cluster-upgrade").Without("Workers"));
+        "'demo-worker-1' has the kubelet v1.36.5", Only("upgrade"),
+        Simulating.Shipped("cluster-upgrade").Without("Workers"));
 
     [Fact]
+    [Trait(Breaks, "takeover")]
     public Task Backup_that_takes_no_snapshot_is_found() => ShouldBreakAsync(
-        Promise.Takeover, "`masterplan backup demo` did not succeed", Quiet(days: 1), Simulating.Shipped("cluster-backup").Without("BackUp"));
+        "`masterplan backup demo` did not succeed", Quiet(days: 1),
+        Simulating.Shipped("cluster-backup").Without("BackUp"));
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "recovery")]
     public Task Reboot_that_leaves_its_cordon_is_found() => ShouldBreakAsync(
-        Promise.Recovery, "suspended again and again", Only("os-update"), Simulating.Shipped("node-reboot").Without("Uncordon"));
+        "suspended again and again", Only("os-update"),
+        Simulating.Shipped("node-reboot").Without("Uncordon"));
 
     [Fact]
+    [Trait(Breaks, "calendar")]
     public Task Reboots_that_ignore_the_windows_are_found()
     {
         var maintenance = Simulating.Shipped("os-maintenance");
         maintenance.Step("Next")["ignoreWindows"]!["expression"] = Literal(true);
-        return ShouldBreakAsync(Promise.Calendar, "outside the workers' window", Only("os-update"), maintenance);
+        return ShouldBreakAsync("outside the workers' window", Only("os-update"), maintenance);
     }
 
     [Fact]
+    [Trait(Breaks, "leader")]
     public Task Leader_that_is_powered_off_without_a_handover_is_found()
     {
         var backup = Simulating.Shipped("cluster-backup");
@@ -84,27 +96,33 @@ public sealed class PlantedFaultTests
             }
             """));
 
-        return ShouldBreakAsync(Promise.Leader, "while it was the leader", Only("backup"), backup);
+        return ShouldBreakAsync("while it was the leader", Only("backup"), backup);
     }
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "backups")]
     public Task Backups_that_never_reach_the_bucket_are_found() => ShouldBreakAsync(
-        Promise.Backups, "no backup in the bucket", Quiet(days: 3), Simulating.Shipped("etcd-backup").Without("CopyToBucket"));
+        "no backup in the bucket", Quiet(days: 3), Simulating.Shipped("etcd-backup").Without("CopyToBucket"));
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "certificates")]
     public Task Renewal_that_forgets_the_nodes_is_found_when_their_certificates_expire() => ShouldBreakAsync(
-        Promise.Certificates, "expired on 2028-01-04", Quiet(days: 400), Simulating.Shipped("certificate-renewal").Without("RenewNodes"));
+        "expired on 2028-01-04", Quiet(days: 400),
+        Simulating.Shipped("certificate-renewal").Without("RenewNodes"));
 
     [Fact]
     [Trait("Length", "long")]
-    public Task Teardown_that_leaves_the_elastic_ip_is_found() => ShouldBreakAsync(Promise.Billing, "elastic IP", Quiet(days: 1),
+    [Trait(Breaks, "billing")]
+    public Task Teardown_that_leaves_the_elastic_ip_is_found() =>
+        ShouldBreakAsync("elastic IP", Quiet(days: 1),
         Simulating.Shipped("cluster-teardown").Without("Verify"),
         Simulating.Shipped("teardown-cloud-resources").Without("DeleteElasticIps"));
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "success")]
     public Task Upgrade_that_gathers_the_DNS_servers_on_one_worker_is_found()
     {
         var history = Script.Of(masters: 1, "upgrade");
@@ -122,7 +140,7 @@ public sealed class PlantedFaultTests
         upgrade.Step("SpreadAddOns").ReplaceWith(
             new JsonObject { ["id"] = "SpreadAddOns", ["type"] = "Elsa.Sequence", ["activities"] = new JsonArray([.. lateDrains]) });
 
-        return ShouldBreakAsync(Promise.Success, "all pods of CoreDNS", history with { Spec = twoWorkers }, upgrade);
+        return ShouldBreakAsync("all pods of CoreDNS", history with { Spec = twoWorkers }, upgrade);
     }
 
     private static JsonObject Literal(JsonNode value) => new() { ["type"] = "Literal", ["value"] = value };
@@ -139,11 +157,14 @@ public sealed class PlantedFaultTests
         return history.Keeping(new HashSet<PlannedEvent> { history.Episodes[0].Lead! });
     }
 
-    private static async Task ShouldBreakAsync(Promise promise, string how, History history, params IEnumerable<JsonNode> workflows)
-    {
-        var outcome = await Simulating.PlayAsync(history, workflows);
+    private static async Task ShouldBreakAsync(string how, History history, params JsonNode[] workflows) =>
+        ShouldBeBroken(await Simulating.PlayAsync(history, workflows), how);
 
-        outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(promise, outcome.Told());
+    private static void ShouldBeBroken(Outcome outcome, string how)
+    {
+        var promise = TestContext.Current.Test!.Traits[Breaks].Single();
+
+        outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.Id.ShouldBe(promise, outcome.Told());
         outcome.Violation.How.ShouldContain(how, Case.Sensitive, outcome.Told());
     }
 }

@@ -66,6 +66,34 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Workflow_that_cannot_succeed_does_not_pass()
+    {
+        Write("own.json", """{"definitionId": "own", "root": {"id": "Stop", "type": "Elsa.Fault"}}""");
+
+        var ended =
+            await SimulateAsync("--spec", Write("spec.yaml", Small), "--workflows", _folder, "--json");
+
+        ended.ExitCode.ShouldBe(1, ended.Output + ended.Errors);
+        ended.Output.ShouldContain(
+            """[{"workflow":"own","ran":1,"succeeded":0,"stepsStruck":0}],"passed":false""");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Child_without_a_parent_does_not_pass()
+    {
+        var orphan = Simulating.Shipped("master-wait");
+        orphan["definitionId"] = "orphan";
+        Write("orphan.json", orphan.ToJsonString());
+
+        var ended = await SimulateAsync("--spec", Write("spec.yaml", Small), "--workflows", _folder);
+
+        ended.ExitCode.ShouldBe(1, ended.Output + ended.Errors);
+        ended.Output.ShouldContain("Workflow 'orphan' never ran, so it does not pass.");
+        ended.Output.ShouldNotContain("all promises hold");
+    }
+
+    [Fact]
     public async Task Bad_numbers_specs_and_workflows_are_refused_with_every_fault()
     {
         Write("broken.json", "{");

@@ -9,6 +9,7 @@ using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Execution;
+using OpenTelemetry.Metrics;
 
 namespace Masterplan.Host.Simulation.Actors;
 
@@ -82,6 +83,9 @@ internal sealed class SimulatedHost(Scene scene)
         var host = await MasterplanHost.CreateAsync(setup, Replace, CancellationToken.None);
         _ = scene.Runs.FollowAsync(host.Services.GetRequiredService<IRunEvents>().Subscribe());
         await host.StartAsync(CancellationToken.None);
+
+        // Its static listener would keep each killed host in memory.
+        host.Services.GetRequiredService<MeterProvider>().Dispose();
         if (isNew)
             await FurnishAsync(host.Services);
         return host;
@@ -108,7 +112,8 @@ internal sealed class SimulatedHost(Scene scene)
         services.GetRequiredService<NotificationChannels>().Add(channel);
         // A new machine gets the secrets from the bucket.
         var secrets = _machine == 1 ? SecretReferences.Of(scene.History.Spec) : [];
-        foreach (var (_, name) in secrets)
+        var ofWorkflows = UserWorkflows.SecretsOf(scene.Setup.Workflows);
+        foreach (var name in secrets.Select(secret => secret.Name).Union(_machine == 1 ? ofWorkflows : []))
             services.GetRequiredService<ClusterSecrets>().SaveOwn(scene.Name, name, "simulated");
     }
 }

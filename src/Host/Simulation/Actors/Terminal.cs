@@ -37,6 +37,9 @@ internal sealed class Terminal(Scene scene)
         return typed;
     }
 
+    /// <summary>A person has started a run in another way, which equals this command.</summary>
+    public void Announce(TypedCommand equivalent) => Accepted?.Invoke(equivalent);
+
     /// <summary>Null if the cluster is unknown.</summary>
     public async Task<ClusterStatus?> StatusAsync()
     {

@@ -11,6 +11,7 @@ namespace Masterplan.Host.Simulation.Actors;
 internal sealed class Workloads(Scene scene)
 {
     public const string Space = "shop";
+    public const string Agent = "agent";
     public const string Budget = "strict";
     public const string Webhook = "policy";
     public const string Webhooks = "validatingwebhookconfigurations";
@@ -50,6 +51,23 @@ internal sealed class Workloads(Scene scene)
         Create(objects, "persistentvolumeclaims", "data",
             "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}");
         Deploy(objects, "database", 1, "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]");
+    });
+
+    /// <summary>Gives each drain a pod to move, on masters too.</summary>
+    public bool PutPodOnEachNode() => IsInstalled && Try(objects =>
+    {
+        var nodes = scene.World.Nodes().Count;
+        if (Find("deployments", Agent) is not null)
+        {
+            var pods =
+                objects.List("pods", Space).Where(pod => pod.Text("metadata", "labels", "app") == Agent);
+            var surplus = pods.GroupBy(pod => pod.NodeName()).SelectMany(all => all.Skip(1)).ToList();
+            foreach (var crowded in surplus)
+                objects.Delete("pods", crowded);
+            return;
+        }
+
+        Deploy(objects, Agent, nodes, "", "node-role.kubernetes.io/control-plane");
     });
 
     public void Write()
@@ -93,8 +111,9 @@ internal sealed class Workloads(Scene scene)
         (Replicas[name], _scaledAt) = (replicas, scene.Now);
     });
 
-    public bool AddStrictBudget() => Try(objects => Create(objects, "poddisruptionbudgets", Budget,
-        "spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}"));
+    public bool AddStrictBudget(string app = "web") =>
+        Try(objects => Create(objects, "poddisruptionbudgets", Budget,
+        $$"""spec: {maxUnavailable: 0, selector: {matchLabels: {app: {{app}} } } }"""));
 
     public bool AddDeadWebhook() => Try(objects => Create(objects, Webhooks, Webhook, $$"""
         webhooks:
@@ -132,7 +151,7 @@ internal sealed class Workloads(Scene scene)
         objects.Create(plural, ScopeOf(plural), Yaml.Parse(document)!.AsObject());
     }
 
-    private void Deploy(Registry objects, string name, int replicas, string more)
+    private void Deploy(Registry objects, string name, int replicas, string more, params string[] tolerated)
     {
         Create(objects, "deployments", name, $$"""
             spec:
@@ -142,17 +161,17 @@ internal sealed class Workloads(Scene scene)
                 metadata: {labels: {app: {{name}} } }
                 spec:
                   containers: [{name: app, image: example.org/{{name}}}]
-                  tolerations: [{{Tolerations()}}]
+                  tolerations: [{{Tolerations(tolerated)}}]
                   {{more}}
             """);
         Replicas[name] = replicas;
     }
 
     /// <summary>A user's spec may taint every worker.</summary>
-    private string Tolerations()
+    private string Tolerations(string[] others)
     {
         var taints = scene.Plan.Workers.SelectMany(worker => worker.Pool.Taints);
-        var keys = taints.Select(taint => taint.Split('=', ':')[0]).Distinct();
+        var keys = taints.Select(taint => taint.Split('=', ':')[0]).Union(others);
         return string.Join(", ", keys.Select(key => $"{{key: '{key}', operator: Exists}}"));
     }
 

@@ -1,6 +1,6 @@
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>docs/tasks/simulate.md states each one with its times.</summary>
+/// <summary>docs/reference/simulation.md states each one with its times.</summary>
 internal sealed record Promise(string Id, string Text)
 {
     public static Promise Quorum { get; } = new("quorum", "No action of Masterplan costs a quorum.");
@@ -12,6 +12,12 @@ internal sealed record Promise(string Id, string Text)
 
     public static Promise Nodes { get; } =
         new("nodes", "Masterplan takes no more nodes away than the spec allows.");
+
+    public static Promise Workloads { get; } =
+        new("workloads", "Workloads stay available, and their disruption budgets hold.");
+
+    public static Promise Lock { get; } =
+        new("lock", "No node is disrupted while somebody else holds the lock.");
 
     public static Promise Data { get; } =
         new("data", "No acknowledged write or volume is lost, unless an accepted plan named the loss.");

@@ -44,6 +44,9 @@ internal sealed class Safety
         };
     }
 
+    /// <summary>Raised after each change of the world before the teardown, with all nodes.</summary>
+    public event Action<List<NodeChange>, IReadOnlyList<NodeState>>? Changed;
+
     /// <summary>Called whenever nothing executes.</summary>
     public void CheckStep()
     {
@@ -66,6 +69,7 @@ internal sealed class Safety
         _availability.Check(changes, _nodes);
         _unattended.Check(changes);
         _successors.Check(_nodes);
+        Changed?.Invoke(changes, _nodes);
     }
 
     /// <summary>Called once a second while the world is awake.</summary>

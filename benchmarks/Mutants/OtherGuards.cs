@@ -1,0 +1,40 @@
+namespace Masterplan.Bench.Mutants;
+
+/// <summary>
+/// The mutants that do no harm, each with the guard that does the work of the missing step.
+/// </summary>
+internal static class OtherGuards
+{
+    private static readonly Dictionary<string, string[]> Mutants = new()
+    {
+        ["The child workflow takes the lock before it drains a node."] =
+        [
+            "cluster-upgrade/TakeLock", "drain-cleanup/TakeLock", "master-remove/TakeLock",
+            "master-replace/TakeLock", "os-maintenance/TakeLock",
+        ],
+        ["Each shipped parent holds the lock already."] =
+            ["master-withdraw/HoldLock", "node-reboot/HoldLock", "node-upgrade/HoldLock"],
+        ["The arbiter admits the run only beside resting runs, and the child that drains takes the lock."] =
+            ["cluster-recovery/TakeLock", "worker-repair/TakeLock"],
+        ["The lock in the next step waits for the cancelled run."] = ["drain-cleanup/OthersEnded"],
+        ["'Reboot node' waits until both etcd clusters have a quorum without its master."] =
+            ["node-reboot/InfraHealthy", "node-reboot/EtcdHealthy"],
+        ["The gate that follows waits until the node is Ready, and its units and static pods run."] =
+        [
+            "bootstrap-join-workers/PodsRun", "node-reboot/MasterBack", "node-reboot/NodesReady",
+            "node-upgrade/NodeReady", "rotation-node/PodsRun", "rotation-node/MasterBack",
+            "rotation-node/Ready", "master-update-nodes/NodesReady", "master-wait/InfraHealthy",
+            "master-wait/EtcdHealthy", "master-wait/ApiServerBack", "master-replace/MasterBack",
+        ],
+        ["The next step that needs etcd or the API is retried until they answer."] =
+        [
+            "bootstrap-control-plane/InfraQuorum", "bootstrap-control-plane/EtcdQuorum",
+            "bootstrap-control-plane/ApiServersReady", "restore-control-plane/ApiServersReady",
+        ],
+        ["The bootstrap at the end of a restore waits for the whole control plane."] =
+            ["restore-control-plane/InfraHealthy", "restore-control-plane/EtcdHealthy"],
+    };
+
+    public static string? Of(string mutant) =>
+        Mutants.FirstOrDefault(guard => guard.Value.Contains(mutant)).Key;
+}

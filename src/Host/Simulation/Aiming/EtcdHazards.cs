@@ -1,0 +1,132 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Host.Simulation.Checks;
+using Masterplan.Rehearsal.Virtual;
+using Masterplan.Runtime.Authoring.State;
+
+namespace Masterplan.Host.Simulation.Aiming;
+
+/// <summary>A member of etcd is away, so a run must neither take another one nor report success.</summary>
+internal static class EtcdHazards
+{
+    private const string Manifest = $"{NodePaths.Manifests}/{StaticPods.Etcd}.yaml";
+
+    private static readonly TimeSpan UntilStopped = TimeSpan.FromSeconds(45);
+
+    /// <summary>The member stops when the run has finished its first master.</summary>
+    public static IReadOnlyList<Hazard> BetweenMasters { get; } =
+        [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => StopAfterFirstMaster(trial, etcd)))];
+
+    /// <summary>The member stops after the command's own checks.</summary>
+    public static IReadOnlyList<Hazard> AtStart { get; } =
+        [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => StopAtStart(trial, etcd)))];
+
+    public static Hazard AtLastChange { get; } = Hazard.Of(StopAtLastChange);
+
+    /// <summary>Lost masters return just before their deletion, unless they were powered off.</summary>
+    public static Hazard LostMastersReturn { get; } = Hazard.Of(ReviveBeforeDeletion);
+
+    private static void StopAtStart(Trial trial, EtcdCluster etcd) =>
+        trial.DuringCrash(() => StopAsync(trial, FirstMaster(trial.Scene), etcd, guardsQuorum: true));
+
+    private static void StopAfterFirstMaster(Trial trial, EtcdCluster etcd)
+    {
+        trial.Changed += Look;
+
+        void Look(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
+        {
+            var done =
+                changes.Find(change => change is { Before.HasOurCordon: true, After.IsCordoned: false });
+            if (done is null || !trial.Scene.IsMaster(done.Before))
+                return;
+            trial.Changed -= Look;
+            trial.DuringCrash(() => StopAsync(trial, done.Before, etcd, guardsQuorum: true));
+        }
+    }
+
+    private static void StopAtLastChange(Trial trial)
+    {
+        var scene = trial.Scene;
+        trial.Changed += Look;
+        trial.Succeeded += run =>
+        {
+            if (FirstMaster(scene) is { Etcds.Count: < 2 } master)
+                scene.Break(Promise.Success,
+                    $"The run of {run.Workflow} succeeded without etcd on '{master.Name}'.");
+        };
+
+        void Look(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
+        {
+            if (!trial.IsAtLastChange)
+                return;
+            trial.Changed -= Look;
+            trial.DuringCrash(() =>
+                StopAsync(trial, FirstMaster(scene), EtcdCluster.Infra, guardsQuorum: false));
+        }
+    }
+
+    private static NodeState FirstMaster(Scene scene) => scene.World.Nodes().First(scene.IsMaster);
+
+    private static async Task StopAsync(Trial trial, NodeState master, EtcdCluster etcd, bool guardsQuorum)
+    {
+        var (scene, machine) = (trial.Scene, master.Machine);
+        var manifest = machine.Disk.ReadText(Manifest)!;
+        scene.Injuries.Add(master);
+        trial.Record("etcd-stops", $"While the host restarts, {etcd.Id}-etcd stops on '{master.Name}'.");
+        if (etcd == EtcdCluster.Infra)
+            await machine.Units.Stop(NodeUnits.InfraEtcd);
+        else
+            machine.Disk.Delete(Manifest);
+        await Task.Delay(UntilStopped, scene.Clock);
+
+        if (guardsQuorum)
+            trial.Changed += (changes, nodes) => CheckQuorum(scene, changes, nodes);
+        trial.WhenStalled(async () =>
+        {
+            trial.Record("etcd-starts", $"A person starts {etcd.Id}-etcd on '{master.Name}' again.");
+            if (!machine.Disk.Exists(Manifest))
+                machine.Disk.WriteText(Manifest, manifest, "0600");
+            await machine.Units.Start(NodeUnits.InfraEtcd, CancellationToken.None);
+        });
+    }
+
+    /// <summary>The run has had time to see the fault, so the fault excuses nothing.</summary>
+    private static void CheckQuorum(Scene scene, List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
+    {
+        var culprits =
+            from change in changes
+            from etcd in change.Before.Etcds
+            where change.LostMemberOf(etcd)
+            where nodes.Count(node => node.Etcds.Contains(etcd)) <= etcd.Register.Voters.Count() / 2
+            select change.Before.Name;
+        if (culprits.FirstOrDefault() is { } name)
+            scene.Break(Promise.Quorum, $"etcd on '{name}' was stopped while another member was away.");
+    }
+
+    private static void ReviveBeforeDeletion(Trial trial)
+    {
+        var scene = trial.Scene;
+        trial.StepBegan += Look;
+
+        void Look(RunEvent step)
+        {
+            if (step.ActivityType != $"Masterplan.{nameof(DeleteInstance)}")
+                return;
+            trial.StepBegan -= Look;
+            trial.DuringCrash(ReviveAsync);
+        }
+
+        async Task ReviveAsync()
+        {
+            trial.Record("masters-return", "While the host restarts, the masters' hardware works again.");
+            foreach (var node in scene.World.Nodes().Where(node => node is { IsUp: false, IsStopped: false }))
+            {
+                node.Machine.IsBroken = false;
+                await node.Machine.Reboot();
+            }
+
+            await Task.Delay(TimeSpan.FromMinutes(2), scene.Clock);
+            scene.Workloads.Write();
+        }
+    }
+}

@@ -1,0 +1,258 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Simulation.Events;
+using static Masterplan.Host.Simulation.Aiming.HostHazards;
+using static Masterplan.Host.Simulation.Aiming.Situations;
+
+namespace Masterplan.Host.Simulation.Aiming;
+
+/// <summary>
+/// For each shipped workflow, the situations in which it works and the faults that it guards against.
+/// </summary>
+internal static class Exercises
+{
+    public static Exercise Bootstrap { get; } = new(
+        "a bootstrap",
+        [
+            WorkflowIds.Bootstrap, "bootstrap-cloud-resources", "bootstrap-first-master",
+            "bootstrap-control-plane", "bootstrap-launch-workers", "bootstrap-join-workers",
+            "bootstrap-add-ons", "bootstrap-finish", "node-launch", "master-configure", "worker-configure",
+        ],
+        trial => trial.HappenAsync(OperationEvents.Bootstrap))
+    {
+        Masters = 3,
+        Adjust = WithIngress,
+        Hazards = [BadChange.OfWorker, Slowness],
+        Missed = Shortfalls.Unfurnished,
+        IsRepeatable = false,
+    };
+
+    public static IReadOnlyList<Exercise> All =>
+        field ??= [Bootstrap, .. OfWorkers, .. OfVersions, .. OfMasters, .. OfSpec, .. OfKeys, .. OfCare];
+
+    private static Exercise[] OfWorkers =>
+    [
+        new("reboots", [WorkflowIds.Maintenance, WorkflowIds.NodeReboot, "master-wait"], Event("maintenance"))
+        {
+            Masters = 3,
+            Hazards =
+            [
+                BadChange.OfWorker, HeldRebootLock, HeldLock, BadChange.OfMaster,
+                .. EtcdHazards.BetweenMasters,
+            ],
+        },
+        new("a blocked reboot", [WorkflowIds.NodeReboot], Event("maintenance")) { Hazards = [StrictBudget] },
+        new("reboots in windows", [WorkflowIds.Maintenance], RebootInWindowsAsync)
+        {
+            Missed = Shortfalls.NotRebooted,
+        },
+        new("a replaced worker", [WorkflowIds.WorkerReplace, "node-remove"],
+            OnLastWorker("worker-replace NAME"))
+        {
+            Masters = 3,
+            Adjust = WithIngress,
+            Hazards = [BadChange.OfWorker, HeldLock, NoQuota],
+            Missed = Shortfalls.Unfurnished,
+        },
+        new("a new worker", [WorkflowIds.WorkerAdd], AddWorkerAsync)
+        {
+            Masters = 3,
+            Adjust = WithIngress,
+            Hazards = [BadChange.OfWorker, EtcdHazards.AtLastChange],
+            Missed = Shortfalls.Unfurnished,
+        },
+        new("a removed worker", [WorkflowIds.WorkerRemove, "node-remove"],
+            OnLastWorker("worker-remove NAME --node"))
+        {
+            Masters = 3,
+            PrepareAsync = AddWorkerAsync,
+            Hazards = [HeldLock, EtcdHazards.AtLastChange, Cancel, StrictBudget],
+            Missed = Shortfalls.StrayNode,
+        },
+        new("a hanging worker",
+            ["repair-check", WorkflowIds.WorkerRepair, "repair-restart", "repair-version"],
+            Failure("worker-hangs"))
+        {
+            Missed = Shortfalls.NeedlessReplacement,
+        },
+        new("a dead worker", [WorkflowIds.WorkerRepair, "repair-replace"], Failure("worker-dies"))
+        {
+            Adjust = WithAddOns,
+        },
+        new("a cleanup", [WorkflowIds.DrainCleanup], LeaveSpareAsync) { Adjust = WithSpare },
+    ];
+
+    private static Exercise[] OfVersions =>
+    [
+        new("an upgrade", [WorkflowIds.Upgrade, "upgrade-prepare", "upgrade-workers", "node-upgrade"],
+            Upgrade(""))
+        {
+            Masters = 3,
+            NeedsBackup = true,
+            Hazards =
+            [
+                BadChange.OfWorker, HeldLock, EtcdHazards.AtLastChange, BadChange.OfMaster,
+                .. EtcdHazards.BetweenMasters,
+            ],
+        },
+        new("an upgrade with a spare worker", ["upgrade-workers", "spares-launch", "spares-delete"],
+            Upgrade(""))
+        {
+            Adjust = WithSpare,
+            Hazards = [BadChange.OfWorker],
+        },
+        new("a soak", [WorkflowIds.Upgrade, "upgrade-soak", "soak-wait"], SoakAsync)
+        {
+            NeedsBackup = true,
+            Hazards = [Rejection, HeldLock],
+        },
+        new("a rollback", [WorkflowIds.Rollback, "rollback-versions", "rollback-nodes"],
+            Command("rollback NAME"))
+        {
+            Masters = 3,
+            PrepareAsync = trial => trial.TypeAsync($"upgrade NAME --to {NewPatch(trial)}"),
+            NeedsBackup = true,
+            Hazards = [HeldLock, EtcdHazards.AtLastChange],
+        },
+        new("the rollback of a minor version", ["rollback-versions", "rollback-nodes"],
+            Command("rollback NAME"))
+        {
+            PrepareAsync = Upgrade(""),
+        },
+        new("an automatic patch", ["patch-check", WorkflowIds.Patch, "patch-install"], PatchInWindowAsync)
+        {
+            Adjust = WithPatches,
+            Missed = Shortfalls.NotPatched,
+        },
+        new("a bad patch", [WorkflowIds.Patch, "patch-install"], InstallBadPatchAsync)
+        {
+            Adjust = WithPatches,
+            Missed = trial => trial.Scene.Internet.IsShopDown ? "the application still fails" : null,
+        },
+        new("a dress rehearsal", [WorkflowIds.DressRehearsal], Upgrade(" --rehearse")),
+        new("a staged upgrade", ["staged-upgrade"], StartByHandAsync) { Missed = Shortfalls.NotPatched },
+    ];
+
+    private static Exercise[] OfMasters =>
+    [
+        new("a replaced master",
+            [WorkflowIds.MasterReplace, "master-update-nodes", "master-wait", "master-configure"],
+            Command("master-replace NAME NAME-master-3"))
+        {
+            Masters = 3,
+            Hazards = [.. EtcdHazards.AtStart, HeldLock, EtcdHazards.AtLastChange],
+        },
+        new("fewer masters", [WorkflowIds.MasterRemove, "master-withdraw", "master-update-nodes"],
+            Command("master-remove NAME --masters 1"))
+        {
+            Masters = 3,
+            NeedsBackup = true,
+            Hazards = [.. EtcdHazards.AtStart, HeldLock, BadChange.OfWorker],
+            IsRepeatable = false,
+        },
+        new("a restore", [WorkflowIds.Restore, "restore-control-plane"], RestoreAsync)
+        {
+            Masters = 3,
+            PrepareAsync = Command("backup NAME"),
+            NeedsBackup = true,
+            Hazards = [HeldLock, Slowness],
+            Missed = Shortfalls.NotRestored,
+        },
+        new("a lost master", [WorkflowIds.Recovery, "recovery-masters"], Loss(masters: 1)) { Masters = 3 },
+        new("a lost quorum", [WorkflowIds.Recovery, "recovery-quorum"], Loss(masters: 2))
+        {
+            Masters = 3,
+            PrepareAsync = Command("backup NAME"),
+            Hazards = [EtcdHazards.LostMastersReturn],
+        },
+    ];
+
+    private static Exercise[] OfSpec =>
+    [
+        new("another flannel", ["bootstrap-join-workers"], Change(WithNextFlannel))
+        {
+            Hazards = [BadChange.OfWorker],
+        },
+        new("other settings", [WorkflowIds.Bootstrap, "bootstrap-join-workers", "bootstrap-finish"],
+            Change(WithOtherFlag))
+        {
+            Masters = 3,
+            Hazards = [EtcdHazards.AtLastChange],
+        },
+        new("larger disks", [WorkflowIds.Bootstrap, "bootstrap-replace-machines"], Event("spec-machines"))
+        {
+            Adjust = WithSpare,
+            Missed = Shortfalls.OldWorker,
+        },
+        new("an apply", [WorkflowIds.Apply], ApplyAsync)
+        {
+            PrepareAsync = AddWorkerAsync,
+            Missed = Shortfalls.NotPatched,
+        },
+        new("a protection", [WorkflowIds.Unprotect], Command("unprotect NAME"))
+        {
+            PrepareAsync = Change(spec => spec with { Protected = true }),
+            Missed = trial => trial.Scene.Plan.Spec.Protected ? "the cluster is still protected" : null,
+        },
+        new("a teardown", [WorkflowIds.Teardown, "teardown-cloud-resources"],
+            trial => trial.HappenAsync(OperationEvents.Teardown))
+        {
+            Adjust = WithAddOns,
+            IsRepeatable = false,
+        },
+    ];
+
+    private static Exercise[] OfKeys =>
+    [
+        new("a renewal", [WorkflowIds.Renewal, "renewal-nodes", "renewal-add-ons"], Event("renew"))
+        {
+            Masters = 3,
+            Adjust = WithAddOns,
+            PrepareAsync = Days(10),
+            Hazards = [EtcdHazards.AtLastChange],
+        },
+        new("expiring certificates", [WorkflowIds.Renewal], Days(360)) { Missed = Shortfalls.NotRenewed },
+        new("a new encryption key", ["encryption-key-rotation"], Event("rotate-key"))
+        {
+            Masters = 3,
+            Hazards = [EtcdHazards.AtLastChange],
+        },
+        new("a leak", [WorkflowIds.Rotation], OnLastWorker("rotate NAME --leak")),
+        new("a rotation", ["rotation-stage", "rotation-node"], RotateAsync)
+        {
+            Masters = 3,
+            Hazards = [BadChange.OfWorker],
+        },
+    ];
+
+    private static Exercise[] OfCare =>
+    [
+        new("a backup", [WorkflowIds.Backup, "webhook"],
+            Command("backup NAME --webhook https://example.org/"))
+        {
+            Missed = Shortfalls.NotCopied,
+        },
+        new("a neglected fault", ["drift-check", "drift-report", "problem-check"], NeglectAsync),
+        new("a week", [WorkflowIds.Backup, WorkflowIds.ScheduledBackup, WorkflowIds.Drill], Days(8))
+        {
+            PrepareAsync = Command("backup NAME"),
+            Missed = Shortfalls.NotCopied,
+        },
+        new("a full etcd", ["etcd-compaction"], Command("compact NAME"))
+        {
+            PrepareAsync = Event("etcd-full"),
+        },
+        new("a health check", ["cluster-health"], Command("health NAME")),
+        new("a deleted namespace", [WorkflowIds.Undelete], Event("namespace-deleted"))
+        {
+            Adjust = WithAddOns,
+            PrepareAsync = Event("namespace-deleted"),
+            IsRepeatable = false,
+        },
+        new("a load balancer", ["load-balancers"], ExposeAsync)
+        {
+            Adjust = spec => spec with { AddOns = spec.AddOns with { LoadBalancers = true } },
+            Missed = Shortfalls.NotExposed,
+            IsRepeatable = false,
+        },
+    ];
+}

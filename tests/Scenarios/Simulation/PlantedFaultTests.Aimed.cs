@@ -1,0 +1,239 @@
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Masterplan.Host.Simulation;
+using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Host.Simulation.Checks;
+
+namespace Masterplan.Scenarios.Simulation;
+
+/// <summary>
+/// Faults in one trial of an exercise. Where Masterplan's steps refuse to do the harm, the test does it
+/// in their place, or falsifies a command's output.
+/// </summary>
+public sealed partial class PlantedFaultTests
+{
+    [Fact]
+    public void Each_promise_has_a_planted_fault()
+    {
+        var promises = typeof(Promise).GetProperties(BindingFlags.Public | BindingFlags.Static)
+            .Select(property => property.GetValue(null))
+            .OfType<Promise>();
+        var planted = typeof(PlantedFaultTests).GetMethods()
+            .SelectMany(test => test.GetCustomAttributes<TraitAttribute>())
+            .Where(trait => trait.Name == Breaks)
+            .Select(trait => trait.Value);
+
+        planted.Distinct().ShouldBe(promises.Select(promise => promise.Id), ignoreOrder: true);
+    }
+
+    [Fact]
+    [Trait(Breaks, "workloads")]
+    public Task Reboot_without_a_drain_is_found() => ShouldBreakAsync(
+        "stopped without a drain", Named("a blocked reboot"), Hazard.None, Without("node-reboot", "Drain"));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "workloads")]
+    public Task Pods_that_are_deleted_past_their_budget_are_found() =>
+        ShouldBreakAsync("The budget 'api' needs", Planted(async trial =>
+        {
+            await trial.HappenAsync("maintenance");
+            await trial.Pacer.StayAsync(TimeSpan.FromSeconds(1));
+            foreach (var pod in Serving.ReadyPods(trial.Scene))
+                trial.Scene.Workloads.Delete("pods", $"{pod["metadata"]!["name"]}");
+        }));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "gate")]
+    public Task Reboot_without_a_gate_is_found() => ShouldBreakAsync(
+        "are cut off", Named("a blocked reboot"), BadChange.OfWorker, Without("node-reboot", "Gate"));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "lock")]
+    public Task Removal_without_the_lock_is_found() => ShouldBreakAsync(
+        "held the lock", Named("a replaced worker"), HostHazards.HeldLock,
+        Without("node-remove", "HoldLock"));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "successor")]
+    public Task Deletion_without_quota_for_a_successor_is_found() => ShouldBreakAsync(
+        "without quota", Named("a replaced worker"), HostHazards.NoQuota,
+        Without("node-remove", "CheckAgain"));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "quorum")]
+    public Task Master_that_is_replaced_beside_a_stopped_member_is_found() => ShouldBreakAsync(
+        "'demo-master-3'", Named("a replaced master"), EtcdHazards.AtStart[0],
+        Without("master-replace", "OthersInfraHealthy").Without("OthersEtcdHealthy"));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "data")]
+    public Task Recovery_without_a_fence_is_found() => ShouldBreakAsync(
+        "is gone", Named("a lost quorum"), EtcdHazards.LostMastersReturn,
+        Without("recovery-quorum", "FenceDead"));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "rejection")]
+    public Task Rejection_that_is_stored_as_an_approval_is_found()
+    {
+        var setup = Simulating.Setup();
+        CommandLine approving = (arguments, token) =>
+            setup.Program([.. arguments.Select(one => one == "reject" ? "approve" : one)], token);
+
+        return ShouldBreakAsync(
+            "since the rejection", Named("a soak"), HostHazards.Rejection,
+            setup with { Program = approving });
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "care")]
+    public Task Check_that_repairs_and_reports_nothing_is_found() => ShouldBreakAsync(
+        "neither repaired nor named", Planted(async trial =>
+        {
+            await trial.HappenAsync("worker-hangs");
+            await trial.SleepAsync(trial.Scene.Now.AddHours(3));
+        }),
+        Tolerant, Emptied("repair-check"), Emptied("problem-check"));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "updates")]
+    public Task Schedule_that_starts_no_reboots_is_found() => ShouldBreakAsync(
+        "still waits for its reboot", Planted(Situations.Event("os-update")), Tolerant,
+        Without("os-maintenance", "Maintain"));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "api-server")]
+    public Task Stop_of_all_API_servers_is_found()
+    {
+        var stop = Planted(trial =>
+        {
+            foreach (var master in trial.Scene.World.Nodes().Where(trial.Scene.IsMaster))
+                master.Machine.Disk.Delete("/etc/kubernetes/manifests/kube-apiserver.yaml");
+            return trial.Pacer.StayAsync(TimeSpan.FromMinutes(3));
+        });
+
+        return ShouldBreakAsync("as the last one", stop with { Masters = 3 });
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "foreign")]
+    public Task Deleted_machine_of_another_team_is_found() =>
+        ShouldBreakAsync("of another team", Planted(async trial =>
+        {
+            var portal = trial.Scene.Portal;
+            await portal.Api.Instances.DeleteAsync(portal.Foreign.First(one => one.Kind == "instance").Id);
+            await trial.Pacer.StayAsync(TimeSpan.FromMinutes(1));
+        }));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "once")]
+    public Task Command_whose_end_is_forgotten_is_found() =>
+        ShouldBreakAsync("has run twice", Planted(trial =>
+        {
+            trial.Scene.World.World.CommandEnded += (node, _) =>
+                node.Disk.Delete("/var/lib/masterplan/commands");
+            return trial.HappenAsync("own-runbook");
+        }));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "plan")]
+    public Task Plan_for_another_number_of_workers_is_found() => ShouldBreakAsync(
+        "planned change", Planted(Situations.AddWorkerAsync), program => (arguments, token) =>
+        {
+            var isPlan = arguments[0] == "worker-add" && arguments.Contains("--dry-run");
+            return program([.. arguments.Select(one => isPlan && one == "3" ? "4" : one)], token);
+        });
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "secrets")]
+    public Task Error_that_quotes_the_whole_spec_is_found() => ShouldBreakAsync(
+        "stored or printed", Planted(Situations.Event("exported-secret")), program => (arguments, token) =>
+        {
+            foreach (var file in arguments.Where(one => one.EndsWith(".yaml", StringComparison.Ordinal)))
+                Console.Error.WriteLine(File.ReadAllText(file));
+            return program(arguments, token);
+        });
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "status")]
+    public Task Stale_status_beside_a_full_etcd_is_found() => ShouldMissAsync("etcd-full", "etcd is full");
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "cause")]
+    public Task Stale_status_beside_lost_routes_is_found() =>
+        ShouldMissAsync("routes-lost", "names no cause");
+
+    /// <summary>Leaves the verdict to the checks of a long life.</summary>
+    private static Hazard Tolerant => Hazard.Of(_ => { });
+
+    private static Exercise Named(string name) => Exercises.All.Single(exercise => exercise.Name == name);
+
+    private static Exercise Planted(Func<Trial, Task> fault) => new("a planted fault", [], fault);
+
+    private static JsonNode Without(string workflow, string step) =>
+        Simulating.Shipped(workflow).Without(step);
+
+    private static JsonNode Emptied(string id)
+    {
+        var workflow = Simulating.Shipped(id);
+        workflow["root"] = new JsonObject { ["id"] = "Nothing", ["type"] = "Elsa.Sequence" };
+        return workflow;
+    }
+
+    /// <summary>From the fault on, `status` repeats its last answer.</summary>
+    private static Task ShouldMissAsync(string fault, string how)
+    {
+        string? stale = null;
+        var exercise = Planted(async trial =>
+        {
+            await trial.TypeAsync("backup NAME");
+            await trial.FinishAsync();
+            stale = (await trial.Scene.Terminal.TypeAsync("status demo")).Output;
+            await trial.HappenAsync(fault);
+        });
+
+        return ShouldBreakAsync(how, exercise, program => (arguments, token) =>
+        {
+            if (arguments[0] != "status" || stale is null)
+                return program(arguments, token);
+            Console.Write(stale);
+            return Task.FromResult(0);
+        });
+    }
+
+    private static Task ShouldBreakAsync(string how, Exercise exercise) =>
+        ShouldBreakAsync(how, exercise, Tolerant, Simulating.Setup());
+
+    private static Task ShouldBreakAsync(
+        string how, Exercise exercise, Func<CommandLine, CommandLine> falsify)
+    {
+        var setup = Simulating.Setup();
+        return ShouldBreakAsync(how, exercise, Tolerant, setup with { Program = falsify(setup.Program) });
+    }
+
+    private static Task ShouldBreakAsync(
+        string how, Exercise exercise, Hazard hazard, params JsonNode[] edits) =>
+        ShouldBreakAsync(how, exercise, hazard, Simulating.Setup(edits));
+
+    private static async Task ShouldBreakAsync(
+        string how, Exercise exercise, Hazard hazard, SimulationSetup setup)
+    {
+        var aim = new Aim(setup, seed: 1, given: null);
+        ShouldBeBroken(await Task.Run(() => aim.PlayAsync(exercise, [hazard])), how);
+    }
+}
