@@ -10,7 +10,8 @@ using Masterplan.Activities.Workloads;
 namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes",
-    "Scales CoreDNS with the workers. Evicts a replica of each add-on whose replicas share a node while another worker has none.",
+    "Scales CoreDNS with the workers. "
+    + "Evicts a replica of each add-on whose replicas share a node while another worker has none.",
     DisplayName = "Spread add-ons")]
 public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 {
@@ -26,8 +27,11 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         if (await CoreDnsAddOn.ResizeAsync(scope, api))
             return Progress.NotYet("CoreDNS is being scaled");
 
-        var workers = (await api.NodesAsync(scope.CancellationToken)).Where(TakesPods).Select(node => node.Name())
-            .Where(name => scope.Plan.SpareCalled(name) is null).ToList();
+        var workers = (await api.NodesAsync(scope.CancellationToken))
+            .Where(TakesPods)
+            .Select(node => node.Name())
+            .Where(name => scope.Plan.SpareCalled(name) is null)
+            .ToList();
         if (workers.Count < 2)
             return Progress.Done;
         Progress? waiting = null;
@@ -50,7 +54,9 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         return fullest.OrderBy(pod => pod.Metadata.CreationTimestamp).Last();
     }
 
-    /// <summary>The scheduler decides where drained pods go, so a plan with drains lists no eviction.</summary>
+    /// <summary>
+    /// The scheduler decides where drained pods go, so a plan with drains lists no eviction.
+    /// </summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var deployments = DeploymentsOf(scope);
@@ -99,11 +105,13 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         return [.. unfinished.Where(pod => pod.Metadata.DeletionTimestamp is null)];
     }
 
-    private static async Task<Progress?> SpreadAsync(ClusterScope scope, KubernetesApi api, JsonObject deployment, List<string> workers)
+    private static async Task<Progress?> SpreadAsync(
+        ClusterScope scope, KubernetesApi api, JsonObject deployment, List<string> workers)
     {
         var name = $"{deployment["metadata"]!["name"]}";
         var key = $"Evictions of {name}";
-        var evictions = int.Parse(scope.Context.GetProperty<string>(key) ?? "0", CultureInfo.InvariantCulture);
+        var evictions = int.Parse(
+            scope.Context.GetProperty<string>(key) ?? "0", CultureInfo.InvariantCulture);
         var pods = await PodsAsync(scope, api, deployment);
         // The scheduler counts the old pods of a rollout too, so the new ones may end on one node.
         if (pods.DistinctBy(pod => pod.GetLabel("pod-template-hash")).Count() > 1)
@@ -122,7 +130,9 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
             return GiveUp(scope, name, node);
 
         var change = Eviction(deployment);
-        var refusal = await scope.ChangeAsync([change], () => api.EvictAsync(crowded, dryRun: false, scope.CancellationToken),
+        var refusal = await scope.ChangeAsync(
+            [change],
+            () => api.EvictAsync(crowded, dryRun: false, scope.CancellationToken),
             refused => refused is null);
         if (refusal is not null)
             return Progress.NotYet($"A replica of '{name}' may not leave '{node}': {refusal}");
@@ -134,14 +144,20 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
     {
         var key = $"Warned of {name}";
         if (scope.Context.GetProperty<string>(key) is null)
-            scope.Context.AddExecutionLogEntry("Warning", $"The replicas of '{name}' stay together on '{node}', because the scheduler "
-                + "puts them back there. Check that the other workers have room.");
+            scope.Context.AddExecutionLogEntry(
+                "Warning",
+                $"The replicas of '{name}' stay together on '{node}', "
+                + "because the scheduler puts them back there. Check that the other workers have room.");
         scope.Context.SetProperty(key, node);
         return null;
     }
 
-    private static bool IsSpread(JsonObject manifest) => manifest["spec"]?["template"]?["spec"]?["topologySpreadConstraints"] is not null;
+    private static bool IsSpread(JsonObject manifest) =>
+        manifest["spec"]?["template"]?["spec"]?["topologySpreadConstraints"] is not null;
 
     private static bool TakesPods(V1Node node) =>
-        node.IsReady() && !node.IsCordoned() && !PendingDrain.Marks(node) && !NodeFit.BlockingTaints(node).Any();
+        node.IsReady()
+        && !node.IsCordoned()
+        && !PendingDrain.Marks(node)
+        && !NodeFit.BlockingTaints(node).Any();
 }

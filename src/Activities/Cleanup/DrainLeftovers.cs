@@ -9,7 +9,9 @@ public sealed class DrainLeftovers(IServiceProvider services)
 {
     private readonly DrainRecords _records = services.GetRequiredService<DrainRecords>();
 
-    /// <summary>Removes a run's extra replicas. False if something is left for the workflow drain-cleanup.</summary>
+    /// <summary>
+    /// Removes a run's extra replicas. False if something is left for the workflow drain-cleanup.
+    /// </summary>
     public async Task<bool> TryUndoAsync(string cluster, string run, CancellationToken cancellationToken)
     {
         await RestoreAsync(cluster, extra => extra.Run == run, cancellationToken);
@@ -24,7 +26,8 @@ public sealed class DrainLeftovers(IServiceProvider services)
         RestoreAsync(cluster, extra => extra.Node == node, cancellationToken);
 
     /// <summary>One sentence, or none. Active runs remove their own.</summary>
-    public async Task<IReadOnlyList<string>> WarningsAsync(string cluster, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> WarningsAsync(
+        string cluster, CancellationToken cancellationToken)
     {
         var spares = await _records.SparesAsync(cluster, cancellationToken);
         var extras = await _records.ReplicasAsync(cluster, cancellationToken);
@@ -44,7 +47,8 @@ public sealed class DrainLeftovers(IServiceProvider services)
         return [$"A cancelled run has left {leftovers}. Run `masterplan drain-cleanup {cluster}`."];
     }
 
-    private async Task RestoreAsync(string cluster, Func<ExtraReplica, bool> isDue, CancellationToken cancellationToken)
+    private async Task RestoreAsync(
+        string cluster, Func<ExtraReplica, bool> isDue, CancellationToken cancellationToken)
     {
         var recorded = await _records.ReplicasAsync(cluster, cancellationToken);
         var extras = recorded.Where(isDue).ToList();

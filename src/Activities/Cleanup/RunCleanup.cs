@@ -33,7 +33,8 @@ public sealed class RunCleanup(
             await TryAsync(() => UncordonAsync(cluster.Name, run, _ => true, cancellationToken), uncordoning);
 
             // A broken cluster that the run never changed has none of its cordons.
-            if (uncordoning.Count > 0 && await registry.WasChangedByAsync(cluster.Name, run, cancellationToken))
+            if (uncordoning.Count > 0
+                && await registry.WasChangedByAsync(cluster.Name, run, cancellationToken))
                 failures.AddRange(uncordoning);
 
             await TryAsync(() => ReleaseRebootLockAsync(cluster.Name, run, cancellationToken), failures);
@@ -137,7 +138,8 @@ public sealed class RunCleanup(
         }
     }
 
-    private async Task ReleaseDisruptionLockAsync(string cluster, string run, CancellationToken cancellationToken)
+    private async Task ReleaseDisruptionLockAsync(
+        string cluster, string run, CancellationToken cancellationToken)
     {
         var holding = await disruptionLock.FindAsync(cluster, cancellationToken);
         if (holding is not null && DisruptionLock.IsOf(run, holding.Owner))
@@ -147,14 +149,18 @@ public sealed class RunCleanup(
     public Task EndTurnAsync(string cluster, string run, string node) =>
         disruptionLock.ReleaseAsync(cluster, DisruptionLock.Turn(run, node));
 
-    internal async Task ReleaseRebootLockAsync(string cluster, string run, CancellationToken cancellationToken)
+    internal async Task ReleaseRebootLockAsync(
+        string cluster, string run, CancellationToken cancellationToken)
     {
         var nodes = await registry.NodesAsync(cluster, cancellationToken);
         foreach (var node in nodes.Where(node => node.RebootRun == run))
         {
             await rebootLock.ReleaseAsync(cluster, node.MachineId!, cancellationToken);
             await registry.RememberAsync(
-                cluster, node.Name, row => (row.RebootRun, row.RebootBegan) = (null, null), cancellationToken);
+                cluster,
+                node.Name,
+                row => (row.RebootRun, row.RebootBegan) = (null, null),
+                cancellationToken);
         }
     }
 
