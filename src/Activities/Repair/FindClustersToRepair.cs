@@ -76,7 +76,9 @@ public sealed class FindClustersToRepair : DurableActivity
             && getsLock
             && await scope.Service<IClusterRuns>().MayStartAsync(WorkflowIds.WorkerRepair, scope.Cluster, scope.CancellationToken);
         var busy = runs.Where(run => run.Pace != RunPace.Halted).SelectMany(run => run.BusyNodes);
-        return finding with { IsDue = mayStart, Unchecked = [.. busy.Select(node => node.Name)] };
+        var failed = health?.Masters.Concat(scope.Plan.Spec.Repair.Enabled ? [] : health.Workers) ?? [];
+        var unproven = busy.Select(node => node.Name).Concat(failed.Select(node => node.Name));
+        return finding with { IsDue = mayStart, Unproven = [.. unproven] };
     }
 
     /// <summary>Whether the run accounts for the state of the whole cluster. A repair reports its own result.</summary>
@@ -118,10 +120,10 @@ public sealed class FindClustersToRepair : DurableActivity
 
         public string? Warning { get; private init; }
 
-        /// <summary>The nodes that a run is changing. They may still be down.</summary>
-        public IReadOnlyList<string> Unchecked { get; init; } = [];
+        /// <summary>The nodes that a run is changing, or that are down and not overdue yet.</summary>
+        public IReadOnlyList<string> Unproven { get; init; } = [];
 
-        public bool Covers(Notice problem) => IsComplete && !problem.Nodes.Intersect(Unchecked).Any();
+        public bool Covers(Notice problem) => IsComplete && !problem.Nodes.Intersect(Unproven).Any();
 
         public static Finding Skipped(string? warning) => new() { IsComplete = false, Warning = warning };
     }

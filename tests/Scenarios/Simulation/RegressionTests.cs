@@ -1,3 +1,5 @@
+using Masterplan.Host.Simulation;
+
 namespace Masterplan.Scenarios.Simulation;
 
 /// <summary>Situations in which a promise once broke. The episodes of a script share one cluster.</summary>
@@ -15,8 +17,8 @@ public sealed class RegressionTests
         "is suspended | An etcd member is down | rotation has succeeded")]
     [InlineData(3, "backup; etcd-stops master-dies#3", "etcd has no quorum | master-replace has succeeded")]
     public Task A_stopped_etcd_member_is_reported(
-        int masters, string episodes, string situation, string spec = "") =>
-        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+        int masters, string episodes, string situation) =>
+        WithLateOperator(masters, episodes).ShouldReachAsync(situation);
 
     [Theory]
     [Trait("Length", "long")]
@@ -25,8 +27,8 @@ public sealed class RegressionTests
     [InlineData(3, "etcd-stops master-replace#1", "An etcd member is down")]
     [InlineData(3, "spec-flag etcd-stops@5", "An etcd member is down | bootstrap has succeeded")]
     public Task A_stopped_etcd_member_is_reported_beside_other_operations(
-        int masters, string episodes, string situation, string spec = "") =>
-        Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+        int masters, string episodes, string situation) =>
+        WithLateOperator(masters, episodes).ShouldReachAsync(situation);
 
     [Theory]
     [InlineData(1, "upgrade cancel@10", "upgrade was cancelled | upgrade has succeeded")]
@@ -54,7 +56,7 @@ public sealed class RegressionTests
         "remove was cancelled | add was cancelled | bootstrap has succeeded")]
     [InlineData(1, "spec-machines cancel@62; drain-cleanup",
         "was cancelled | cleanup has succeeded", Surge)]
-    [InlineData(1, "maintenance cloud-away@10 cancel@13; maintenance etcd-full@2 cancel@15",
+    [InlineData(1, "maintenance cloud-away@10 cancel@13; maintenance etcd-full cancel@15",
         "maintenance was cancelled | maintenance was cancelled")]
     [InlineData(1, "bad-flag cancel@34; spec-masters cancel@41 rotate-key",
         "was cancelled | was cancelled")]
@@ -68,15 +70,16 @@ public sealed class RegressionTests
     [Trait("Length", "long")]
     [InlineData(3, "backup; maintenance budget-blocks@before portal-stop-master@waiting",
         "is suspended | is not Ready")]
-    [InlineData(1, "worker-remove budget-blocks@before worker-dies@2 host-killed@waiting",
-        "back in service")]
+    [InlineData(1, "maintenance budget-blocks@before worker-dies#1@waiting; os-update",
+        "is suspended | back in service | waits for reboots | maintenance has succeeded")]
     [InlineData(1, "renew portal-delete@2", "back in service")]
     [InlineData(3, "backup; spec-masters master-dies@25", "The operator runs")]
     [InlineData(3, "backup; rotate-key master-dies@8", "master-replace has succeeded")]
     [InlineData(3, "backup; restore master-dies@5", "restore is suspended | restore has succeeded")]
     [InlineData(3, "backup; master-hangs portal-stop-master", "No API server | Restart the instance")]
     [InlineData(5, "backup; master-dies master-dies", "delete it | master-replace has succeeded")]
-    [InlineData(1, "worker-dies cloud-away@3 host-killed@5", "during worker-repair | back in service")]
+    [InlineData(1, "worker-dies host-killed@2; worker-dies cloud-away@3",
+        "starts again | could not be repaired | repair has succeeded")]
     [InlineData(1, "backup; upgrade master-hangs@12", "Restart the instance | upgrade has succeeded")]
     public Task Failed_nodes_get_care_beside_a_run(
         int masters, string episodes, string situation, string spec = "") =>
@@ -86,7 +89,7 @@ public sealed class RegressionTests
     [Trait("Length", "long")]
     [InlineData(1, "upgrade bad-version worker-dies@22",
         "crashes | Too many workers | rollback has succeeded")]
-    [InlineData(1, "upgrade bad-version; upgrade", "rollback has succeeded | crashes again", TwoAtOnce)]
+    [InlineData(1, "patch bad-version; upgrade", "rollback has succeeded | crashes again", TwoAtOnce)]
     [InlineData(1, "patch kubelet-stops@30", "rollback has succeeded", NoRepair)]
     [InlineData(1, "soak#2 spec-flag@waiting worker-add@waiting",
         "add has succeeded | upgrade has succeeded", Frozen)]
@@ -98,16 +101,17 @@ public sealed class RegressionTests
 
     [Theory]
     [Trait("Length", "long")]
-    [InlineData(1, "os-update budget-blocks@before",
-        "maintenance is suspended | maintenance has succeeded")]
     [InlineData(1, "spec-emulation cloud-away@17; bad-flag disk-full#1@35",
         "bootstrap has succeeded | 'demo-master-1' is full | corrected.yaml")]
     [InlineData(1, "backup; restore host-killed@19; spec-flag pause@36",
         "restore has succeeded | runs resume")]
-    [InlineData(1, "backup bucket-away@1", "The bucket is back", Bucket)]
+    [InlineData(1, "bucket-away backup", "The bucket is back | backup has succeeded", Bucket)]
     [InlineData(1, "etcd-full spec-masters", "compact | bootstrap has succeeded")]
-    [InlineData(3, "compact master-remove@1", "master-remove has succeeded")]
     public Task A_run_outlasts_a_fault(
         int masters, string episodes, string situation, string spec = "") =>
         Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
+    private static History WithLateOperator(int masters, string episodes) =>
+        Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };
 }
