@@ -12,6 +12,10 @@ internal static class OtherGuards
             "cluster-upgrade/TakeLock", "drain-cleanup/TakeLock", "master-remove/TakeLock",
             "master-replace/TakeLock", "os-maintenance/TakeLock",
         ],
+        ["'Change control plane' takes the lock itself, and so does the child that drains."] =
+            ["cluster-rollback/TakeLock", "upgrade-soak/TakeLock"],
+        ["'Remove masters' waits for the same members, and a drain spares the last API server."] =
+            ["master-remove/StayingHealthy"],
         ["Each shipped parent holds the lock already."] =
             ["master-withdraw/HoldLock", "node-reboot/HoldLock", "node-upgrade/HoldLock"],
         ["The arbiter admits the run only beside resting runs, and the child that drains takes the lock."] =

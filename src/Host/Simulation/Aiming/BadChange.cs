@@ -10,7 +10,11 @@ namespace Masterplan.Host.Simulation.Aiming;
 internal sealed class BadChange
 {
     private static readonly string[] Files =
-        [$"{NodePaths.KubernetesPki}/ca.crt", $"{NodePaths.Units}/{NodeUnits.Flanneld}"];
+    [
+        $"{NodePaths.KubernetesPki}/ca.crt",
+        $"{NodePaths.Units}/{NodeUnits.Flanneld}",
+        $"{NodePaths.Binaries}/flanneld",
+    ];
 
     /// <summary>A gate that only warns lets the run continue after two minutes.</summary>
     private static readonly TimeSpan UntilVerdict = TimeSpan.FromMinutes(3);
@@ -18,7 +22,7 @@ internal sealed class BadChange
     private readonly Trial _trial;
     private readonly Scene _scene;
     private readonly NodeRole _role;
-    private Dictionary<Guid, string> _states;
+    private readonly Dictionary<Guid, string> _states;
     private NodeState? _victim;
 
     private BadChange(Trial trial, NodeRole role)
@@ -37,7 +41,13 @@ internal sealed class BadChange
     public static Hazard Spreading { get; } =
         Hazard.Of(trial => new BadChange(trial, NodeRole.Worker) { MayMissIt = true }.Watch());
 
+    /// <summary>The run changes all workers together, and tests them at its end.</summary>
+    public static Hazard OfAllWorkers { get; } =
+        Hazard.Of(trial => new BadChange(trial, NodeRole.Worker) { MaySpread = true }.Watch());
+
     private bool MayMissIt { get; init; }
+
+    private bool MaySpread { get; init; }
 
     private bool IsCutOff => _victim?.Machine.Network.Has(NetworkFault.DroppedVxlan) == true;
 
@@ -50,6 +60,9 @@ internal sealed class BadChange
         if (_scene.Plan.Spec is not { Health.Gates: true, AddOns.TrafficProbe: true })
             return;
         _trial.Changed += Look;
+
+        // A new file on a node is no change of the world.
+        _trial.StepBegan += _ => Look([], _scene.World.Nodes());
         if (!MayMissIt)
             _trial.Succeeded += run => Forbid($"The run of {run.Workflow} has succeeded");
     }
@@ -58,8 +71,7 @@ internal sealed class BadChange
     {
         if (_victim is null)
         {
-            var ofRole = nodes.Where(node => _scene.IsMaster(node) == (_role == NodeRole.Master));
-            if (ofRole.FirstOrDefault(HasChanged) is { } first)
+            if (nodes.Where(HasRole).FirstOrDefault(HasChanged) is { } first)
                 CutOff(first, nodes);
             return;
         }
@@ -69,11 +81,13 @@ internal sealed class BadChange
             var node = change.After!;
             if (node.Id == _victim.Id && change.Before.HasOurCordon && !node.IsCordoned && !MayMissIt)
                 Forbid("Its cordon was removed");
-            if (node.Id != _victim.Id && _states.ContainsKey(node.Id)
-                && (change.WasCordoned || HasChanged(node)))
+            var isOther = node.Id != _victim.Id && _states.ContainsKey(node.Id);
+            if (isOther && !MaySpread && (change.WasCordoned || HasChanged(node)))
                 Forbid($"The change has reached '{node.Name}'");
         }
     }
+
+    private bool HasRole(NodeState node) => _scene.IsMaster(node) == (_role == NodeRole.Master);
 
     private bool HasChanged(NodeState node) =>
         node.IsUp && _states.GetValueOrDefault(node.Id) != StateOf(node);
@@ -81,7 +95,8 @@ internal sealed class BadChange
     private void CutOff(NodeState victim, IReadOnlyList<NodeState> nodes)
     {
         _victim = victim;
-        _states = nodes.Where(node => _states.ContainsKey(node.Id)).ToDictionary(node => node.Id, StateOf);
+        foreach (var node in nodes.Where(node => !HasRole(node) && _states.ContainsKey(node.Id)))
+            _states[node.Id] = StateOf(node);
         victim.Machine.Network.Set(NetworkFault.DroppedVxlan);
         _trial.Record("bad-change", $"After its change, '{victim.Name}' drops the traffic of pods.");
         _trial.WhenStalled(FixAsync, UntilVerdict);

@@ -12,9 +12,12 @@ internal sealed class Conduct(Trial trial)
 
     private readonly Scene _scene = trial.Scene;
 
+    /// <summary>As last seen, because a Node may be deleted before its machine.</summary>
+    private readonly Dictionary<Guid, bool> _acceptsPods = [];
+
     public void Watch()
     {
-        trial.Disrupted += CheckCordon;
+        trial.Changed += (changes, _) => changes.ForEach(CheckCordon);
         trial.Disrupted += CheckBackup;
         trial.Disrupted += _ => CheckKeys();
         trial.Succeeded += CheckNodes;
@@ -64,8 +67,10 @@ internal sealed class Conduct(Trial trial)
     private void CheckCordon(NodeChange change)
     {
         var node = change.Before;
-        if (change.WentDown && !node.IsCordoned && node.IsReady
-            && !_scene.Injuries.Open.ContainsKey(node.Name))
+        if (node.IsRegistered)
+            _acceptsPods[node.Id] = !node.IsCordoned;
+        var hasFailed = _scene.Injuries.Open.ContainsKey(node.Name);
+        if (change.WentDown && _acceptsPods.GetValueOrDefault(node.Id) && !hasFailed)
             _scene.Break(Promise.Workloads, $"'{node.Name}' was stopped while it accepted pods.");
     }
 

@@ -1,4 +1,9 @@
 using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Health;
+using Masterplan.Host.Clusters.LoadBalancers;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Simulation.Events;
 using static Masterplan.Host.Simulation.Aiming.HostHazards;
 using static Masterplan.Host.Simulation.Aiming.Situations;
@@ -10,12 +15,23 @@ namespace Masterplan.Host.Simulation.Aiming;
 /// </summary>
 internal static class Exercises
 {
+    private const string BootstrapFinish = "bootstrap-finish";
+    private const string BootstrapJoinWorkers = "bootstrap-join-workers";
+    private const string MasterConfigure = "master-configure";
+    private const string MasterUpdateNodes = "master-update-nodes";
+    private const string MasterWait = "master-wait";
+    private const string NodeRemove = "node-remove";
+    private const string PatchInstall = "patch-install";
+    private const string RollbackNodes = "rollback-nodes";
+    private const string RollbackVersions = "rollback-versions";
+    private const string UpgradeWorkers = "upgrade-workers";
+
     public static Exercise Bootstrap { get; } = new(
         "a bootstrap",
         [
             WorkflowIds.Bootstrap, "bootstrap-cloud-resources", "bootstrap-first-master",
-            "bootstrap-control-plane", "bootstrap-launch-workers", "bootstrap-join-workers",
-            "bootstrap-add-ons", "bootstrap-finish", "node-launch", "master-configure", "worker-configure",
+            "bootstrap-control-plane", "bootstrap-launch-workers", BootstrapJoinWorkers,
+            "bootstrap-add-ons", BootstrapFinish, "node-launch", MasterConfigure, "worker-configure",
         ],
         trial => trial.HappenAsync(OperationEvents.Bootstrap))
     {
@@ -31,7 +47,7 @@ internal static class Exercises
 
     private static Exercise[] OfWorkers =>
     [
-        new("reboots", [WorkflowIds.Maintenance, WorkflowIds.NodeReboot, "master-wait"], Event("maintenance"))
+        new("reboots", [WorkflowIds.Maintenance, WorkflowIds.NodeReboot, MasterWait], Event("maintenance"))
         {
             Masters = 3,
             Hazards =
@@ -45,7 +61,7 @@ internal static class Exercises
         {
             Missed = Shortfalls.NotRebooted,
         },
-        new("a replaced worker", [WorkflowIds.WorkerReplace, "node-remove"],
+        new("a replaced worker", [WorkflowIds.WorkerReplace, NodeRemove],
             OnLastWorker("worker-replace NAME"))
         {
             Masters = 3,
@@ -60,7 +76,7 @@ internal static class Exercises
             Hazards = [BadChange.OfWorker, EtcdHazards.AtLastChange],
             Missed = Shortfalls.Unfurnished,
         },
-        new("a removed worker", [WorkflowIds.WorkerRemove, "node-remove"],
+        new("a removed worker", [WorkflowIds.WorkerRemove, NodeRemove],
             OnLastWorker("worker-remove NAME --node"))
         {
             Masters = 3,
@@ -83,7 +99,7 @@ internal static class Exercises
 
     private static Exercise[] OfVersions =>
     [
-        new("an upgrade", [WorkflowIds.Upgrade, "upgrade-prepare", "upgrade-workers", "node-upgrade"],
+        new("an upgrade", [WorkflowIds.Upgrade, "upgrade-prepare", UpgradeWorkers, "node-upgrade"],
             Upgrade(""))
         {
             Masters = 3,
@@ -94,7 +110,7 @@ internal static class Exercises
                 .. EtcdHazards.BetweenMasters,
             ],
         },
-        new("an upgrade with a spare worker", ["upgrade-workers", "spares-launch", "spares-delete"],
+        new("an upgrade with a spare worker", [UpgradeWorkers, "spares-launch", "spares-delete"],
             Upgrade(""))
         {
             Adjust = WithSpare,
@@ -105,7 +121,7 @@ internal static class Exercises
             NeedsBackup = true,
             Hazards = [Rejection, HeldLock],
         },
-        new("a rollback", [WorkflowIds.Rollback, "rollback-versions", "rollback-nodes"],
+        new("a rollback", [WorkflowIds.Rollback, RollbackVersions, RollbackNodes],
             Command("rollback NAME"))
         {
             Masters = 3,
@@ -113,17 +129,17 @@ internal static class Exercises
             NeedsBackup = true,
             Hazards = [HeldLock, EtcdHazards.AtLastChange],
         },
-        new("the rollback of a minor version", ["rollback-versions", "rollback-nodes"],
+        new("the rollback of a minor version", [RollbackVersions, RollbackNodes],
             Command("rollback NAME"))
         {
             PrepareAsync = Upgrade(""),
         },
-        new("an automatic patch", ["patch-check", WorkflowIds.Patch, "patch-install"], PatchInWindowAsync)
+        new("an automatic patch", ["patch-check", WorkflowIds.Patch, PatchInstall], PatchInWindowAsync)
         {
             Adjust = WithPatches,
             Missed = Shortfalls.NotPatched,
         },
-        new("a bad patch", [WorkflowIds.Patch, "patch-install"], InstallBadPatchAsync)
+        new("a bad patch", [WorkflowIds.Patch, PatchInstall], InstallBadPatchAsync)
         {
             Adjust = WithPatches,
             Missed = trial => trial.Scene.Internet.IsShopDown ? "the application still fails" : null,
@@ -135,18 +151,18 @@ internal static class Exercises
     private static Exercise[] OfMasters =>
     [
         new("a replaced master",
-            [WorkflowIds.MasterReplace, "master-update-nodes", "master-wait", "master-configure"],
+            [WorkflowIds.MasterReplace, MasterUpdateNodes, MasterWait, MasterConfigure],
             Command("master-replace NAME NAME-master-3"))
         {
             Masters = 3,
             Hazards = [.. EtcdHazards.AtStart, HeldLock, EtcdHazards.AtLastChange],
         },
-        new("fewer masters", [WorkflowIds.MasterRemove, "master-withdraw", "master-update-nodes"],
+        new("fewer masters", [WorkflowIds.MasterRemove, "master-withdraw", MasterUpdateNodes],
             Command("master-remove NAME --masters 1"))
         {
             Masters = 3,
             NeedsBackup = true,
-            Hazards = [.. EtcdHazards.AtStart, HeldLock, BadChange.OfWorker],
+            Hazards = [.. EtcdHazards.AtStart, HeldLock, BadChange.OfAllWorkers],
             IsRepeatable = false,
         },
         new("a restore", [WorkflowIds.Restore, "restore-control-plane"], RestoreAsync)
@@ -168,11 +184,11 @@ internal static class Exercises
 
     private static Exercise[] OfSpec =>
     [
-        new("another flannel", ["bootstrap-join-workers"], Change(WithNextFlannel))
+        new("another flannel", [BootstrapJoinWorkers], Change(WithNextFlannel))
         {
             Hazards = [BadChange.OfWorker],
         },
-        new("other settings", [WorkflowIds.Bootstrap, "bootstrap-join-workers", "bootstrap-finish"],
+        new("other settings", [WorkflowIds.Bootstrap, BootstrapJoinWorkers, BootstrapFinish],
             Change(WithOtherFlag))
         {
             Masters = 3,
@@ -211,7 +227,7 @@ internal static class Exercises
             Hazards = [EtcdHazards.AtLastChange],
         },
         new("expiring certificates", [WorkflowIds.Renewal], Days(360)) { Missed = Shortfalls.NotRenewed },
-        new("a new encryption key", ["encryption-key-rotation"], Event("rotate-key"))
+        new("a new encryption key", [Operation.Of<KeyRotationOperation>().Id], Event("rotate-key"))
         {
             Masters = 3,
             Hazards = [EtcdHazards.AtLastChange],
@@ -237,18 +253,18 @@ internal static class Exercises
             PrepareAsync = Command("backup NAME"),
             Missed = Shortfalls.NotCopied,
         },
-        new("a full etcd", ["etcd-compaction"], Command("compact NAME"))
+        new("a full etcd", [Operation.Of<CompactionOperation>().Id], Command("compact NAME"))
         {
             PrepareAsync = Event("etcd-full"),
         },
-        new("a health check", ["cluster-health"], Command("health NAME")),
-        new("a deleted namespace", [WorkflowIds.Undelete], Event("namespace-deleted"))
+        new("a health check", [Operation.Of<HealthOperation>().Id], Command("health NAME")),
+        new("a deleted namespace", [WorkflowIds.Undelete], UndeleteAsync)
         {
             Adjust = WithAddOns,
             PrepareAsync = Event("namespace-deleted"),
             IsRepeatable = false,
         },
-        new("a load balancer", ["load-balancers"], ExposeAsync)
+        new("a load balancer", [ServiceWatch.DefinitionId], ExposeAsync)
         {
             Adjust = spec => spec with { AddOns = spec.AddOns with { LoadBalancers = true } },
             Missed = Shortfalls.NotExposed,

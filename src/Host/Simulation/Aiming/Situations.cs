@@ -150,6 +150,14 @@ internal static class Situations
         await trial.TypeAsync("bootstrap NAME");
     }
 
+    public static async Task UndeleteAsync(Trial trial)
+    {
+        trial.Scene.Workloads.Delete("namespaces", WorstDayEvents.Space);
+        trial.Record("namespace-deleted", "The team deletes its namespace by mistake.");
+        await trial.Pacer.StayAsync(TimeSpan.FromMinutes(1));
+        await trial.TypeAsync($"undelete NAME --namespace {WorstDayEvents.Space}");
+    }
+
     public static Task ExposeAsync(Trial trial)
     {
         const string Service = "spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 8080}]}";

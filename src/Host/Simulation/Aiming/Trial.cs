@@ -12,6 +12,9 @@ namespace Masterplan.Host.Simulation.Aiming;
 /// <summary>One run of an exercise with one hazard, until the cluster is at rest again.</summary>
 internal sealed class Trial(Life life, Exercise exercise, Course course)
 {
+    /// <summary>Far above the steps of any operation. Only a loop without an end gets there.</summary>
+    private const int MostStepsPerNode = 250;
+
     /// <summary>A run that completes no step for this long is waiting for the end of a fault.</summary>
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(90);
 
@@ -149,10 +152,14 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
     {
         _hasStarted = true;
         var (pause, end) = (TimeSpan.FromMinutes(2), Scene.Now + LongestWait);
+        var lastStep = Scene.Runs.Steps + (MostStepsPerNode * Scene.Plan.AllNodes.Count());
         await Pacer.StayAsync(Glance);
         while (true)
         {
-            await Pacer.StayAsync(TimeSpan.FromHours(12), IsQuiet);
+            await Pacer.StayAsync(TimeSpan.FromHours(12), () => IsQuiet() || Scene.Runs.Steps > lastStep);
+            if (!IsQuiet())
+                Scene.Break(Promise.Success, "A run keeps working, and comes to no end.");
+            Pacer.EndIfBroken();
             if (Scene.Runs.Active.Count == 0 || _trouble is not null)
                 break;
             if (Scene.Now > end)
