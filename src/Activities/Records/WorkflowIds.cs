@@ -29,4 +29,9 @@ public static class WorkflowIds
     public const string WorkerRepair = "worker-repair";
     public const string WorkerReplace = "worker-replace";
     internal const string Webhook = "webhook";
+
+    internal const string DriftCheck = "drift-check";
+    internal const string PatchCheck = "patch-check";
+    internal const string ProblemCheck = "problem-check";
+    internal const string RepairCheck = "repair-check";
 }

@@ -18,7 +18,10 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
 
     /// <summary>The shipped workflows whose scheduled runs often have nothing to do.</summary>
     public static IReadOnlyList<string> MayIdle { get; } =
-        [.. Operation.Ids, "problem-check", "drift-check", "repair-check", "patch-check"];
+    [
+        .. Operation.Ids,
+        WorkflowIds.ProblemCheck, WorkflowIds.DriftCheck, WorkflowIds.RepairCheck, WorkflowIds.PatchCheck,
+    ];
 
     /// <summary><c>rehearsal</c> or <c>exoscale</c>; null if it is not known.</summary>
     public string? Cloud { get; init; }

@@ -85,7 +85,7 @@ internal static class Exercises
             Missed = Shortfalls.StrayNode,
         },
         new("a hanging worker",
-            ["repair-check", WorkflowIds.WorkerRepair, "repair-restart", "repair-version"],
+            [WorkflowIds.RepairCheck, WorkflowIds.WorkerRepair, "repair-restart", "repair-version"],
             Failure("worker-hangs"))
         {
             Missed = Shortfalls.NeedlessReplacement,
@@ -134,7 +134,8 @@ internal static class Exercises
         {
             PrepareAsync = Upgrade(""),
         },
-        new("an automatic patch", ["patch-check", WorkflowIds.Patch, PatchInstall], PatchInWindowAsync)
+        new("an automatic patch", [WorkflowIds.PatchCheck, WorkflowIds.Patch, PatchInstall],
+            PatchInWindowAsync)
         {
             Adjust = WithPatches,
             Missed = Shortfalls.NotPatched,
@@ -247,7 +248,8 @@ internal static class Exercises
         {
             Missed = Shortfalls.NotCopied,
         },
-        new("a neglected fault", ["drift-check", "drift-report", "problem-check"], NeglectAsync),
+        new("a neglected fault", [WorkflowIds.DriftCheck, "drift-report", WorkflowIds.ProblemCheck],
+            NeglectAsync),
         new("a week", [WorkflowIds.Backup, WorkflowIds.ScheduledBackup, WorkflowIds.Drill], Days(8))
         {
             PrepareAsync = Command("backup NAME"),
