@@ -79,7 +79,7 @@ public sealed class RegressionTests
     [InlineData(3, "backup; master-hangs portal-stop-master", "No API server | Restart the instance")]
     [InlineData(5, "backup; master-dies master-dies", "delete it | master-replace has succeeded")]
     [InlineData(1, "worker-dies host-killed@2; worker-dies cloud-away@3",
-        "starts again | could not be repaired | repair has succeeded")]
+        "starts again | could not be repaired | The operator")]
     [InlineData(1, "backup; upgrade master-hangs@12", "Restart the instance | upgrade has succeeded")]
     public Task Failed_nodes_get_care_beside_a_run(
         int masters, string episodes, string situation, string spec = "") =>
@@ -110,6 +110,12 @@ public sealed class RegressionTests
     public Task A_run_outlasts_a_fault(
         int masters, string episodes, string situation, string spec = "") =>
         Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_worker_that_a_suspended_run_has_not_replaced_is_reported() =>
+        WithLateOperator(masters: 1, "quota portal-delete spec-flag")
+            .ShouldReachAsync("suspended at 'Launch instance' | Nodes are not ready");
 
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>

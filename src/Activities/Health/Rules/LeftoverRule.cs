@@ -52,7 +52,7 @@ internal sealed class LeftoverRule : IHealthRule
 
         var builder = snapshot.Runs.FirstOrDefault(run => run.Footprint.Reach is not (Reach.Harmless or Reach.Undeclared));
         var subject = nodes.Count == 1 ? $"Node '{nodes[0]}' is" : $"Node '{nodes[0]}' and {nodes.Count - 1} more are";
-        return (condition with { ExplainedBy = builder?.Id })
+        return (condition with { ExplainedBy = builder?.Id, Nodes = nodes })
             .Fails("Nodes are not ready", $"{subject} not built.")
             .AdviseCommand($"bootstrap {snapshot.Cluster}", "completes the cluster", Remedy.FilesDiffer);
     }

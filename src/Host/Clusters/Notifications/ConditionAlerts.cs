@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
 using Masterplan.Host.Clusters.Status;
 
@@ -13,7 +14,7 @@ internal static class ConditionAlerts
         {
             if (condition.Alert is { } subject)
                 yield return NoticeOf(condition, CareOf(status), subject);
-            else if (Counts(condition, status) && !IsLeftToRepairs(condition, status))
+            else if (NeedsAlert(condition, status))
                 yield return NoticeOf(condition, FoundIn(status), $"{condition.Title} in cluster '{status.Cluster}'");
         }
 
@@ -55,6 +56,15 @@ internal static class ConditionAlerts
     public static bool Counts(Condition condition, ClusterStatus status) =>
         condition.IsFinding
         && (condition.Kind != ConditionKind.Check || status.Health != HealthVerdict.Changing);
+
+    /// <summary>No repair watches a node that is not built, and a halted run does not complete it.</summary>
+    private static bool NeedsAlert(Condition condition, ClusterStatus status)
+    {
+        if (condition is { Key: LeftoverRule.Unbuilt, IsFalse: true })
+            return status is { ApiServer: not null, Health: not HealthVerdict.Changing };
+
+        return Counts(condition, status) && !IsLeftToRepairs(condition, status);
+    }
 
     /// <summary>The check of repairs needs the API to name a failed machine.</summary>
     private static bool IsLeftToRepairs(Condition condition, ClusterStatus status)
