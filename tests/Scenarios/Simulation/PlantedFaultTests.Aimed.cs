@@ -143,6 +143,9 @@ public sealed partial class PlantedFaultTests
         {
             trial.Scene.World.World.CommandEnded += (node, _) =>
                 node.Disk.Delete("/var/lib/masterplan/commands");
+
+            // The step is then retried, although its command has succeeded.
+            trial.WhenStalled(() => Task.CompletedTask);
             return trial.HappenAsync("own-runbook");
         }));
 
