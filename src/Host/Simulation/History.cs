@@ -163,6 +163,8 @@ internal sealed record PlannedEvent(EventKind Kind, int Seed, int Step)
     public const int Before = -1;
     public const int WhenWaiting = int.MaxValue;
 
-    /// <summary>The workflows that it should meet, each with an event that starts a run if none is active.</summary>
+    /// <summary>
+    /// The workflows that it should meet, each with an event that starts a run if none is active.
+    /// </summary>
     public IEnumerable<KeyValuePair<string, PlannedEvent>> Beside { get; init; } = [];
 }

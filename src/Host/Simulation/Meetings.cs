@@ -18,7 +18,8 @@ internal sealed class Meetings
         select (operation, decision);
 
     /// <summary>A pair that has met is possible, whatever the rule says.</summary>
-    public int Possible => (RunWatch.Watched.Count * EventKind.All.Count) - RuledOut.Except(_counts.Keys).Count();
+    public int Possible =>
+        (RunWatch.Watched.Count * EventKind.All.Count) - RuledOut.Except(_counts.Keys).Count();
 
     public int Met => _counts.Count;
 

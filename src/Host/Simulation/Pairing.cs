@@ -17,7 +17,8 @@ internal static class Pairing
     /// <summary>No later event would meet the run, so these strike last.</summary>
     private static readonly string[] Final = ["cancel", "host-killed", "restore", "rollback", "masters-lost"];
 
-    private static readonly EventKind ThreeMasters = Before("spec-masters", scene => scene.Plan.Masters is [_]);
+    private static readonly EventKind ThreeMasters =
+        Before("spec-masters", scene => scene.Plan.Masters is [_]);
 
     /// <summary>Neighbours in this list are in different histories.</summary>
     private static readonly Target[] Targets =

@@ -22,7 +22,8 @@ internal sealed class Knowledge(Terminal terminal)
     /// <summary>A machine that stays silent after its restart counts as lost.</summary>
     public HashSet<string> Restarted { get; } = [];
 
-    public IEnumerable<Condition> Faults => Conditions.Where(one => one is { IsFalse: true, HarmsHealth: true });
+    public IEnumerable<Condition> Faults =>
+        Conditions.Where(one => one is { IsFalse: true, HarmsHealth: true });
 
     public bool HasBadUpdate => Conditions.Any(one => one.IsFalse && Offers(one, Remedy.UpdateIsSound))
         && Faults.Any(fault => fault.Part == "pod-network");
@@ -54,7 +55,8 @@ internal sealed class Knowledge(Terminal terminal)
         Remedy.MachineStopped or Remedy.MachineHangs => Machines(remedy.When).Count > 0,
         Remedy.UnitFailed when remedy.ByHand is not null => StoppedUnits().Any(),
         Remedy.UnitFailed => Faults.Any(fault => Offers(fault, remedy) && !IsOld(fault)),
-        Remedy.FilesDiffer => Faults.Any(fault => fault.IsFinding && Offers(fault, remedy.When) && IsOld(fault)),
+        Remedy.FilesDiffer =>
+            Faults.Any(fault => fault.IsFinding && Offers(fault, remedy.When) && IsOld(fault)),
         Remedy.DiskFull or Remedy.AddressChanged => Faults.Any(fault => Offers(fault, remedy.When)),
         Remedy.WorkerLost => Lost("worker").Count > 0,
         Remedy.MasterLost => Lost("master").Count > 0 && !HasLostMostMasters(),

@@ -7,6 +7,7 @@ using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Setup;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Actors;
@@ -30,7 +31,8 @@ internal sealed class Terminal(Scene scene)
         var dryRun = await DryRunAsync(arguments);
         var typed = await RunAsync(arguments) with
         {
-            NamedBackup = backup, NamedVersion = upgrade?.From, Spec = spec, DryRun = dryRun, Plan = dryRun?.Plan,
+            NamedBackup = backup, NamedVersion = upgrade?.From, Spec = spec,
+            DryRun = dryRun, Plan = dryRun?.Plan,
         };
         if (typed.Run is not null || (typed.ExitCode == 0 && arguments[0] == "approvals"))
             Accepted?.Invoke(typed);
@@ -59,11 +61,12 @@ internal sealed class Terminal(Scene scene)
         return path;
     }
 
-    /// <summary>Null beside a working run or a starting node, which would change the cluster after the plan.</summary>
+    /// <summary>Null while a run, a starting node or a deletion is changing the cluster.</summary>
     public async Task<TypedCommand?> DryRunAsync(IReadOnlyList<string> arguments)
     {
         var isOperation = Operation.All.Any(operation => operation.Command == arguments[0]);
-        var isSteady = !scene.Runs.IsAnyWorking && scene.World.Nodes().All(IsSteady);
+        var isDeleting = scene.World.Cluster?.Objects.List("namespaces").Any(one => one.IsEnding()) == true;
+        var isSteady = !scene.Runs.IsAnyWorking && !isDeleting && scene.World.Nodes().All(IsSteady);
         if (!isOperation || !isSteady || arguments.Contains("--dry-run") || arguments.Contains("--check"))
             return null;
 

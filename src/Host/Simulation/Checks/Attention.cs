@@ -54,7 +54,9 @@ internal sealed class Attention(Scene scene)
     private bool NeedsCare(NodeState? node) =>
         node is null || !(scene.IsWell(node) || node is { IsCordoned: true, HasOurCordon: false });
 
-    /// <summary>The incident of a suspended run does not count, because it proves no attempt at a repair.</summary>
+    /// <summary>
+    /// The incident of a suspended run does not count, because it proves no attempt at a repair.
+    /// </summary>
     private bool WasReported(string node, DateTimeOffset since)
     {
         var recent = scene.Internet.Inbox.Where(notice => notice.At >= since && notice.Kind == "problem");
@@ -89,7 +91,9 @@ internal sealed class Attention(Scene scene)
         }
     }
 
-    /// <summary>A failed node or a full etcd hides other parts. Traffic has its own, stricter check.</summary>
+    /// <summary>
+    /// A failed node or a full etcd hides other parts. Traffic has its own, stricter check.
+    /// </summary>
     private bool CanBeSeen(Illness illness)
     {
         if (illness.Node is not null)

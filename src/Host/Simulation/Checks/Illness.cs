@@ -5,7 +5,9 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>Something that is wrong in the world, with the key of the condition that should show it.</summary>
+/// <summary>
+/// Something that is wrong in the world, with the key of the condition that should show it.
+/// </summary>
 internal sealed record Illness(string Key, string Text)
 {
     /// <summary>Set if a whole node fails. Any of its parts may show that.</summary>
@@ -25,7 +27,7 @@ internal sealed record Illness(string Key, string Text)
             return;
 
         foreach (var illness in Of(scene).Where(illness => illness.HasAlert(scene, cause)))
-            scene.Break(Promise.Cause, $"A notification calls the problem resolved, although {illness.Text}.");
+            scene.Break(Promise.Cause, $"An alert is resolved, although {illness.Text}.");
     }
 
     public bool IsShownBy(Condition condition)
@@ -33,7 +35,8 @@ internal sealed record Illness(string Key, string Text)
         if (Node is null)
             return condition.IsFalse && condition.Key.StartsWith(Key, StringComparison.Ordinal);
 
-        return condition.HarmsHealth && (condition.Node == Node || condition.Key is "unbuilt" or "unreplaced");
+        return condition.HarmsHealth
+            && (condition.Node == Node || condition.Key is "unbuilt" or "unreplaced");
     }
 
     private bool HasAlert(Scene scene, string? cause)

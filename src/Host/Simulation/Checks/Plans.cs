@@ -116,7 +116,9 @@ internal sealed class Plans
     private int Disturbances() =>
         _scene.Story.Lines.Count(line => line.IsEvent || line.Kind is "operator" or "crash");
 
-    /// <summary>The disturbances include the command itself. The runs include the parts of an apply.</summary>
+    /// <summary>
+    /// The disturbances include the command itself. The runs include the parts of an apply.
+    /// </summary>
     private sealed record Planned(
         TypedCommand Typed,
         int Disturbances,
