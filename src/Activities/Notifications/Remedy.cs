@@ -24,6 +24,7 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     public const string VersionIsUnwanted = "version-is-unwanted";
     public const string LockIsLeft = "lock-is-left";
     internal const string UpdateIsSound = "update-is-sound";
+    internal const string StillFails = "still-fails";
     internal const string AddressChanged = "address-changed";
 
     public static Remedy StartMachine { get; } = Work(MachineStopped, "Start the instance in Exoscale's portal.");

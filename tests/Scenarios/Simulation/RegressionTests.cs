@@ -117,6 +117,14 @@ public sealed class RegressionTests
         WithLateOperator(masters: 1, "quota portal-delete spec-flag")
             .ShouldReachAsync("suspended at 'Launch instance' | Nodes are not ready");
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("maintenance dns-typo@12")]
+    [InlineData("upgrade dns-typo@16")]
+    public Task A_suspended_run_does_not_block_the_remedy_that_it_needs(string episode) =>
+        Script.Of(masters: 1, episode, moreSpec: "")
+            .ShouldReachAsync("is suspended | runs cancel | bootstrap has succeeded");
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Health.Traffic;
 internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
 {
     /// <summary>The case of a remedy that applies if the earlier ones have not helped.</summary>
-    public const string StillFails = "still-fails";
+    public const string StillFails = Remedy.StillFails;
 
     private const int MostNames = 4;
 

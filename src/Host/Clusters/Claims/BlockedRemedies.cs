@@ -10,10 +10,18 @@ internal static class BlockedRemedies
 {
     public static Condition Clear(Condition finding, ClusterWork work)
     {
-        if (!finding.IsOfFailedNode)
+        if (!finding.IsOfFailedNode
+            && finding is not { IsFinding: true, Remedies: [{ When: Remedy.Always }] })
             return finding;
         if (finding.Remedies.Select(remedy => Blocker(remedy, work)).Max() is not { } run)
             return finding;
+
+        if (!finding.IsOfFailedNode)
+        {
+            var lastResort = Clear(finding.Remedies[0], work) with { When = Remedy.StillFails };
+            var advice = $"{finding.Advice} If run '{run}' cannot finish before that, cancel it.";
+            return finding.Advise(advice, finding.Remedies[0], lastResort);
+        }
 
         return finding with
         {

@@ -55,6 +55,7 @@ internal sealed class Knowledge(Terminal terminal)
         Remedy.MachineStopped or Remedy.MachineHangs => Machines(remedy.When).Count > 0,
         Remedy.UnitFailed when remedy.ByHand is not null => StoppedUnits().Any(),
         Remedy.UnitFailed => Faults.Any(fault => Offers(fault, remedy) && !IsOld(fault)),
+        Remedy.StillFails => Faults.Any(fault => Offers(fault, remedy) && IsOld(fault)),
         Remedy.FilesDiffer =>
             Faults.Any(fault => fault.IsFinding && Offers(fault, remedy.When) && IsOld(fault)),
         Remedy.DiskFull or Remedy.AddressChanged => Faults.Any(fault => Offers(fault, remedy.When)),

@@ -62,6 +62,9 @@ internal sealed class Operator(Scene scene, Pacer pacer)
     private static bool IsAboutNode(NoticeLine notice) =>
         notice.Cause!.StartsWith("repair/", StringComparison.Ordinal);
 
+    private static bool CancelsBlockingRun(Remedy remedy) =>
+        remedy is { When: Remedy.StillFails, Commands: [["runs", "cancel", _], ..] };
+
     private TimeSpan TimeUntilVisit() => _hasVisited ? _random.Minutes(240, 1440) : _random.Minutes(20, 600);
 
     /// <summary>
@@ -79,7 +82,8 @@ internal sealed class Operator(Scene scene, Pacer pacer)
             await _known.LookAsync();
         }
 
-        var first = applying.FirstOrDefault(remedy => remedy.ByHand is null);
+        var first = applying.FirstOrDefault(CancelsBlockingRun)
+            ?? applying.FirstOrDefault(remedy => remedy.ByHand is null);
         foreach (var command in first?.Commands ?? [])
             await TypeAsync([.. command.Select(Fill)]);
     }
