@@ -3,7 +3,7 @@ using Masterplan.Rehearsals.Harness;
 namespace Masterplan.Rehearsals;
 
 /// <summary>Everything that Masterplan keeps goes into one file and out of it on a fresh machine, where what was under way continues.</summary>
-public sealed class ExportTests(SharedServices services, ITestOutputHelper output) : IClassFixture<SharedServices>
+public sealed class ExportTests(ITestOutputHelper output)
 {
     private const string Passphrase = "three rivers and a stone";
 
@@ -60,12 +60,16 @@ public sealed class ExportTests(SharedServices services, ITestOutputHelper outpu
         var seed = int.TryParse(System.Environment.GetEnvironmentVariable("MASTERPLAN_SEED"), out var asked) ? asked : Random.Shared.Next(10_000);
         output.WriteLine($"MASTERPLAN_SEED={seed}");
         var random = new Random(seed);
+        await using var services = isShared ? new SharedServices() : null;
+        if (services is not null)
+            await services.InitializeAsync();
+
         await using var stage = NewStage();
         var file = Path.Combine(Path.GetDirectoryName(stage.Data)!, "export");
         await stage.BootstrapAsync();
         var runs = (await stage.RunAsync("runs")).ShouldSucceed().Output;
         (await stage.RunAsync("export", file)).ShouldSucceed();
-        await StartAnewAsync(stage, isShared);
+        await StartAnewAsync(stage, services);
         for (var (kills, done) = (0, 0); kills < 8 || done < 2;)
         {
             using var running = stage.Start("import", file);
@@ -83,14 +87,14 @@ public sealed class ExportTests(SharedServices services, ITestOutputHelper outpu
                 ended.ShouldExitWith(10).Errors.ShouldContain("is not empty");
             (await stage.RunAsync("runs")).ShouldSucceed().Output.ShouldBe(runs, $"seed {seed}, after {kills} kills");
             done++;
-            await StartAnewAsync(stage, isShared);
+            await StartAnewAsync(stage, services);
         }
     }
 
-    private async Task StartAnewAsync(Stage stage, bool isShared)
+    private static async Task StartAnewAsync(Stage stage, SharedServices? services)
     {
         stage.Forget();
-        if (isShared)
+        if (services is not null)
             await services.ConnectAsync(stage);
     }
 

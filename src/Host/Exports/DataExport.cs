@@ -6,6 +6,9 @@ internal sealed class DataExport(DataPlace place, TimeProvider clock)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    /// <summary>Of the derivation of the key from the passphrase.</summary>
+    public int Rounds { get; init; } = ExportHeader.Iterations;
+
     public static void Check(FileInfo file, bool replaces)
     {
         if (Directory.Exists(file.FullName) || file.Directory is not { Exists: true })
@@ -27,7 +30,7 @@ internal sealed class DataExport(DataPlace place, TimeProvider clock)
             await using (var stream = new FileStream(beside,
                 new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly }))
             {
-                var header = ExportHeader.New(place.Schema, underWay, clock);
+                var header = ExportHeader.New(place.Schema, underWay, clock, Rounds);
                 rows = await ExportWriter.WriteAsync(stream, header, passphrase, tables, cancellationToken);
                 stream.Flush(flushToDisk: true);
             }

@@ -12,7 +12,7 @@ internal sealed record ExportHeader
     private const int Longest = 64 * 1024;
 
     /// <summary>OWASP recommends 210,000 for PBKDF2 with SHA-512.</summary>
-    private const int Iterations = 600_000;
+    public const int Iterations = 600_000;
     private static readonly byte[] Mark = Encoding.ASCII.GetBytes("masterplan export\n");
 
     public required int Format { get; init; }

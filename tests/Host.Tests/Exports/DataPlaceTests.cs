@@ -170,7 +170,8 @@ public sealed class DataPlaceTests(BuiltCluster cluster, Server server) : IClass
     private async Task ExportAsync()
     {
         await using var original = await OriginalAsync();
-        await new DataExport(original, TimeProvider.System).WriteAsync(Export, ExportFile.Passphrase, replaces: false, Token);
+        var quick = new DataExport(original, TimeProvider.System) { Rounds = 1 };
+        await quick.WriteAsync(Export, ExportFile.Passphrase, replaces: false, Token);
     }
 
     private async Task ImportAsync(Func<Task<DataPlace>> open)
