@@ -274,6 +274,10 @@ public abstract class NodeActivity : ClusterActivity
         if (this is IDisruptsNode && isBeginning)
             await Freeze.PassAsync(scope, name);
 
+        // A person may have skipped the step with which the turn begins.
+        if (scope.Preview is null && Turn.NodeOf(scope.Context) == name)
+            await scope.ClaimNodeAsync(name);
+
         return await AttemptAsync(scope, name);
     }
 

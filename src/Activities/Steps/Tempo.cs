@@ -6,11 +6,10 @@ public sealed record Tempo(double Speed = 1)
     /// <summary>An attempt takes this long on an idle machine.</summary>
     private static readonly TimeSpan Usual = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(80);
+
     /// <summary>Steps poll less often on a virtual clock, where an attempt costs more than any wait.</summary>
     internal bool PollsRarely { get; init; }
-
-    /// <summary>The shortest pause after a dozen attempts without progress, failed ones too.</summary>
-    internal TimeSpan LongPause { get; init; }
 
     public static Tempo Of(ActivityExecutionContext context) => context.GetService<Tempo>() ?? new Tempo();
 
@@ -24,12 +23,14 @@ public sealed record Tempo(double Speed = 1)
     /// <summary>A wait as the user sees it pass.</summary>
     internal string Wait(TimeSpan cloudTime) => Words(ToReal(cloudTime));
 
-    /// <summary>The pause after a number of polls with the same result. It never skips the deadline.</summary>
+    /// <summary>The pause after polls with the same result, or failures. It never skips the deadline.</summary>
     internal TimeSpan AfterPolls(int polls, int failures, TimeSpan usual, TimeSpan untilDeadline)
     {
+        if (!PollsRarely)
+            return usual;
         if (polls + failures >= 12 && LongPause > usual && LongPause < untilDeadline)
             return LongPause;
-        if (!PollsRarely || polls == 0)
+        if (polls == 0)
             return usual;
 
         var rare = TimeSpan.FromSeconds(Math.Min(2 * Math.Pow(1.5, polls), 45));

@@ -136,7 +136,7 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
         if (setup.Role == HostRole.Answers)
             builder.Services.RemoveAll<IHostedService>().AddSingleton<IServer, OwnServer>();
         var app = builder.Build();
-        VirtualProcess.Running?.AfterKill(() => _ = app.DisposeAsync().AsTask());
+        VirtualHost.ReleaseAfterKill(app);
         app.MapWeb(setup);
         return app;
     }

@@ -2,6 +2,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;
+using OpenTelemetry.Metrics;
 
 namespace Masterplan.Host.Composition;
 
@@ -21,5 +22,19 @@ internal static class VirtualHost
         var options = (RuntimeOptions)services.Last(service => service.ServiceType == typeof(RuntimeOptions)).ImplementationInstance!;
         // No other process writes to the database, so polls would find nothing.
         services.AddSingleton(options with { WriteTime = TimeSpan.FromMilliseconds(1), WatchPeriod = TimeSpan.FromHours(1) });
+    }
+
+    /// <summary>The disposal of a killed host may never end, and its metrics would keep it in memory.</summary>
+    public static void ReleaseAfterKill(WebApplication app)
+    {
+        if (VirtualProcess.Running is not { } process)
+            return;
+
+        var metrics = app.Services.GetService<MeterProvider>();
+        process.AfterKill(() =>
+        {
+            metrics?.Dispose();
+            _ = app.DisposeAsync().AsTask();
+        });
     }
 }

@@ -20,6 +20,7 @@ public static class ClusterState
         var nodes = status.Summary.Json.GetProperty("nodes").EnumerateArray().Select(node => $"{node.GetProperty("name")} {node.GetProperty("state")}").ToList();
         nodes.ShouldBe([.. plan.AllNodes.Select(node => $"{node.Name} Ready")], status.Output);
         status.Summary["disruptionLock"].ShouldBe("", status.Output);
+        records.ClaimedNodes().ShouldBeEmpty();
         (await RulesAsync(stage)).ShouldBe([.. plan.Groups.SelectMany(group => group.Rules.Select(rule => $"{group.Name} {rule.Description}")).Order(StringComparer.Ordinal)]);
     }
 

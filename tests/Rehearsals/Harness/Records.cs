@@ -60,6 +60,13 @@ public sealed class Records : IAsyncDisposable
 
     private IDbContextFactory<ClusterDatabase> Databases => services.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
 
+    public List<string> ClaimedNodes()
+    {
+        using var database = Databases.CreateDbContext();
+        var claims = database.Database.SqlQuery<string>($"SELECT Subject FROM Claims WHERE Kind = 'work'");
+        return [.. claims.AsEnumerable().Select(subject => subject.Split('/')[1])];
+    }
+
     /// <summary>The plaintext of every secret, by name.</summary>
     public IReadOnlyDictionary<string, string> Secrets()
     {

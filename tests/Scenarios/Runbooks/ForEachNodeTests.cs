@@ -27,6 +27,24 @@ public sealed class ForEachNodeTests
     }
 
     [Fact]
+    public async Task A_run_claims_only_its_current_node_until_it_is_cancelled()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await PublishAsync(stage, Step("ForEachNode", null, Command("sleep 30")));
+        await using var records = stage.Records;
+
+        using var running = stage.Start(Run);
+        var run = (await running.NextAsync(line => line["run"].Length > 0))["run"];
+        await running.NextAsync(line => line["step"] == "Run command" && line["node"] == "demo-worker-2");
+        records.ClaimedNodes().ShouldBe(["demo-worker-2"]);
+
+        (await stage.RunAsync("runs", "cancel", run)).ShouldSucceed();
+        await running.EndAsync();
+        records.ClaimedNodes().ShouldBeEmpty();
+    }
+
+    [Fact]
     [Trait("Length", "long")]
     public async Task A_command_that_cuts_off_pods_reaches_one_node_even_in_parallel()
     {

@@ -84,7 +84,7 @@ internal sealed class SimulatedHost(Scene scene)
         _ = scene.Runs.FollowAsync(host.Services.GetRequiredService<IRunEvents>().Subscribe());
         await host.StartAsync(CancellationToken.None);
 
-        // Its static listener would keep each killed host in memory.
+        // Nobody reads the metrics, which every step would record.
         host.Services.GetRequiredService<MeterProvider>().Dispose();
         if (isNew)
             await FurnishAsync(host.Services);
@@ -94,8 +94,6 @@ internal sealed class SimulatedHost(Scene scene)
     private void Replace(IServiceCollection services)
     {
         services.AddSingleton<IArtifactSource>(scene.Internet.Releases);
-        // Waits that last until their deadline would take most of a history's time.
-        services.AddSingleton(new Tempo { PollsRarely = true, LongPause = TimeSpan.FromSeconds(80) });
         services.AddLogging(logging => logging.ClearProviders());
         // Nobody reads the metrics.
         services.Remove(services.Single(service => service.ImplementationType == typeof(HostGauges)));

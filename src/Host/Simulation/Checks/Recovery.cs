@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Setup;
@@ -101,11 +102,19 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             return faults;
         if (scene.Host.IsRunning && await IsLockedAsync())
             faults.Add(new(Promise.Recovery, "the disruption lock is still held"));
+        if (scene.Host.IsRunning && await NodeClaimsAsync() is [var claim, ..])
+            faults.Add(new(Promise.Recovery, $"'{claim.Node}' is still claimed"));
         if (scene.Runs.HasUnappliedSpec)
             faults.Add(new(Promise.Recovery, "a spec is half applied"));
         if (Differences.StaleBackup(scene) is { } stale)
             faults.Add(new(Promise.Backups, stale));
         return faults;
+    }
+
+    private Task<IReadOnlyList<NodeClaim>> NodeClaimsAsync()
+    {
+        var claims = scene.Host.Services.GetRequiredService<ClaimBook>();
+        return NodeClaim.ListAsync(claims, scene.Name, CancellationToken.None);
     }
 
     private async Task<bool> IsLockedAsync() =>
