@@ -73,8 +73,8 @@ internal static class MutantsBench
         return rows.Exists(row => row["verdict"] is Survived) ? 1 : 0;
     }
 
-    private static async Task<(
-        string Verdict, string Reason)> JudgeAsync(Mutant mutant, CancellationToken token)
+    private static async Task<(string Verdict, string Reason)> JudgeAsync(
+        Mutant mutant, CancellationToken token)
     {
         var root = RootCommandFactory.Create();
         CommandLine program = (arguments, leave) => CommandRunner.RunAsync(root, arguments, leave);

@@ -41,6 +41,7 @@ public sealed class IncidentRemedyTests
     }
 
     [Theory]
+    [InlineData("missed-stage", "In other words.", "cancel")]
     [InlineData("not-launched", "In other words.", "cancel")]
     [InlineData("other", "A log says: its instance was not launched.", "retry")]
     public void The_stored_cause_chooses_the_remedy_and_not_the_message(

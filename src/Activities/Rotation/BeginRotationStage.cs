@@ -88,6 +88,9 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
             return null;
 
         throw new NodeException($"Node '{node.Name}' lacks the files of the rotation's current stage. "
-            + "Cancel this run, and repeat its command.", isTransient: false);
+            + "Cancel this run, and repeat its command.", isTransient: false)
+        {
+            Cause = Causes.MissedStage,
+        };
     }
 }

@@ -8,6 +8,7 @@ internal static class Causes
     public const string CloudCredentials = "cloud-credentials";
     public const string CloudUnavailable = "cloud-unavailable";
     public const string EtcdFull = "etcd-full";
+    public const string MissedStage = "missed-stage";
     public const string NotLaunched = "not-launched";
 
     /// <summary>The types of the step and of its fault say all that is known.</summary>

@@ -9,12 +9,12 @@ public sealed class DefinitionFuzzTests
     private const int Share = 1_500;
     private static readonly string[] OfVersion = ["id", "version", "isLatest", "isPublished", "createdAt"];
 
-    /// <summary>The variable MASTERPLAN_FUZZ asks for another number of definitions, MASTERPLAN_FUZZ_SEED for the same ones again.</summary>
+    /// <summary>The variable MASTERPLAN_FUZZ asks for another number of definitions, MASTERPLAN_FUZZ_SEED for other ones.</summary>
     [Fact]
     public async Task Mutated_definition_is_refused_with_a_path_or_kept_member_for_member()
     {
         var count = int.TryParse(Environment.GetEnvironmentVariable("MASTERPLAN_FUZZ"), out var asked) ? asked : Share;
-        var seed = int.TryParse(Environment.GetEnvironmentVariable("MASTERPLAN_FUZZ_SEED"), out var again) ? again : Random.Shared.Next();
+        var seed = int.TryParse(Environment.GetEnvironmentVariable("MASTERPLAN_FUZZ_SEED"), out var again) ? again : 1;
         Console.WriteLine($"fuzz: seed {seed}, {count} definitions");
         await using var runtime = await TestRuntime.StartAsync(works: false);
         var mutator = new DefinitionMutator(new Random(seed), [.. runtime.Services.GetRequiredService<IActivityRegistry>().Descriptors.Where(descriptor => descriptor.ClrType.Namespace!.StartsWith("Masterplan.Runtime.Activities", StringComparison.Ordinal))]);

@@ -35,7 +35,7 @@ public sealed class ForEachNodeTests
         await using var records = stage.Records;
 
         using var running = stage.Start(Run);
-        var run = (await running.NextAsync(line => line["run"].Length > 0))["run"];
+        var run = (await running.NextAsync(line => line["run"].Length > 0))!["run"];
         await running.NextAsync(line => line["step"] == "Run command" && line["node"] == "demo-worker-2");
         records.ClaimedNodes().ShouldBe(["demo-worker-2"]);
 

@@ -120,6 +120,13 @@ internal static class IncidentRemedy
         + "first apply a spec that has neither.",
         CorrectSpec);
 
+    private static readonly Advice RepeatRotation = new(
+        $"Cancel this run. `masterplan status {Name}` then names the command that continues the rotation.",
+        Remedy.Run(Remedy.Always, Cancel))
+    {
+        EndsRun = true,
+    };
+
     private static readonly Advice MissingMachine = new(
         $"Cancel this run, and launch the missing machine with `masterplan bootstrap {Name}`. "
         + "Then repeat the command.",
@@ -343,6 +350,8 @@ internal static class IncidentRemedy
     {
         if (CauseOf(incident) == Causes.NotLaunched)
             return MissingMachine;
+        if (CauseOf(incident) == Causes.MissedStage)
+            return RepeatRotation;
 
         var fault = incident.ExceptionType.Split('.')[^1];
         if (fault == nameof(ConfigurationException) && incident.ActivityType == "Masterplan.CheckSuccessor")

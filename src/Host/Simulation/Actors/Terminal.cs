@@ -31,8 +31,11 @@ internal sealed class Terminal(Scene scene)
         var dryRun = await DryRunAsync(arguments);
         var typed = await RunAsync(arguments) with
         {
-            NamedBackup = backup, NamedVersion = upgrade?.From, Spec = spec,
-            DryRun = dryRun, Plan = dryRun?.Plan,
+            NamedBackup = backup,
+            NamedVersion = upgrade?.From,
+            Spec = spec,
+            DryRun = dryRun,
+            Plan = dryRun?.Plan,
         };
         if (typed.Run is not null || (typed.ExitCode == 0 && arguments[0] == "approvals"))
             Accepted?.Invoke(typed);

@@ -42,8 +42,11 @@ internal static class Exercises
         IsRepeatable = false,
     };
 
-    public static IReadOnlyList<Exercise> All =>
-        field ??= [Bootstrap, .. OfWorkers, .. OfVersions, .. OfMasters, .. OfSpec, .. OfKeys, .. OfCare];
+    public static IReadOnlyList<Exercise> All => field ??=
+    [
+        Bootstrap, .. OfWorkers, .. OfRepairs, .. OfVersions, .. OfPatches,
+        .. OfMasters, .. OfSpec, .. OfKeys, .. OfCare,
+    ];
 
     private static Exercise[] OfWorkers =>
     [
@@ -84,6 +87,10 @@ internal static class Exercises
             Hazards = [HeldLock, EtcdHazards.AtLastChange, Cancel, StrictBudget],
             Missed = Shortfalls.StrayNode,
         },
+    ];
+
+    private static Exercise[] OfRepairs =>
+    [
         new("a hanging worker",
             [WorkflowIds.RepairCheck, WorkflowIds.WorkerRepair, "repair-restart", "repair-version"],
             Failure("worker-hangs"))
@@ -134,6 +141,10 @@ internal static class Exercises
         {
             PrepareAsync = Upgrade(""),
         },
+    ];
+
+    private static Exercise[] OfPatches =>
+    [
         new("an automatic patch", [WorkflowIds.PatchCheck, WorkflowIds.Patch, PatchInstall],
             PatchInWindowAsync)
         {

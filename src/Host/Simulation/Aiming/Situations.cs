@@ -23,7 +23,7 @@ internal static class Situations
         trial => trial.SleepAsync(trial.Scene.Now.AddDays(days));
 
     public static Func<Trial, Task> OnLastWorker(string command) =>
-        trial => trial.TypeAsync($"{command} {trial.Scene.Plan.WorkersOf(null).Last().Name}");
+        trial => trial.TypeAsync($"{command} {trial.Scene.Plan.WorkersOf(null)[^1].Name}");
 
     /// <summary>To the next minor version while there is one, and then to patches.</summary>
     public static Func<Trial, Task> Upgrade(string options) => trial =>
