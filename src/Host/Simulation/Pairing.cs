@@ -1,4 +1,8 @@
 using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Backups;
+using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Host.Clusters.Health;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Simulation.Events;
 
 namespace Masterplan.Host.Simulation;
@@ -29,29 +33,29 @@ internal static class Pairing
         new([(WorkflowIds.Rotation, "rotation")]),
         new([(WorkflowIds.Bootstrap, "spec-flag")]),
         new([(WorkflowIds.Apply, "apply")]),
-        new([(WorkflowIds.WorkerAdd, "worker-add")]),
-        new([(WorkflowIds.WorkerReplace, "worker-replace")]),
-        new([(WorkflowIds.WorkerRemove, "worker-remove")], Before("worker-add", HasFewWorkers)),
+        new([Alike(WorkflowIds.WorkerAdd)]),
+        new([Alike(WorkflowIds.WorkerReplace)]),
+        new([Alike(WorkflowIds.WorkerRemove)], Before(WorkflowIds.WorkerAdd, HasFewWorkers)),
         new([(WorkflowIds.WorkerRepair, "worker-dies")]),
-        new([(WorkflowIds.MasterReplace, "master-replace")], ThreeMasters),
-        new([(WorkflowIds.MasterRemove, "master-remove")], ThreeMasters),
+        new([Alike(WorkflowIds.MasterReplace)], ThreeMasters),
+        new([Alike(WorkflowIds.MasterRemove)], ThreeMasters),
         new([(WorkflowIds.Renewal, "renew")]),
-        new([("encryption-key-rotation", "rotate-key")]),
+        new([(Operation.Of<KeyRotationOperation>().Id, "rotate-key")]),
         new([(WorkflowIds.Recovery, "masters-lost")]),
         new([(WorkflowIds.Restore, "restore")]),
-        new([(WorkflowIds.DrainCleanup, "drain-cleanup")]),
+        new([Alike(WorkflowIds.DrainCleanup)]),
         new([(WorkflowIds.Maintenance, "maintenance")]),
         new([(WorkflowIds.Undelete, "namespace-deleted")], Before("namespace-deleted", LacksNamespace)),
         new([(WorkflowIds.Unprotect, "unprotect")]),
-        new([(UsersWorkflowEvents.Drain, UsersWorkflowEvents.Drain)]),
-        new([(UsersWorkflowEvents.Reboot, UsersWorkflowEvents.Reboot)]),
-        new([(RunbookEvents.Chore, RunbookEvents.Chore)]),
-        new([(RunbookEvents.Cut, RunbookEvents.Cut)]),
+        new([Alike(UsersWorkflowEvents.Drain)]),
+        new([Alike(UsersWorkflowEvents.Reboot)]),
+        new([Alike(RunbookEvents.Chore)]),
+        new([Alike(RunbookEvents.Cut)]),
         new(
         [
             (WorkflowIds.DressRehearsal, "dress-rehearsal"), (WorkflowIds.Drill, "drill"),
-            (WorkflowIds.Backup, "backup"), ("etcd-compaction", "compact"),
-            (WorkflowIds.ScheduledBackup, "backup-due"), ("cluster-health", "health"),
+            (WorkflowIds.Backup, "backup"), (Operation.Of<CompactionOperation>().Id, "compact"),
+            (WorkflowIds.ScheduledBackup, "backup-due"), (Operation.Of<HealthOperation>().Id, "health"),
         ]),
     ];
 
@@ -80,6 +84,9 @@ internal static class Pairing
         _ when TrafficEvents.All.Contains(kind) => 2,
         _ => kind.NeedsHost ? 0 : 1,
     };
+
+    /// <summary>The event has the name of the workflow that it starts.</summary>
+    private static (string Workflow, string Start) Alike(string name) => (name, name);
 
     private static EventKind Before(string kind, Func<Scene, bool> isNeeded) =>
         EventKind.Named(kind).OnlyIf(isNeeded);
