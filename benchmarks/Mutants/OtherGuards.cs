@@ -29,7 +29,15 @@ internal static class OtherGuards
             "node-upgrade/NodeReady", "rotation-node/PodsRun", "rotation-node/MasterBack",
             "rotation-node/Ready", "master-update-nodes/NodesReady", "master-wait/InfraHealthy",
             "master-wait/EtcdHealthy", "master-wait/ApiServerBack", "master-replace/MasterBack",
+            "node-upgrade/EtcdBack",
         ],
+        ["A gate has just checked the masters."] =
+        [
+            "master-remove/ControlPlaneHealthy", "master-replace/ControlPlaneHealthy",
+            "rotation-stage/ControlPlaneHealthy",
+        ],
+        ["These steps restart no member of that etcd, and the end of the upgrade waits for all members."] =
+            ["node-upgrade/InfraHealthy", "upgrade-soak/ControlPlaneHealthy"],
         ["The next step that needs etcd or the API is retried until they answer."] =
         [
             "bootstrap-control-plane/InfraQuorum", "bootstrap-control-plane/EtcdQuorum",

@@ -37,7 +37,8 @@ public sealed class BlockedRunTests
         await using var stage = new Stage();
         var run = await BlockAsync(stage, "UncordonNode");
         await using var records = stage.Records;
-        var child = (await records.TreeAsync(run)).Single(one => one.DefinitionId == "node-upgrade").Id;
+        var tree = await records.TreeAsync(run);
+        var child = tree.Single(one => one is { DefinitionId: "node-upgrade", FinishedAt: null }).Id;
 
         var parent = (await stage.RunAsync("runs", "cancel", child)).ShouldSucceed().Summary;
         (parent["run"], parent["status"], parent["blocked"]).ShouldBe((run, "suspended", ""));
@@ -71,7 +72,7 @@ public sealed class BlockedRunTests
 
     private static async Task<string> BlockAsync(Stage stage, string activity)
     {
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1, WithDns))).ShouldSucceed();
+        await stage.BootstrapAsync(stage.Spec(1, 1, WithDns));
         using var running = stage.Start("upgrade", "demo", "--to", "v1.37.1", "--faults", FaultNames.PdbBlocks);
         var draining = await running.NextAsync(line => line["message"].Contains("Draining", StringComparison.Ordinal));
         await running.KillAsync();

@@ -26,6 +26,31 @@ internal static class EtcdHazards
     /// <summary>Lost masters return just before their deletion, unless they were powered off.</summary>
     public static Hazard LostMastersReturn { get; } = Hazard.Of(ReviveBeforeDeletion);
 
+    /// <summary>The member stops when a child workflow begins.</summary>
+    public static Hazard During(string workflow) => Hazard.Of(trial =>
+    {
+        trial.StepBegan += Look;
+
+        void Look(RunEvent step)
+        {
+            if (step.DefinitionId != workflow)
+                return;
+
+            trial.StepBegan -= Look;
+            StopBeforeSuccess(trial);
+        }
+    });
+
+    /// <summary>A run that corrects the mode replaces the manifest, and so restarts the member.</summary>
+    public static Task ExposeManifestsAsync(Trial trial)
+    {
+        foreach (var master in trial.Scene.World.Nodes().Where(trial.Scene.IsMaster))
+            master.Machine.Disk.WriteText(Manifest, master.Machine.Disk.ReadText(Manifest)!, "0666");
+
+        trial.Record("drift", "A person changes the mode of etcd's manifests.");
+        return Task.CompletedTask;
+    }
+
     private static void StopAtStart(Trial trial, EtcdCluster etcd) =>
         trial.DuringCrash(() => StopAsync(trial, FirstMaster(trial.Scene), etcd, guardsQuorum: true));
 
@@ -46,23 +71,28 @@ internal static class EtcdHazards
 
     private static void StopAtLastChange(Trial trial)
     {
-        var scene = trial.Scene;
         trial.Changed += Look;
+
+        void Look(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
+        {
+            if (!trial.IsAtLastChange)
+                return;
+
+            trial.Changed -= Look;
+            StopBeforeSuccess(trial);
+        }
+    }
+
+    private static void StopBeforeSuccess(Trial trial)
+    {
+        var scene = trial.Scene;
+        trial.DuringCrash(() => StopAsync(trial, FirstMaster(scene), EtcdCluster.Infra, guardsQuorum: false));
         trial.Succeeded += run =>
         {
             if (FirstMaster(scene) is { Etcds.Count: < 2 } master)
                 scene.Break(Promise.Success,
                     $"The run of {run.Workflow} succeeded without etcd on '{master.Name}'.");
         };
-
-        void Look(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
-        {
-            if (!trial.IsAtLastChange)
-                return;
-            trial.Changed -= Look;
-            trial.DuringCrash(() =>
-                StopAsync(trial, FirstMaster(scene), EtcdCluster.Infra, guardsQuorum: false));
-        }
     }
 
     private static NodeState FirstMaster(Scene scene) => scene.World.Nodes().First(scene.IsMaster);

@@ -21,7 +21,11 @@ internal static class Exercises
     private const string MasterUpdateNodes = "master-update-nodes";
     private const string MasterWait = "master-wait";
     private const string NodeRemove = "node-remove";
+    private const string NodeUpgrade = "node-upgrade";
     private const string PatchInstall = "patch-install";
+    private const string RecoveryMasters = "recovery-masters";
+    private const string RenewalAddOns = "renewal-add-ons";
+    private const string RepairRestart = "repair-restart";
     private const string RollbackNodes = "rollback-nodes";
     private const string RollbackVersions = "rollback-versions";
     private const string UpgradeWorkers = "upgrade-workers";
@@ -44,7 +48,7 @@ internal static class Exercises
 
     public static IReadOnlyList<Exercise> All => field ??=
     [
-        Bootstrap, .. OfWorkers, .. OfRepairs, .. OfVersions, .. OfPatches,
+        Bootstrap, .. OfWorkers, .. OfRepairs, .. OfVersions, .. OfRollbacks, .. OfPatches,
         .. OfMasters, .. OfSpec, .. OfKeys, .. OfCare,
     ];
 
@@ -92,10 +96,14 @@ internal static class Exercises
     private static Exercise[] OfRepairs =>
     [
         new("a hanging worker",
-            [WorkflowIds.RepairCheck, WorkflowIds.WorkerRepair, "repair-restart", "repair-version"],
+            [WorkflowIds.RepairCheck, WorkflowIds.WorkerRepair, RepairRestart, "repair-version"],
             Failure("worker-hangs"))
         {
             Missed = Shortfalls.NeedlessReplacement,
+        },
+        new("a stopped kubelet", [RepairRestart], Failure("kubelet-stops"))
+        {
+            Missed = Shortfalls.NeedlessReboot,
         },
         new("a dead worker", [WorkflowIds.WorkerRepair, "repair-replace"], Failure("worker-dies"))
         {
@@ -106,7 +114,7 @@ internal static class Exercises
 
     private static Exercise[] OfVersions =>
     [
-        new("an upgrade", [WorkflowIds.Upgrade, "upgrade-prepare", UpgradeWorkers, "node-upgrade"],
+        new("an upgrade", [WorkflowIds.Upgrade, "upgrade-prepare", UpgradeWorkers, NodeUpgrade],
             Upgrade(""))
         {
             Masters = 3,
@@ -116,6 +124,12 @@ internal static class Exercises
                 BadChange.OfWorker, HeldLock, EtcdHazards.AtLastChange, BadChange.OfMaster,
                 .. EtcdHazards.BetweenMasters,
             ],
+        },
+        new("an upgrade that restarts etcd", [NodeUpgrade], Upgrade(""))
+        {
+            Masters = 3,
+            PrepareAsync = EtcdHazards.ExposeManifestsAsync,
+            Hazards = EtcdHazards.BetweenMasters,
         },
         new("an upgrade with a spare worker", [UpgradeWorkers, "spares-launch", "spares-delete"],
             Upgrade(""))
@@ -128,6 +142,10 @@ internal static class Exercises
             NeedsBackup = true,
             Hazards = [Rejection, HeldLock],
         },
+    ];
+
+    private static Exercise[] OfRollbacks =>
+    [
         new("a rollback", [WorkflowIds.Rollback, RollbackVersions, RollbackNodes],
             Command("rollback NAME"))
         {
@@ -185,7 +203,8 @@ internal static class Exercises
             Hazards = [HeldLock, Slowness],
             Missed = Shortfalls.NotRestored,
         },
-        new("a lost master", [WorkflowIds.Recovery, "recovery-masters"], Loss(masters: 1)) { Masters = 3 },
+        new("a lost master", [WorkflowIds.Recovery, RecoveryMasters], Loss(masters: 1)) { Masters = 3 },
+        new("a stopped master", [RecoveryMasters], RecoverStoppedMasterAsync) { Masters = 3 },
         new("a lost quorum", [WorkflowIds.Recovery, "recovery-quorum"], Loss(masters: 2))
         {
             Masters = 3,
@@ -231,12 +250,12 @@ internal static class Exercises
 
     private static Exercise[] OfKeys =>
     [
-        new("a renewal", [WorkflowIds.Renewal, "renewal-nodes", "renewal-add-ons"], Event("renew"))
+        new("a renewal", [WorkflowIds.Renewal, "renewal-nodes", RenewalAddOns], Event("renew"))
         {
             Masters = 3,
             Adjust = WithAddOns,
             PrepareAsync = Days(10),
-            Hazards = [EtcdHazards.AtLastChange],
+            Hazards = [EtcdHazards.AtLastChange, EtcdHazards.During(RenewalAddOns)],
         },
         new("expiring certificates", [WorkflowIds.Renewal], Days(360)) { Missed = Shortfalls.NotRenewed },
         new("a new encryption key", [Operation.Of<KeyRotationOperation>().Id], Event("rotate-key"))

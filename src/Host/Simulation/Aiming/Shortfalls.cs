@@ -43,6 +43,10 @@ internal static class Shortfalls
         If(trial.Scene.Built.Count > trial.Scene.World.Nodes().Count,
             "a worker that needed a reboot was deleted");
 
+    public static string? NeedlessReboot(Trial trial) =>
+        If(trial.Scene.World.Nodes().Any(node => node.Machine.State.BootedAt > trial.Began),
+            "a worker was rebooted, although only its kubelet had stopped");
+
     public static string? OldWorker(Trial trial)
     {
         var names = trial.Scene.Plan.WorkersOf(null).Select(worker => worker.Name);

@@ -54,6 +54,13 @@ internal static class Situations
         await trial.TypeAsync("recover NAME");
     };
 
+    public static async Task RecoverStoppedMasterAsync(Trial trial)
+    {
+        await trial.HappenAsync("portal-stop-master");
+        await trial.Pacer.StayAsync(TimeSpan.FromMinutes(2));
+        await trial.TypeAsync("recover NAME");
+    }
+
     public static KubernetesVersion NewPatch(Trial trial) =>
         trial.Scene.Internet.Releases.Publish(trial.Scene.Version.Minor);
 
