@@ -13,7 +13,7 @@ internal static class SimulateBench
     private static readonly Option<int> Seed = new("--seed")
     {
         Description = "A seed that chooses 3+3 nodes, and whose history breaks no promise.",
-        DefaultValueFactory = _ => 248,
+        DefaultValueFactory = _ => 3,
     };
 
     public static Command Create()

@@ -20,6 +20,10 @@ public sealed class EveryFieldTests
     /// <summary>This cluster has no Service of type LoadBalancer, no Cilium and no Traefik.</summary>
     private static readonly string[] Unused = ["addOns.loadBalancers", "images.cilium", "images.ciliumOperator", "images.traefik"];
 
+    /// <summary>`plan` shows the removal or upgrade that a bootstrap refuses.</summary>
+    private static readonly string[] OnlyForApply =
+        ["workers.skip", "workerPools.skip", "workerPools.name", "kubernetes.version"];
+
     /// <summary>For fields whose type does not suggest another valid value, by the end of their path.</summary>
     private static readonly Dictionary<string, JsonNode> Others = JsonNode.Parse("""
         {
@@ -59,7 +63,14 @@ public sealed class EveryFieldTests
 
         foreach (var (path, field) in fields)
         {
-            var plan = await stage.RunAsync("plan", "demo", "--spec", stage.Write(With(path, OtherValue(path, field))));
+            var file = stage.Write(With(path, OtherValue(path, field)));
+            var plan = await stage.RunAsync("plan", "demo", "--spec", file);
+            if (OnlyForApply.Contains(path))
+            {
+                plan.ShouldSucceed().Steps().ShouldNotBeEmpty(path);
+                plan = await stage.RunAsync("bootstrap", "demo", "--spec", file, "--dry-run");
+            }
+
             var isRefused = plan.ExitCode == 2 && plan.Errors.Contains(path.Split('.')[0], StringComparison.Ordinal);
             var effect = EffectOf(path);
             if (!isRefused && (plan.ExitCode != 0 || plan.Texts("changes").Count == 0 || !HasEffect(plan, path, effect)))
