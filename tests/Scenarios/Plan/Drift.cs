@@ -91,7 +91,20 @@ internal sealed class Drift(Stage stage, Portal portal, Random random)
     private async Task DeleteSshKeyAsync() =>
         await portal.FinishAsync(await portal.Cloud.SshKeys.DeleteAsync((await portal.Cloud.SshKeys.ListAsync()).Single().Name));
 
-    private Task HitWorkerAsync() => random.Next(2) == 0 ? portal.DeleteAsync("demo-worker-2") : KubectlAsync("delete", "node", "demo-worker-2");
+    private Task HitWorkerAsync() => random.Next(2) == 0 ? portal.DeleteAsync("demo-worker-2") : DeleteNodeAsync();
+
+    /// <summary>Waits for the scheduler, because a plan can only guess where it puts CoreDNS.</summary>
+    private async Task DeleteNodeAsync()
+    {
+        await KubectlAsync("delete", "node", "demo-worker-2");
+        await stage.UntilAsync(async () =>
+        {
+            var pods = await stage.KubectlAsync(
+                "get", "pods", "-n", "kube-system", "-l", "k8s-app=kube-dns",
+                "-o", "jsonpath={.items[*].spec.nodeName}");
+            return pods.Output.Trim().Split(' ').Count(node => node != "demo-worker-2") == 2;
+        });
+    }
 
     private async Task KubectlAsync(params string[] arguments) => (await stage.KubectlAsync(arguments)).ShouldSucceed();
 }
