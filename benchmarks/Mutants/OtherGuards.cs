@@ -43,6 +43,10 @@ internal static class OtherGuards
             "bootstrap-control-plane/InfraQuorum", "bootstrap-control-plane/EtcdQuorum",
             "bootstrap-control-plane/ApiServersReady", "restore-control-plane/ApiServersReady",
         ],
+        ["'Launch node' orders no second machine before the first has answered."] =
+            ["bootstrap-first-master/FirstContact"],
+        ["It only saves time. After half a restore, the wait for all members stops the run."] =
+            ["master-configure/Previous"],
         ["The bootstrap at the end of a restore waits for the whole control plane."] =
             ["restore-control-plane/InfraHealthy", "restore-control-plane/EtcdHealthy"],
     };

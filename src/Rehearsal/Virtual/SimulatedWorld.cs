@@ -8,6 +8,7 @@ using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Http;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes;
+using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Processes;
 
@@ -159,6 +160,9 @@ public sealed record NodeState(SimulatedMachine Machine)
     public string Name => Machine.Name;
 
     public bool WaitsForReboot => Machine.Disk.Exists(RebootNode.Flag);
+
+    /// <summary>The fingerprints of its API server's keys. The first one encrypts.</summary>
+    public IReadOnlyList<string> EncryptionKeys => SecretsKeys.Of(Machine);
 
     /// <summary>As the portal shows it. A machine that hangs is neither stopped nor up.</summary>
     public bool IsStopped { get; init; }

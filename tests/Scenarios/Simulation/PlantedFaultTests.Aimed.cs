@@ -79,6 +79,13 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "data")]
+    public Task Key_that_is_retired_while_it_encrypts_a_Secret_is_found() => ShouldBreakAsync(
+        "lacks the key of Secret", Named("a new encryption key"), Hazard.None,
+        Without("encryption-key-rotation", "RewriteSecrets"));
+
+    [Fact]
+    [Trait("Length", "long")]
     [Trait(Breaks, "rejection")]
     public Task Rejection_that_is_stored_as_an_approval_is_found()
     {
@@ -112,13 +119,14 @@ public sealed partial class PlantedFaultTests
     [Fact]
     [Trait("Length", "long")]
     [Trait(Breaks, "api-server")]
-    public Task Stop_of_all_API_servers_is_found()
+    public Task Stop_of_all_API_servers_is_found_although_a_worker_has_just_failed()
     {
-        var stop = Planted(trial =>
+        var stop = Planted(async trial =>
         {
+            await trial.HappenAsync("worker-hangs");
             foreach (var master in trial.Scene.World.Nodes().Where(trial.Scene.IsMaster))
                 master.Machine.Disk.Delete("/etc/kubernetes/manifests/kube-apiserver.yaml");
-            return trial.Pacer.StayAsync(TimeSpan.FromMinutes(3));
+            await trial.Pacer.StayAsync(TimeSpan.FromMinutes(3));
         });
 
         return ShouldBreakAsync("as the last one", stop with { Masters = 3 });

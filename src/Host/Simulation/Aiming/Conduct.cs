@@ -1,4 +1,3 @@
-using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
@@ -20,6 +19,7 @@ internal sealed class Conduct(Trial trial)
         trial.Changed += (changes, _) => changes.ForEach(CheckCordon);
         trial.Disrupted += CheckBackup;
         trial.Disrupted += _ => CheckKeys();
+        trial.Succeeded += _ => CheckKeys();
         trial.Succeeded += CheckNodes;
     }
 
@@ -84,14 +84,21 @@ internal sealed class Conduct(Trial trial)
     /// <summary>An API server encrypts with its first key, which all others must know.</summary>
     private void CheckKeys()
     {
-        var rings = _scene.World.Nodes().Select(KeysOf).Where(keys => keys.Count > 0).ToList();
-        if (rings.Exists(writer => rings.Exists(reader => !reader.Contains(writer[0]))))
+        var rings = _scene.World.Nodes()
+            .Select(node => node.EncryptionKeys)
+            .Where(keys => keys.Count > 0)
+            .ToList();
+        if (rings.Exists(writer => IsUnknown(writer[0])))
             _scene.Break(Promise.Data, "One API server encrypts Secrets with a key that another one lacks.");
+        if (_scene.World.Cluster is not { } cluster)
+            return;
 
-        static List<string> KeysOf(NodeState node)
+        foreach (var secret in cluster.Objects.List("secrets"))
         {
-            var settings = node.Machine.Disk.ReadText($"{NodePaths.Kubernetes}/encryption.yaml") ?? "";
-            return [.. settings.Split("secret: ").Skip(1).Select(rest => rest.Split('\n')[0])];
+            if (cluster.SecretsKeys.TryGetValue(secret.Uid(), out var key) && IsUnknown(key))
+                _scene.Break(Promise.Data, $"An API server lacks the key of Secret '{secret.Name()}'.");
         }
+
+        bool IsUnknown(string key) => rings.Exists(reader => !reader.Contains(key));
     }
 }

@@ -15,6 +15,7 @@ namespace Masterplan.Host.Simulation.Aiming;
 /// </summary>
 internal static class Exercises
 {
+    private const string BootstrapAddOns = "bootstrap-add-ons";
     private const string BootstrapFinish = "bootstrap-finish";
     private const string BootstrapJoinWorkers = "bootstrap-join-workers";
     private const string MasterConfigure = "master-configure";
@@ -35,7 +36,7 @@ internal static class Exercises
         [
             WorkflowIds.Bootstrap, "bootstrap-cloud-resources", "bootstrap-first-master",
             "bootstrap-control-plane", "bootstrap-launch-workers", BootstrapJoinWorkers,
-            "bootstrap-add-ons", BootstrapFinish, "node-launch", MasterConfigure, "worker-configure",
+            BootstrapAddOns, BootstrapFinish, "node-launch", MasterConfigure, "worker-configure",
         ],
         trial => trial.HappenAsync(OperationEvents.Bootstrap))
     {
@@ -49,7 +50,7 @@ internal static class Exercises
     public static IReadOnlyList<Exercise> All => field ??=
     [
         Bootstrap, .. OfWorkers, .. OfRepairs, .. OfVersions, .. OfRollbacks, .. OfPatches,
-        .. OfMasters, .. OfSpec, .. OfKeys, .. OfCare,
+        .. OfMasters, .. OfSpec, NewAddOn, .. OfKeys, .. OfCare,
     ];
 
     private static Exercise[] OfWorkers =>
@@ -175,7 +176,10 @@ internal static class Exercises
             Missed = trial => trial.Scene.Internet.IsShopDown ? "the application still fails" : null,
         },
         new("a dress rehearsal", [WorkflowIds.DressRehearsal], Upgrade(" --rehearse")),
-        new("a staged upgrade", ["staged-upgrade"], StartByHandAsync) { Missed = Shortfalls.NotPatched },
+        new("a staged upgrade", ["staged-upgrade"], StartByHandAsync)
+        {
+            Missed = trial => trial.WasAsked ? Shortfalls.NotPatched(trial) : "nobody was asked for approval",
+        },
     ];
 
     private static Exercise[] OfMasters =>
@@ -204,7 +208,11 @@ internal static class Exercises
             Missed = Shortfalls.NotRestored,
         },
         new("a lost master", [WorkflowIds.Recovery, RecoveryMasters], Loss(masters: 1)) { Masters = 3 },
-        new("a stopped master", [RecoveryMasters], RecoverStoppedMasterAsync) { Masters = 3 },
+        new("a stopped master", [RecoveryMasters], RecoverStoppedMasterAsync)
+        {
+            Masters = 3,
+            Hazards = [LateApiServer],
+        },
         new("a lost quorum", [WorkflowIds.Recovery, "recovery-quorum"], Loss(masters: 2))
         {
             Masters = 3,
@@ -212,6 +220,12 @@ internal static class Exercises
             Hazards = [EtcdHazards.LostMastersReturn],
         },
     ];
+
+    private static Exercise NewAddOn => new("a new add-on", [BootstrapAddOns], AddMetricsServerAsync)
+    {
+        Adjust = spec => WithMetricsServer(spec, isOn: false) with { Health = new() { Gates = false } },
+        IsRepeatable = false,
+    };
 
     private static Exercise[] OfSpec =>
     [
@@ -261,6 +275,7 @@ internal static class Exercises
         new("a new encryption key", [Operation.Of<KeyRotationOperation>().Id], Event("rotate-key"))
         {
             Masters = 3,
+            Adjust = WithAddOns,
             Hazards = [EtcdHazards.AtLastChange],
         },
         new("a leak", [WorkflowIds.Rotation], OnLastWorker("rotate NAME --leak")),

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
@@ -37,6 +38,9 @@ internal static class HostHazards
 
     /// <summary>A budget allows no eviction until the drain has given up.</summary>
     public static Hazard StrictBudget { get; } = Hazard.Of(BlockDrains);
+
+    /// <summary>A stopped master comes back without its API server.</summary>
+    public static Hazard LateApiServer { get; } = Hazard.Of(HoldApiServerBack);
 
     public static bool IsDue(Tally tally) =>
         tally.Counts.Any(count => !count.Reached.IsSubsetOf(count.Struck));
@@ -133,6 +137,35 @@ internal static class HostHazards
             trial.Scene.Workloads.Delete("poddisruptionbudgets", Workloads.Budget);
             trial.Record("budget-ends", "The team relaxes its budget.");
             return Task.CompletedTask;
+        }
+    }
+
+    private static void HoldApiServerBack(Trial trial)
+    {
+        const string Manifest = $"{NodePaths.Manifests}/{StaticPods.ApiServer}.yaml";
+        var scene = trial.Scene;
+        trial.Disrupted += HoldBack;
+
+        void HoldBack(NodeChange change)
+        {
+            trial.Disrupted -= HoldBack;
+            var (name, disk) = (change.Before.Name, change.Before.Machine.Disk);
+            var manifest = disk.ReadText(Manifest)!;
+            disk.Delete(Manifest);
+            trial.Record("drift", $"'{name}' has lost the manifest of its API server.");
+            trial.Succeeded += run =>
+            {
+                if (!disk.Exists(Manifest))
+                    scene.Break(Promise.Success, $"The run of {run.Workflow} succeeded without '{name}'.");
+            };
+            trial.WhenStalled(PutBackAsync, TimeSpan.FromMinutes(7));
+
+            Task PutBackAsync()
+            {
+                disk.WriteText(Manifest, manifest, "0600");
+                trial.Record("fix", "A person puts the manifest back.");
+                return Task.CompletedTask;
+            }
         }
     }
 

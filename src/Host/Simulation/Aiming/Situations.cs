@@ -3,6 +3,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Host.Simulation.Events;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Host.Simulation.Aiming;
 
@@ -105,9 +106,7 @@ internal static class Situations
         var scene = trial.Scene;
         trial.Disrupted += change =>
         {
-            var wasAsked =
-                scene.Story.Lines.Exists(line => line.Kind == "approvals" && line.Time > trial.Began);
-            if (change.WasCordoned && !(wasAsked && scene.Now > trial.Began.AddMinutes(10)))
+            if (change.WasCordoned && !(trial.WasAsked && scene.Now > trial.Began.AddMinutes(10)))
                 scene.Break(Promise.Rejection,
                     $"'{change.Before.Name}' was drained before soak and approval.");
         };
@@ -172,6 +171,21 @@ internal static class Situations
         trial.Record("load-balancer", "A team creates a Service of type LoadBalancer.");
         return trial.Pacer.StayAsync(TimeSpan.FromMinutes(2));
     }
+
+    public static Task AddMetricsServerAsync(Trial trial)
+    {
+        var scene = trial.Scene;
+        trial.Succeeded += run =>
+        {
+            var server = scene.World.Cluster!.Objects.Find("deployments", "kube-system", "metrics-server");
+            if (server.Number("status", "readyReplicas") is not > 0)
+                scene.Break(Promise.Success, $"The run of {run.Workflow} succeeded before its add-on ran.");
+        };
+        return trial.ChangeSpecAsync(spec => WithMetricsServer(spec, isOn: true));
+    }
+
+    public static ClusterSpec WithMetricsServer(ClusterSpec spec, bool isOn) =>
+        spec with { AddOns = spec.AddOns with { MetricsServer = isOn } };
 
     public static ClusterSpec WithAddOns(ClusterSpec spec)
     {

@@ -51,6 +51,8 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
     /// <summary>The person's answer to the next approval. Later ones are approved.</summary>
     public string Decision { get; set; } = "approve";
 
+    public bool WasAsked => Scene.Story.Lines.Exists(line => line.Kind == "approvals" && line.Time > Began);
+
     public async Task PlayAsync(Hazard hazard)
     {
         Scene.Runs.Stopped += NoticeStop;

@@ -31,6 +31,9 @@ public sealed class ApiCluster
 
     public Catalogue Types { get; }
 
+    /// <summary>For each Secret that a request has written, by its uid: the key that encrypted it.</summary>
+    public ConcurrentDictionary<string, string> SecretsKeys { get; } = [];
+
     public Registry Objects { get; }
 
     public Rbac Rbac { get; }

@@ -3,6 +3,7 @@ using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Http;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Latencies;
+using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Virtual;
@@ -28,6 +29,7 @@ public static class ApiServerProgram
             Emulated = options.Emulated,
             Stopping = stop,
             Audit = context.Machine.Audit,
+            SecretsKey = () => SecretsKeys.Of(context.Machine).FirstOrDefault(),
             IsStorageFull = () => etcd.Cluster!.Space.IsFull,
         };
         context.Listen("0.0.0.0", options.Port, server);

@@ -45,6 +45,9 @@ public sealed class ApiServer(ApiCluster cluster, string machine, string version
     /// <summary>Without the key of its Secrets, it serves everything else, but never gets ready.</summary>
     internal bool CanDecrypt { get; init; } = true;
 
+    /// <summary>The fingerprint of the key with which it encrypts now.</summary>
+    internal Func<string?> SecretsKey { get; init; } = () => null;
+
     internal int Minor => Emulated.Minor;
 
     /// <summary>Without etcd, nearly every request fails.</summary>

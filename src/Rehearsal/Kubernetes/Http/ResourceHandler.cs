@@ -59,6 +59,9 @@ public sealed class ResourceHandler(ApiServer server)
             "patch" => Patcher.Patch(Cluster, type, scope, info.Name, context.Request, await ReadNode(context), options),
             _ => (objects.Get(type, scope, info.Name), false),
         };
+        var isWrite = info.Verb != "get" && !options.DryRun;
+        if (isWrite && type.GroupResource == "secrets" && server.SecretsKey() is { } key)
+            Cluster.SecretsKeys[value.Uid()] = key;
         value = Heartbeats.Refresh(Cluster, type, value);
         if (Representation.WantsTable(context, out var include))
             value = new TablePrinter(Cluster.World.Now)

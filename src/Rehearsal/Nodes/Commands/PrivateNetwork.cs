@@ -139,6 +139,9 @@ internal static partial class SecretsKeys
 {
     public static string FileOf(string dataFolder) => $"{dataFolder}/member/secrets-key";
 
+    public static List<string> Of(SimulatedMachine master) =>
+        In(master.Disk.ReadText("/etc/kubernetes/encryption.yaml") ?? "");
+
     /// <summary>The fingerprints of an EncryptionConfiguration's keys. The first one encrypts.</summary>
     public static List<string> In(string configuration) =>
         [.. Secret().Matches(configuration).Select(key => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(key.Value)))[..16])];

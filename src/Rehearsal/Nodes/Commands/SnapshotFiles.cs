@@ -23,7 +23,7 @@ internal static class SnapshotFiles
             return Fail(1, $"Error: write {file}.part: no space left on device");
 
         machine.World.Etcds.LastSnapshot = machine.World.Now;
-        var secretsKey = SecretsKeys.In(machine.Disk.ReadText("/etc/kubernetes/encryption.yaml") ?? "").FirstOrDefault();
+        var secretsKey = SecretsKeys.Of(machine).FirstOrDefault();
         var data = cluster.Missed.DataOf(machine.Name);
         var text = new StringBuilder($"etcd-snapshot {data.Revision} {secretsKey}{mark}\n");
         foreach (var pair in data.Keys)
