@@ -1,0 +1,305 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Admission;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.FirstContact;
+using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+
+namespace Masterplan.Host.Clusters.Incidents;
+
+/// <summary>The advice for each kind of incident, as text and as data.</summary>
+internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
+{
+    public const string Name = "NAME";
+    public const string Run = "RUN";
+    private const string Cancel = $"runs cancel {Run}";
+    public const string Retry = $"runs retry {Run}";
+
+    private static readonly Remedy MakeRoom = Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.");
+    private static readonly Remedy RelaxBudget = Remedy.Work(
+        Remedy.BudgetBlocks, "Add a replica, or relax the PodDisruptionBudget.");
+    private static readonly Remedy RepairWebhook = Remedy.Work(
+        Remedy.WebhookDown, "Repair or delete the webhook.");
+    public static readonly Remedy Compact = Remedy.Run(Remedy.EtcdFull, $"compact {Name}", Retry);
+    private static readonly Remedy CorrectSpec = Remedy.Run(
+        Remedy.SpecIsWrong, Cancel, $"bootstrap {Name} --spec FILE");
+    private static readonly Remedy RollBack = Remedy.Run(Remedy.VersionIsUnwanted, $"rollback {Name}");
+    private static readonly Remedy[] BringBack =
+        [Remedy.StartMachine, Remedy.RestartMachine, Remedy.RepairUnit];
+
+    private static readonly Remedy ReplaceMaster = Remedy.Run(
+        Remedy.MasterLost, $"master-replace {Name} MASTER", Retry);
+
+    private static readonly Advice SilentNode = new(
+        "Start a stopped instance, and restart one that hangs. "
+        + $"Replace a lost master with `masterplan master-replace {Name} MASTER`. "
+        + "If no repair replaces a lost worker, "
+        + $"delete its instance, cancel this run and run `masterplan bootstrap {Name}`.",
+        Remedy.StartMachine, Remedy.RestartMachine, Remedy.DeleteLostMasters, ReplaceMaster,
+        Remedy.DeleteMachine(Remedy.WorkerLost), Remedy.Run(Remedy.WorkerLost, Cancel, $"bootstrap {Name}"));
+
+    private static readonly Advice Machines = new(
+        "Check in Exoscale's portal that the instance runs, and that `operatorCidrs` allow this host. "
+        + $"`masterplan doctor {Name}` tries the way to each node. {SilentNode.Text}",
+        SilentNode.Ways);
+
+    private static readonly Advice Services = new(
+        "Repair the unit or static pod that the message names. "
+        + $"`masterplan logs {Name} NODE UNIT` shows more. "
+        + $"To restore its files, cancel this run and run `masterplan bootstrap {Name}`.",
+        Remedy.RepairUnit, Remedy.Run(Remedy.FilesDiffer, Cancel, $"bootstrap {Name}"));
+
+    private static readonly Advice NodeOrService = new(
+        $"{SilentNode.Text} {Services.Text}", [.. SilentNode.Ways, .. Services.Ways]);
+
+    private static readonly Advice Members = new(
+        $"`masterplan status {Name}` shows the etcd members. "
+        + "Start a stopped master or member, and restart one that hangs. "
+        + $"For a lost master, run `masterplan master-replace {Name} MASTER`, or `masterplan recover {Name}` "
+        + "if most are lost. If two of five are, delete their instances first. "
+        + $"If etcd is full, run `masterplan compact {Name}`.",
+        Remedy.StartMachine,
+        Remedy.RestartMachine,
+        Remedy.RepairUnit,
+        Remedy.DeleteLostMasters,
+        Compact,
+        ReplaceMaster,
+        Remedy.Run(Remedy.MostMastersLost, $"recover {Name}"));
+
+    private static readonly Advice Api = new(
+        $"`masterplan status {Name}` shows whether an API server and etcd answer. "
+        + "If they do, repair or delete the webhook, policy or object that the message names. "
+        + $"If etcd is full, run `masterplan compact {Name}`.",
+        RepairWebhook, Compact);
+
+    public static readonly Advice Cloud = new(
+        "Check the resource, the account's quota and the API key's role in Exoscale's portal, "
+        + "and https://exoscalestatus.com for an outage.",
+        Remedy.Work(Remedy.QuotaReached, "Ask Exoscale for a higher quota."));
+
+    private const string Bucket = "Check that the bucket exists and answers, "
+        + "and that this host has a key for it.";
+
+    private static readonly Advice Drain = new(
+        "If a PodDisruptionBudget refuses, add a replica or relax the budget. "
+        + "If a webhook would lose its last backend, add a replica or exempt its namespace. "
+        + "If a pod does not end, `kubectl describe pod` shows its finalizers and grace period. "
+        + "If the node's kubelet or static pods do not start, repair what their errors name.",
+        RelaxBudget, RepairWebhook, Remedy.RepairUnit);
+
+    private const string Downloads = "Check that the nodes and this host reach the registries, "
+        + "or the mirror of the spec. "
+        + $"`masterplan artifacts list {Name}` shows what they must serve.";
+
+    private const string ApplyAgain = "If `apply` started the run, "
+        + "repeat it with the corrected file instead.";
+
+    private static readonly Advice Spec = new(
+        "Correct the listed values. If they are in the spec, "
+        + $"cancel this run and apply a corrected one with `masterplan bootstrap {Name} --spec FILE`. "
+        + $"{ApplyAgain}",
+        CorrectSpec);
+
+    private static readonly Advice Applications = new(
+        "Repair what the message names; "
+        + "`kubectl describe` shows why a pod does not start or an object does not end. "
+        + "If the manifest or chart is wrong, "
+        + $"cancel this run and run `masterplan bootstrap {Name} --spec FILE`. "
+        + $"{ApplyAgain} If it needs a port or volume of an object that has left the spec, "
+        + "first apply a spec that has neither.",
+        CorrectSpec);
+
+    public static readonly Advice RepeatRotation = new(
+        $"Cancel this run. `masterplan status {Name}` then names the command that continues the rotation.",
+        Remedy.Run(Remedy.Always, Cancel))
+    {
+        EndsRun = true,
+    };
+
+    public static readonly Advice MissingMachine = new(
+        $"Cancel this run, and launch the missing machine with `masterplan bootstrap {Name}`. "
+        + "Then repeat the command.",
+        Remedy.Run(Remedy.Always, Cancel, $"bootstrap {Name}"))
+    {
+        EndsRun = true,
+    };
+
+    public static readonly Advice OnPurpose = new(
+        "The workflow stops here on purpose. "
+        + "Remove the cause that its message names, then skip this step or cancel the run.",
+        Remedy.Run(Remedy.Always, Cancel));
+
+    public static readonly Dictionary<string, Advice> OfFaults = new(StringComparer.Ordinal)
+    {
+        [nameof(Activities.Applications.ApplicationFailedException)] = Applications,
+        [nameof(Activities.Upgrades.UpgradeRejectedException)] = new(
+            $"Take the upgrade back with `masterplan rollback {Name}`, or decide to be asked again.",
+            RollBack),
+        [nameof(Activities.Gates.GateException)] = new(
+            "Repair what the message names, or take the change back: "
+            + $"an upgrade with `masterplan rollback {Name}`, "
+            + "and a spec by cancelling this run and applying the old one. "
+            + "To accept the problem, skip this step.",
+            Remedy.RepairUnit, RepairWebhook, RollBack),
+        [nameof(Activities.Runbooks.RunbookException)] =
+            "Remove the cause that the message names. "
+            + "A retry runs the step again, and a skip continues without it.",
+        [nameof(Activities.Runbooks.StepInputException)] = new(
+            "Correct the step in Studio, or the inputs of the run. "
+            + "This run keeps both, so cancel it and start a new one.",
+            Remedy.Run(Remedy.Always, Cancel))
+        {
+            EndsRun = true,
+        },
+        [nameof(ConfigurationException)] = Spec,
+        [nameof(SilentInstanceException)] = new(
+            "If the spec is wrong, use `runs cancel` instead of a retry, "
+            + $"then `masterplan apply {Name} --spec FILE`. "
+            + "For a new instance, delete this one in Exoscale's portal. "
+            + $"`masterplan support-bundle {Name}` saves the evidence.",
+            Remedy.StartMachine,
+            Remedy.RestartMachine,
+            Remedy.DeleteMachine(Remedy.MasterLost),
+            Remedy.DeleteMachine(Remedy.WorkerLost),
+            Remedy.Run(Remedy.SpecIsWrong, Cancel, $"apply {Name} --spec FILE")),
+        [nameof(Activities.Drills.DrillException)] = "Change or delete the objects that the message names, "
+            + "or remove its other cause.",
+        [nameof(ExoscaleException)] = Cloud,
+        [nameof(NodeException)] = new(
+            $"Repair the node as the message says. `masterplan ssh {Name} NODE` logs in to it.",
+            [.. BringBack, MakeRoom]),
+        [nameof(EtcdException)] = new(
+            $"Repair etcd as the message says. `masterplan status {Name}` shows its members.",
+            [.. BringBack, MakeRoom, Compact]),
+        [nameof(KubernetesException)] = Api,
+        [nameof(ReplicasResetException)] = "Let that manager ignore the number of replicas, "
+            + "or give the Deployment a second replica. "
+            + "To accept the gap, annotate the Deployment with `masterplan/extra-replica=false`.",
+        [nameof(BucketException)] = Bucket,
+        [nameof(SecretException)] = "Restore the key ring and the database that belong to this cluster.",
+        [nameof(Runtime.Activities.ChildFailedException)] = "Look at the child run that the message names.",
+        [nameof(Runtime.Definitions.Expressions.ExpressionException)] = new(
+            "Correct the expression in Studio. This run keeps its version, so cancel it and start a new one.",
+            Remedy.Run(Remedy.Always, Cancel))
+        {
+            EndsRun = true,
+        },
+    };
+
+    public static readonly Dictionary<string, Advice> OfWaits = new(StringComparer.Ordinal)
+    {
+        [nameof(AcquireDisruptionLock)] = new(
+            "Let the run that holds the lock end, or cancel it. "
+            + $"If it has ended, run `masterplan maintenance {Name} --unlock HOLDER`.",
+            Remedy.Run(Remedy.LockIsLeft, $"maintenance {Name} --unlock HOLDER", Retry)),
+        [nameof(TakeRebootLock)] = new(
+            "If the lock's holder no longer reboots, "
+            + $"run `masterplan maintenance {Name} --unlock MACHINE-ID`.",
+            Remedy.Run(Remedy.LockIsLeft, $"maintenance {Name} --unlock MACHINE-ID", Retry)),
+        [nameof(UpgradePreflight)] = new(
+            $"Remove each obstacle that `masterplan upgrade {Name} --to VERSION --check` lists.",
+            [.. BringBack, RelaxBudget, RepairWebhook, Compact]),
+        [nameof(WaitForOtherRuns)] = "Let the run that the message names end, or cancel it.",
+        [nameof(DrainNode)] = Drain,
+        [nameof(DrainAndUpgradeNode)] = Drain,
+        [nameof(WaitForControlPlane)] = Members,
+        [nameof(WaitForApiServer)] = NodeOrService,
+        [nameof(WaitForNodesReady)] = NodeOrService,
+        [nameof(NextNodeToReboot)] = new(
+            "Bring back the node or etcd member that the message names. "
+            + $"`masterplan status {Name}` shows all.",
+            BringBack),
+        [nameof(RebootNode)] = new(
+            "Open the instance's console in Exoscale's portal. If it does not boot, restart it there.",
+            Remedy.RestartMachine),
+        [nameof(ConfigureNode)] = NodeOrService,
+        [nameof(WaitForAddOns)] = "`kubectl describe pod` shows why the add-on's pods do not start. "
+            + "They need their images, and a Ready worker with room and without taints.",
+        [nameof(EnforceWebhooks)] = new(
+            "Start the backends of the named webhooks, or delete their configurations.",
+            RepairWebhook),
+        [nameof(PrepareNodes)] = Downloads,
+        ["PrepareNode"] = Downloads,
+        [nameof(PinOperatingSystem)] = new(
+            "Check that the pinned version exists, and that the nodes reach Flatcar's update server. "
+            + $"{SilentNode.Text}",
+            SilentNode.Ways),
+        [nameof(CopyBackups)] = Bucket,
+        [nameof(RestoreEtcd)] = new(
+            "Start the named master and its kubelet, or end the process that holds the named port.",
+            Remedy.StartMachine, Remedy.RepairUnit),
+        [nameof(StageEtcdRestore)] = new(
+            "Start every master, and make room for the snapshot in /var/lib.",
+            Remedy.StartMachine, MakeRoom),
+        [nameof(ReturnVolumes)] = "End the pod that still uses the named volume, or stop its node.",
+        [nameof(VerifyTeardown)] = "Delete the listed resources in Exoscale's portal, "
+            + "or release what still uses them.",
+        [nameof(NotifyWebhook)] =
+            "Check that the webhook's address answers this host with a status of 200 to 299.",
+    };
+
+    /// <summary>
+    /// For the other waits, by the namespace of their step. That is public, so it never changes.
+    /// </summary>
+    public static readonly Dictionary<string, Advice> OfFolders = new(StringComparer.Ordinal)
+    {
+        ["Applications"] = Applications,
+        ["Apply"] = new(
+            $"`masterplan status {Name}` shows the other run, or the part that does not answer.", BringBack),
+        ["Approvals"] = "Check that Masterplan's database answers. "
+            + "`masterplan approvals` lists the open approvals.",
+        ["Cloud"] = Cloud,
+        ["Drills"] = new(
+            "A master needs free memory and disk for the copy, "
+            + "and must reach the registry of the API server's image.",
+            MakeRoom),
+        ["Etcd"] = Members,
+        ["Gates"] = new(
+            $"`masterplan status {Name}` names the part that does not answer, and its remedy. "
+            + "To continue without proof, skip this step.",
+            [Compact, .. NodeOrService.Ways]),
+        ["Health"] = Api,
+        ["Runbooks"] = new(
+            $"`masterplan status {Name}` shows a failed node and its remedy, "
+            + "and `kubectl describe` the state of an object.",
+            [Compact, .. NodeOrService.Ways]),
+        ["Kubernetes"] = Api,
+        ["Nodes"] = Machines,
+        ["Lifecycle"] = new(
+            $"`masterplan status {Name}` shows which part of the cluster does not answer. Bring it back.",
+            BringBack),
+        ["Notifications"] = "Check that Masterplan's database answers. "
+            + "`masterplan notifications` shows the channels' errors.",
+        ["Patches"] = $"`masterplan status {Name}` shows which part of the cluster does not answer, "
+            + "and the state of its patch.",
+        ["Records"] = "Check that Masterplan's database answers and has room.",
+        ["Recovery"] = new(
+            "Remove the cause that the message names, such as a full disk. "
+            + "Exoscale's portal shows the state of each master.",
+            MakeRoom),
+        ["Rotation"] = new(
+            $"A rotation needs every node and add-on. {SilentNode.Text}",
+            [MakeRoom, RepairWebhook, Compact, .. NodeOrService.Ways]),
+        ["Undeletion"] = Api with
+        {
+            Text = $"{Api.Text} `kubectl describe` shows why an object is still being deleted.",
+        },
+        ["Repair"] = $"`masterplan status {Name}` shows the worker. "
+            + "The next check cancels this repair, and repeats it an hour later.",
+        ["Upgrades"] = new(
+            $"`masterplan status {Name}` shows where the upgrade stands. Repair what the message names, "
+            + $"or take the upgrade back with `masterplan rollback {Name}`.",
+            [.. BringBack, RollBack]),
+    };
+
+    public bool EndsRun { get; init; }
+
+    public static implicit operator Advice(string text) => new(text);
+}
