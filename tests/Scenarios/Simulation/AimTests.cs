@@ -14,6 +14,24 @@ public sealed class AimTests
             ignoreOrder: true);
     }
 
+    public static TheoryData<string> Names => [.. Exercises.All.Select(exercise => exercise.Name)];
+
+    [Theory]
+    [Trait("Length", "long")]
+    [MemberData(nameof(Names))]
+    public async Task Exercise_reaches_its_situation_and_runs_its_workflows(string name)
+    {
+        var exercise = Exercises.All.Single(one => one.Name == name);
+        var setup = Simulating.Setup([.. exercise.Workflows.Select(Simulating.Shipped)]);
+        var aim = new Aim(setup, seed: 1, given: null);
+
+        var outcome = await Task.Run(() => aim.PlayAsync(exercise, [Hazard.None]));
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        outcome.Told().ShouldNotContain("cannot happen", customMessage: outcome.Told());
+        setup.Tally.Counts.Where(count => count.Ran == 0).Select(count => count.Workflow).ShouldBeEmpty();
+    }
+
     [Fact]
     [Trait("Length", "long")]
     public async Task Unchanged_child_is_reached_through_its_parent_and_struck_at_each_step()

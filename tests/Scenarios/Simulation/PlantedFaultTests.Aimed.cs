@@ -86,6 +86,13 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "success")]
+    public Task Recovery_that_ends_before_its_master_works_is_found() => ShouldBreakAsync(
+        "succeeded without", Named("a stopped master"), HostHazards.LateApiServer,
+        Without("recovery-masters", "ControlPlaneHealthy"));
+
+    [Fact]
+    [Trait("Length", "long")]
     [Trait(Breaks, "rejection")]
     public Task Rejection_that_is_stored_as_an_approval_is_found()
     {

@@ -211,6 +211,7 @@ internal static class Exercises
         new("a stopped master", [RecoveryMasters], RecoverStoppedMasterAsync)
         {
             Masters = 3,
+            PrepareAsync = Command("backup NAME"),
             Hazards = [LateApiServer],
         },
         new("a lost quorum", [WorkflowIds.Recovery, "recovery-quorum"], Loss(masters: 2))

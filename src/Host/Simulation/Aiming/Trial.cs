@@ -90,7 +90,11 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
 
     public Task HappenAsync(string kind) => HappenAsync(EventKind.Named(kind));
 
-    public Task HappenAsync(EventKind kind) => life.HappenAsync(new(kind, Scene.History.Seed, Step: 0));
+    public async Task HappenAsync(EventKind kind)
+    {
+        if (!await life.HappenAsync(new(kind, Scene.History.Seed, Step: 0)))
+            Scene.Story.Note($"The event '{kind.Name}' cannot happen in this cluster.");
+    }
 
     /// <summary>Adds something that has happened to the history's events.</summary>
     public void Record(string kind, string text) =>
