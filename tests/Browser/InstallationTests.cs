@@ -11,6 +11,7 @@ namespace Masterplan.Browser;
 
 /// <summary>The main job from the files of a release, outside the checkout. Making the release takes minutes.</summary>
 [Trait("Length", "long")]
+[Collection(nameof(AfterOtherWindows))]
 public sealed class InstallationTests(Chromium chromium, InstallationTests.Release release) : IClassFixture<InstallationTests.Release>
 {
     private const string Password = "a long first password";
