@@ -208,7 +208,7 @@ internal static class Exercises
             Missed = Shortfalls.NotRestored,
         },
         new("a lost master", [WorkflowIds.Recovery, RecoveryMasters], Loss(masters: 1)) { Masters = 3 },
-        new("a stopped master", [RecoveryMasters], RecoverStoppedMasterAsync)
+        new("a stopped master", [WorkflowIds.Recovery, RecoveryMasters], RecoverStoppedMasterAsync)
         {
             Masters = 3,
             PrepareAsync = Command("backup NAME"),
