@@ -125,6 +125,12 @@ public sealed class RegressionTests
         Script.Of(masters: 1, episode, moreSpec: "")
             .ShouldReachAsync("is suspended | runs cancel | bootstrap has succeeded");
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task New_masters_that_die_during_a_recovery_are_reported_and_replaced() =>
+        WithLateOperator(masters: 3, "backup; masters-lost#1 masters-lost#1@32")
+            .ShouldReachAsync("is suspended | A master is out of service | recovery has succeeded");
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

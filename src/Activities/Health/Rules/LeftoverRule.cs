@@ -30,8 +30,13 @@ internal sealed class LeftoverRule : IHealthRule
 
         var command = $"recover {snapshot.Cluster}";
         var names = string.Join(" and ", masters.Select(name => $"'{name}'"));
-        return (condition with { ExplainedBy = snapshot.Runs.FirstOrDefault(MayReplace)?.Id, Nodes = masters })
-            .Fails("A master is out of service", $"A run has left {names} out of service.")
+        condition = (condition with { Nodes = masters })
+            .Fails("A master is out of service", $"A run has left {names} out of service.");
+        var replacer = snapshot.Runs.FirstOrDefault(MayReplace);
+        if (replacer is { Pace: RunPace.Halted } && replacer.Does(Duties.RestoreData))
+            return BesideHaltedRestore(condition, $"runs cancel {replacer.Id}", command);
+
+        return (condition with { ExplainedBy = replacer?.Id })
             .Advise($"Run `masterplan {command}`.", Remedy.Run(Remedy.Always, command));
 
         bool MayReplace(ActiveRun run) => run.Footprint.Reach switch
@@ -41,6 +46,16 @@ internal sealed class LeftoverRule : IHealthRule
             _ => false,
         };
     }
+
+    /// <summary>A restore needs every master, and replaces none that dies after its launch.</summary>
+    private static Condition BesideHaltedRestore(Condition condition, string cancel, string recover) =>
+        condition.Advise(
+            "That run can continue once every master answers. "
+            + $"If one is lost, run `masterplan {cancel}`, then `masterplan {recover}`.",
+            Remedy.StartMachine,
+            Remedy.RestartMachine,
+            Remedy.Run(Remedy.MasterLost, cancel, recover),
+            Remedy.Run(Remedy.MostMastersLost, cancel, recover));
 
     private static Condition OfUnbuilt(ClusterSnapshot snapshot)
     {
