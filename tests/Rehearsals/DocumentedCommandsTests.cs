@@ -6,7 +6,8 @@ namespace Masterplan.Rehearsals;
 
 public sealed partial class DocumentedCommandsTests
 {
-    [Fact]
+    // The tour and the README run `simulate`, which needs a core of its own.
+    [Fact(DisableParallelization = true)]
     [Trait("Length", "long")]
     public async Task The_tour_works_as_it_is_written()
     {
@@ -20,7 +21,7 @@ public sealed partial class DocumentedCommandsTests
     }
 
     /// <summary>All but <c>./test</c>, which is what runs this test.</summary>
-    [Fact]
+    [Fact(DisableParallelization = true)]
     [Trait("Length", "long")]
     public async Task The_readme_works_as_it_is_written()
     {

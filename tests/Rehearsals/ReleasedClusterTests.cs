@@ -62,10 +62,11 @@ public sealed class ReleasedClusterTests
                     killed += (await first.KillAsync()).ExitCode == 0 ? 0 : 1;
                 }
 
-                // The list of format 3 leaves out checks that had nothing to do.
+                // The recorded list leaves out checks that had nothing to do.
+                string[] checks = ["repair-check", "problem-check", "os-maintenance"];
                 var recorded = File.ReadLines(set.PathOf("runs.json")).Select(line => new Line(line)["id"]).ToList();
                 (await stage.RunAsync("runs", "--all")).ShouldSucceed().Lines
-                    .Where(line => recorded.Contains(line["id"]) || line["definition"] != "repair-check")
+                    .Where(line => recorded.Contains(line["id"]) || !checks.Contains(line["definition"]))
                     .Select(line => line["id"]).ShouldBe(recorded);
                 (await stage.RunAsync("audit", "--verify")).ShouldSucceed();
                 await using var records = stage.Records;
