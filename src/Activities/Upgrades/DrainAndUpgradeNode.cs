@@ -166,10 +166,19 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
     private static async Task<Progress?> DrainAsync(
         ClusterScope scope, KubernetesApi api, string name, Progress? stopping)
     {
-        var node = await NodeDrain.RegisteredAsync(scope, api, name);
-        var draining = await NodeDrain.AdvanceAsync(scope, api, node);
-        if ((draining ?? stopping) is { } waiting)
-            return waiting;
+        try
+        {
+            var node = await NodeDrain.RegisteredAsync(scope, api, name);
+            var draining = await NodeDrain.AdvanceAsync(scope, api, node);
+            if ((draining ?? stopping) is { } waiting)
+                return waiting;
+        }
+        catch (MasterplanException fault) when (!fault.IsTransient && stopping is not null)
+        {
+            // The run must not suspend while the manifests of the old static pods are removed.
+            return stopping;
+        }
+
         if (scope.Plan.Node(name).Role != NodeRole.Master)
             return null;
 
