@@ -131,6 +131,33 @@ public sealed class RegressionTests
         WithLateOperator(masters: 3, "backup; masters-lost#1 masters-lost#1@32")
             .ShouldReachAsync("is suspended | A master is out of service | recovery has succeeded");
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_runbook_that_fails_after_it_has_lent_the_lock_leaves_no_claim() =>
+        WithLateOperator(masters: 3, "cutting-command spec-flag@2 pause#1@3")
+            .ShouldReachAsync("pause | bootstrap has succeeded | resume | cutting-command has failed");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task An_operation_is_not_blamed_for_the_drain_of_a_users_workflow()
+    {
+        var script = Script.Of(masters: 1, "rotate-key own-reboot@1", moreSpec: "");
+        var twoWorkers = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } };
+
+        return (script with { Spec = twoWorkers })
+            .ShouldReachAsync("own-reboot has succeeded | rotation has succeeded");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_drain_that_fails_leaves_its_worker_with_kube_proxy()
+    {
+        var outcome = await WithLateOperator(masters: 1, "upgrade; rollback kubectl-delete-node@3")
+            .ShouldReachAsync("is not registered | back in service | rollback has succeeded");
+
+        outcome.Told().ShouldNotContain("A static pod is down");
+    }
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

@@ -57,7 +57,7 @@ internal sealed class RunEnds(
     {
         var holdsLock = MayHoldLocks(instance) && await locks.IsHeldByAsync(instance.Id, cancellationToken);
         var isOfNode = instance is { ParentInstanceId: not null, Name: not null };
-        if (holdsLock || isOfNode)
+        if (isOfNode)
             await NodeClaim.EndAllAsync(writer, instance.Id, cancellationToken);
         if (holdsLock)
             await Cleanup.CleanAsync(instance.Id, cancellationToken);
@@ -163,6 +163,7 @@ internal sealed class RunEnds(
         var mayHaveCancelledCleanup = ClusterWorkflows.FootprintOf(run.DefinitionId).Takes != Parts.None;
         foreach (var cluster in run.Tags.Append(run.CorrelationId).OfType<string>().Distinct())
         {
+            await NodeClaim.EndAllAsync(writer, run.Id, token);
             var isUndone = await leftovers.TryUndoAsync(cluster, run.Id, token);
             if (isUndone && !(mayHaveCancelledCleanup && await leftovers.HasSparesAsync(cluster, token)))
                 continue;

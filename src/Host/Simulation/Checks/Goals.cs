@@ -1,6 +1,7 @@
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Nodes.Commands;
@@ -20,7 +21,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private readonly string _version = scene.Plan.Spec.Kubernetes.Version;
     private readonly List<string> _keptVolumes = KeptVolumes(scene);
     private readonly bool _hadBucket = scene.Internet.HasWorkingBucket;
-    private readonly bool _wasDnsSpread = DnsNodes(scene).Distinct().Count() > 1;
+    private bool _wasDnsSpread = IsDnsSpread(scene);
 
     /// <summary>A run may skip nodes, with a warning, beside failures and other runs.</summary>
     private bool WasCalm => _beganCalmly && scene.Injuries.Last < _began && scene.Runs.Active.Count == 0;
@@ -35,6 +36,10 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         };
         scene.Runs.Stopped += (run, outcome) =>
         {
+            // A user's workflow may gather CoreDNS on one node. An operation beside it is not to blame.
+            if (!ClusterWorkflows.Ids.Contains(run.Workflow) && !IsDnsSpread(scene))
+                goals.Values.ToList().ForEach(other => other._wasDnsSpread = false);
+
             if (outcome is not ("succeeded" or "failed") || !goals.Remove(run.Id, out var goal))
                 return;
             if (outcome == "succeeded")
@@ -60,6 +65,8 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         if (hasOnlyGoal && WasCalm && !scene.World.IsEtcdFull && Missed(scene.World.Nodes()) is null)
             scene.Break(Promise.Success, $"{typed} has failed, although it has reached its goal.");
     }
+
+    private static bool IsDnsSpread(Scene scene) => DnsNodes(scene).Distinct().Count() > 1;
 
     /// <summary>One entry for each pod of CoreDNS.</summary>
     private static List<string> DnsNodes(Scene scene) =>
