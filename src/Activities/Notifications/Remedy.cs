@@ -23,6 +23,7 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     public const string FilesDiffer = "files-differ";
     public const string VersionIsUnwanted = "version-is-unwanted";
     public const string LockIsLeft = "lock-is-left";
+    internal const string UpdateIsBad = "update-is-bad";
     internal const string UpdateIsSound = "update-is-sound";
     internal const string StillFails = "still-fails";
     internal const string AddressChanged = "address-changed";

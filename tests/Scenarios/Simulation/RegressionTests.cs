@@ -158,6 +158,12 @@ public sealed class RegressionTests
         outcome.Told().ShouldNotContain("A static pod is down");
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_bad_update_that_a_person_has_booted_gets_a_remedy() =>
+        WithLateOperator(masters: 3, "backup; spec-flag cutting-os-update@2 portal-reboot@3")
+            .ShouldReachAsync("ends with 13 | Pods are cut off | pinned.yaml | maintenance has succeeded");
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

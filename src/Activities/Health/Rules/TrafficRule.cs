@@ -4,6 +4,7 @@ using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
 
 [assembly: HealthRule(typeof(TrafficRule), rank: 60)]
@@ -19,12 +20,35 @@ internal sealed class TrafficRule : IHealthRule
     {
         if (snapshot.Traffic.Value is { } reading)
         {
-            var conditions = TrafficDiagnosis.Of(snapshot.Plan, reading);
-            return conditions.Select(condition => condition with { DependsOn = ["containerd", .. CarriersOf(condition.Part)] });
+            var conditions = TrafficDiagnosis.Of(snapshot.Plan, reading).ToList();
+            var cutOff = conditions.Where(IsCutOff).Select(fault => fault.Node!).ToList();
+            return conditions
+                .Select(one => IsCutOff(one) ? WithSuspectedUpdate(one, snapshot, cutOff) : one)
+                .Select(one => one with { DependsOn = ["containerd", .. CarriersOf(one.Part)] });
         }
 
         var reason = snapshot.Traffic.Failure ?? "No traffic was sent.";
         return [ApiServerRule.Unread(snapshot, new("traffic", "traffic"), reason)];
+    }
+
+    private static bool IsCutOff(Condition condition) =>
+        condition is { IsFalse: true, Part: TrafficParts.PodNetwork, Node: not null };
+
+    /// <summary>A reboot by a person or a power cut activates an update too, and passes no gate.</summary>
+    private static Condition WithSuspectedUpdate(
+        Condition fault, ClusterSnapshot snapshot, List<string> cutOff)
+    {
+        var working = snapshot.Built.Select(node => node.Name).Except(cutOff).Where(snapshot.IsReady);
+        var proven = working.Select(SystemOf).ToList();
+        if (SystemOf(fault.Node!) is not { } system || proven.Count == 0 || proven.Contains(system))
+            return fault;
+
+        const string Pin = "If the fault stays, pin another version in the spec, and reboot the node.";
+        return fault.Advise(
+            $"{fault.Advice} No working node runs {system}. {Pin}",
+            [.. fault.Remedies, Remedy.Work(Remedy.UpdateIsBad, Pin)]);
+
+        string? SystemOf(string node) => snapshot.FindNode(node)?.Status?.NodeInfo?.OsImage;
     }
 
     private static string[] CarriersOf(string traffic) => traffic switch

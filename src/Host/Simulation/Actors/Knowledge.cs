@@ -25,8 +25,11 @@ internal sealed class Knowledge(Terminal terminal)
     public IEnumerable<Condition> Faults =>
         Conditions.Where(one => one is { IsFalse: true, HarmsHealth: true });
 
-    public bool HasBadUpdate => Conditions.Any(one => one.IsFalse && Offers(one, Remedy.UpdateIsSound))
-        && Faults.Any(fault => fault.Part == "pod-network");
+    public bool HasBadUpdate => Faults
+        .Where(fault => fault.Part == "pod-network")
+        .Any(fault => HasFailedUpdate || (Offers(fault, Remedy.UpdateIsBad) && IsOld(fault)));
+
+    private bool HasFailedUpdate => Conditions.Any(one => one.IsFalse && Offers(one, Remedy.UpdateIsSound));
 
     private IReadOnlyList<Condition> Conditions => Status?.Conditions ?? [];
 
