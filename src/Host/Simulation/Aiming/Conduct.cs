@@ -1,6 +1,5 @@
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Objects;
-using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Aiming;
 
