@@ -1,13 +1,14 @@
 using System.ComponentModel.DataAnnotations;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Waits until a node has a label.", DisplayName = "Wait for label")]
-public sealed class WaitForLabel : ClusterActivity
+public sealed class WaitForLabel : ClusterActivity, IUnplanned
 {
     [Required]
     [Input(DisplayName = "Node", Description = "The node's name.")]
