@@ -45,7 +45,8 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
         text.ShouldNotMatch("Logs|Remove worker");
         (await Server.PageAsync("/clusters/demo/nodes/demo-master-1")).ShouldNotContain("SystemOOM");
         (await Server.PageAsync(Node, AccessRole.Operator)).ShouldContain("/clusters/demo/worker?value=demo-worker-1");
-        (await Server.PageAsync($"{Node}/logs?unit=kubelet", AccessRole.Operator)).ShouldContain("<samp>");
+        const string Log = "/clusters/demo/nodes/demo-master-1/logs?unit=infra-etcd";
+        (await Server.PageAsync(Log, AccessRole.Operator)).ShouldMatch("<samp>.*ready to serve");
         (await StatusAsync($"{Node}/logs", AccessRole.Viewer)).ShouldBe(HttpStatusCode.Forbidden);
         (await StatusAsync($"{Node}/logs?unit=none")).ShouldBe(HttpStatusCode.BadRequest);
         (await StatusAsync($"{Node}0")).ShouldBe(HttpStatusCode.NotFound);
