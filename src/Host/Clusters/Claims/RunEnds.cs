@@ -59,10 +59,16 @@ internal sealed class RunEnds(
         var isOfNode = instance is { ParentInstanceId: not null, Name: not null };
         if (isOfNode)
             await NodeClaim.EndAllAsync(writer, instance.Id, cancellationToken);
-        if (holdsLock)
-            await Cleanup.CleanAsync(instance.Id, cancellationToken);
-        if (MayHoldLocks(instance))
-            await UndoDrainsAsync(instance, cancellationToken);
+        try
+        {
+            if (holdsLock)
+                await Cleanup.CleanAsync(instance.Id, cancellationToken);
+        }
+        finally
+        {
+            if (MayHoldLocks(instance))
+                await UndoDrainsAsync(instance, cancellationToken);
+        }
 
         // Each part of an apply has swept.
         var sweeps = IsOurs(instance) && Sweeps(instance.DefinitionId) && !instance.Does(Duties.ApplySpec);
