@@ -1,6 +1,7 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
@@ -39,9 +40,9 @@ public sealed class RebootInstance : CloudNodeActivity
 
     private static async Task<CloudStep> StartAsync(ClusterScope scope, string name, Instance instance)
     {
-        // A failed repair may have left the node out of service.
+        // A failed repair may have left the node out of service. Any other cordon belongs to a drain.
         var api = await scope.AnyApiServerAsync();
-        if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
+        if (await api.NodeAsync(name, scope.CancellationToken) is { } node && OutOfService.Has(node))
         {
             await scope.ChangeAsync([Cordon.Removing(name)],
                 () => Cordon.RemoveAsync(api, node, scope.CancellationToken), isMade => isMade);

@@ -29,6 +29,8 @@ internal static class OutOfService
             () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
     }
 
+    public static bool Has(V1Node node) => node.Spec?.Taints?.Any(IsOutOfService) == true;
+
     /// <summary>Extends the patch if the node has Masterplan's taint, or that of a pending drain.</summary>
     public static JsonObject Remove(JsonObject patch, V1Node node)
     {
