@@ -52,8 +52,9 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
         var memory = await scope.NodeAsync(name);
         var isDue = memory.Version != version.ToString();
 
-        await UpgradeJournal.NoteChangeAsync(scope, name, version);
-        if (isDue)
+        var isBack = await UpgradeJournal.NoteChangeAsync(scope, name, version);
+        var skipsDrain = isBack && await IsNotReadyAsync(scope, name);
+        if (isDue && !skipsDrain)
         {
             DrainPreview.Of(scope).AtOnce = scope.Plan.Spec.Maintenance.MaxUnavailable;
             await DrainPreview.Of(scope).AddAsync(scope, name);
