@@ -121,7 +121,9 @@ internal sealed class MachineRule : IHealthRule
 
     private static Condition Moved(ClusterSnapshot snapshot, MovedMachine machine, List<MovedMachine> all)
     {
-        var members = snapshot.Members.Count(member => !snapshot.IsAbsent(member));
+        // A replacement forgets its machine before it removes the member.
+        var machines = snapshot.Held.Where(entry => entry.Kind == ResourceKinds.Instance).Select(entry => entry.Name);
+        var members = snapshot.Members.Intersect(machines).Count(member => !snapshot.IsAbsent(member));
         var (command, effect) = MovedMachines.RemedyOf(snapshot.Cluster, members, all);
         return Of(machine.Name)
             .Fails("A machine has another address", $"{machine}")

@@ -10,13 +10,14 @@ internal static class BlockedRemedies
 {
     public static Condition Clear(Condition finding, ClusterWork work)
     {
-        if (!finding.IsOfFailedNode
-            && finding is not { IsFinding: true, Remedies: [{ When: Remedy.Always }] })
+        // No retry helps a run while it lacks a machine.
+        var isOfMachine = finding.IsOfFailedNode || finding.Remedies is [{ When: Remedy.AddressChanged }];
+        if (!isOfMachine && finding is not { IsFinding: true, Remedies: [{ When: Remedy.Always }] })
             return finding;
         if (finding.Remedies.Select(remedy => Blocker(remedy, work)).Max() is not { } run)
             return finding;
 
-        if (!finding.IsOfFailedNode)
+        if (!isOfMachine)
         {
             var lastResort = Clear(finding.Remedies[0], work) with { When = Remedy.StillFails };
             var advice = $"{finding.Advice} If run '{run}' cannot finish before that, cancel it.";
