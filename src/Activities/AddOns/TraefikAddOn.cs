@@ -11,6 +11,14 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
     public const string Namespace = "masterplan-traefik";
     public const string HealthPath = "/.masterplan/ready";
 
+    private static readonly string[] StrictRouting =
+    [
+        "--providers.kubernetesingress.allowemptyservices=true",
+        "--providers.kubernetesingress.strictprefixmatching=true",
+        "--entrypoints.web.transport.respondingtimeouts.readtimeout=10m",
+        "--entrypoints.websecure.transport.respondingtimeouts.readtimeout=10m",
+    ];
+
     public override AddOnPlacement Placement => AddOnPlacement.AnyNode;
 
     public override IReadOnlyList<string> Ports => ["80/tcp", "443/tcp"];
@@ -23,9 +31,7 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
         var entry = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.IngressIpDescription);
         if (scope.Plan.Spec.AddOns.IngressElasticIp && entry?.Address is { } address)
         {
-            var set = objects.Single(item => (string?)item["kind"] == "DaemonSet");
-            var pod = set["spec"]!["template"]!["spec"]!;
-            var arguments = pod["containers"]![0]!["args"]!.AsArray();
+            var arguments = ArgumentsOf(objects);
             arguments.Add((JsonNode)$"--providers.kubernetesingress.ingressendpoint.ip={address}");
             arguments.Add((JsonNode)$"--providers.kubernetesgateway.statusaddress.ip={address}");
         }
@@ -64,10 +70,22 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
 
     protected override void Adjust(List<JsonObject> objects, AddOnValues values)
     {
+        if (values.Spec.RoutesStrictly())
+        {
+            foreach (var flag in StrictRouting)
+                ArgumentsOf(objects).Add((JsonNode)flag);
+        }
+
         if (values.Spec.AddOns.Ingress != IngressRules.Nginx)
             return;
 
         objects.RemoveAll(item => (string?)item["kind"] == "Service");
         IngressHandover.MarkStandby(objects);
+    }
+
+    private static JsonArray ArgumentsOf(IEnumerable<JsonObject> objects)
+    {
+        var set = objects.Single(item => (string?)item["kind"] == "DaemonSet");
+        return set.Field("spec.template.spec.containers")!["args"]!.AsArray();
     }
 }

@@ -172,7 +172,8 @@ public sealed class Bucket : IDisposable
     {
         HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => new(
             $"Bucket '{_address}' refused the key '{_key.Id}' ({fault.ErrorCode}). "
-            + $"Check {BucketKey.IdSetting} and {BucketKey.SecretSetting} of this host, and whether the key's role allows this bucket.",
+            + $"Check {BucketKey.IdSetting} and {BucketKey.SecretSetting} of this host, and whether the key's role allows this bucket. "
+            + "If another customer has a bucket of this name, choose another name.",
             isTransient: false,
             fault),
         HttpStatusCode.NotFound => new(

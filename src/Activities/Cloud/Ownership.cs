@@ -31,16 +31,9 @@ internal static class Ownership
         var isKnown = await scope.FindAsync(ResourceKinds.SshKey, key.Name) is not null;
         if (PublicKeyOf(scope) is not { } ours || key.Fingerprint?.Split(':').Length != MD5.HashSizeInBytes)
             return isKnown;
-        return HasFingerprint(key, ours)
-            || (scope.Secrets.FindRotation(scope.Cluster) is { } rotation && HasFingerprint(key, rotation.Old.Ssh.PublicKey));
-    }
-
-    public static bool HasFingerprint(Exoscale.SshKeys.SshKey key, string ours)
-    {
-#pragma warning disable CA5351 // The API shows this fingerprint; it protects nothing.
-        var fingerprint = Convert.ToHexString(MD5.HashData(Convert.FromBase64String(ours.Split(' ')[1])));
-#pragma warning restore CA5351
-        return fingerprint.Equals(key.Fingerprint?.Replace(":", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase);
+        var old = scope.Secrets.FindRotation(scope.Cluster)?.Old.Ssh.PublicKey;
+        return KeyFingerprints.Recognize(scope, key.Fingerprint, ours)
+            || (old is not null && KeyFingerprints.Recognize(scope, key.Fingerprint, old));
     }
 
     /// <summary>Null without the key ring, which a teardown must not need.</summary>

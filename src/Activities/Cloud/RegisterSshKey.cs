@@ -23,6 +23,6 @@ public sealed class RegisterSshKey : CloudActivity, IPreviewed
 
         await scope.AnnounceAsync(ResourceKinds.SshKey, name);
         return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Register, Subjects.SshKey, name),
-            () => scope.Cloud.SshKeys.RegisterAsync(name, scope.Secrets.SshKey(scope.Cluster).PublicKey, scope.CancellationToken));
+            () => KeyFingerprints.RegisterAsync(scope, scope.CancellationToken));
     }
 }

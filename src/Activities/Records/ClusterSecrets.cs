@@ -23,6 +23,7 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
     private const string Encryption = "encryption-keys";
     private const string Signer = "authorities/signer-ca";
     private const string Ssh = "ssh";
+    private const string Registered = "registered-key";
     private const string Volumes = "volume-key";
     private const string Settings = "settings";
     private const string Registries = "registries/";
@@ -60,6 +61,12 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
     public SshKey SshKey(string cluster) => GetOrCreate(cluster, Ssh, () => Records.SshKey.Create($"masterplan@{cluster}"));
 
     internal SshKey? FindSshKey(string cluster) => Find<SshKey>(cluster, Ssh);
+
+    internal RegisteredKey? FindRegisteredKey(string cluster) => Find<RegisteredKey>(cluster, Registered);
+
+    internal void SaveRegisteredKey(string cluster, RegisteredKey key) => Save(cluster, Registered, key);
+
+    internal void ForgetRegisteredKey(string cluster) => store.DeleteAll(NameOf(cluster, Registered));
 
     /// <summary>They are kept here because files may contain secrets, and so that a backup's records have them.</summary>
     internal AcceptedSettings AcceptedSettings(string cluster) =>
@@ -156,6 +163,9 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
         JsonSerializer.Deserialize<T>(bytes) ?? throw new SecretException(
             $"A secret holds '{Encoding.UTF8.GetString(bytes, 0, Math.Min(4, bytes.Length))}' where {typeof(T).Name} was expected.");
 }
+
+/// <summary>Two fingerprints of the SSH key. The cloud's is null until the cloud has shown it.</summary>
+internal sealed record RegisteredKey(string Md5, string? Shown);
 
 public sealed record VolumeKey(string Key, string Secret, DateTimeOffset CreatedAt)
 {

@@ -49,7 +49,7 @@ internal static class SshKeyChange
     {
         var (name, ours, cloud) = (scope.Plan.SshKeyName, scope.Secrets.SshKey(scope.Cluster).PublicKey, scope.Cloud);
         var found = await cloud.SshKeys.FindAsync(name, scope.CancellationToken);
-        if (found is not null && Ownership.HasFingerprint(found, ours))
+        if (found is not null && KeyFingerprints.Recognize(scope, found.Fingerprint, ours))
             return;
         if (found is not null && scope.Preview is null && !await scope.OwnsAsync(found))
             throw Ownership.Foreign(scope, ResourceKinds.SshKey, name);
@@ -61,7 +61,9 @@ internal static class SshKeyChange
         {
             if (found is not null)
                 await waiter.WaitAsync(await cloud.SshKeys.DeleteAsync(name), change.What, patience);
-            await waiter.WaitAsync(await cloud.SshKeys.RegisterAsync(name, ours), change.What, patience);
+            var registration = await KeyFingerprints.RegisterAsync(scope, CancellationToken.None);
+            await waiter.WaitAsync(registration, change.What, patience);
+            KeyFingerprints.Recognize(scope, (await cloud.SshKeys.FindAsync(name))?.Fingerprint, ours);
         });
     }
 

@@ -78,7 +78,7 @@ public sealed record ImagesSpec
 
     [Description("The ingress controller Traefik.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminUnlessDefault)]
-    public string Traefik { get; init; } = "docker.io/library/traefik:v3.7.13";
+    public string Traefik { get; init; } = "docker.io/library/traefik:v3.7.20";
 
     [Description("The ingress controller NGINX.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminUnlessDefault)]

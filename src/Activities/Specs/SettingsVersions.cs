@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Specs;
 /// </summary>
 internal static class SettingsVersions
 {
-    public const int Newest = 5;
+    public const int Newest = 6;
 
     private static readonly (int Version, string Effect)[] Effects =
     [
@@ -21,6 +21,8 @@ internal static class SettingsVersions
         (4, "The volume key works only in the cluster's zone."),
         (4, "The storage class exoscale-sbs-retain keeps a volume when its claim is deleted."),
         (5, "CoreDNS has one replica for every 16 workers, and at least two."),
+        (6, "Traefik answers 503 for an Ingress without endpoints, and matches prefixes by whole segments."),
+        (6, "Traefik allows ten minutes for an upload."),
     ];
 
     /// <summary>What a cluster gains between two versions, one sentence each.</summary>
@@ -50,4 +52,6 @@ internal static class SettingsVersions
     public static bool OffersKeptVolumes(this ClusterSpec spec) => spec.SettingsVersion >= 4;
 
     public static bool ScalesDns(this ClusterSpec spec) => spec.SettingsVersion >= 5;
+
+    public static bool RoutesStrictly(this ClusterSpec spec) => spec.SettingsVersion >= 6;
 }

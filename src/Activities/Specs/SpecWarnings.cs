@@ -10,7 +10,7 @@ internal static class SpecWarnings
     private const int KubernetesOfHelm40 = 34;
 
     public static IEnumerable<string> Of(ClusterSpec spec) =>
-        [.. OfDisks(spec), .. OfHelm(spec, spec.Kubernetes.Version)];
+        [.. OfDisks(spec), .. OfPrograms(spec), .. OfHelm(spec, spec.Kubernetes.Version)];
 
     public static IEnumerable<string> OfHelm(ClusterSpec spec, string version)
     {
@@ -20,6 +20,26 @@ internal static class SpecWarnings
         var newest = KubernetesOfHelm40 + helm.Minor;
         if (KubernetesVersion.TryParse(version, out var kubernetes) && kubernetes.Minor > newest)
             yield return $"helmVersion: Helm {helm} supports Kubernetes up to 1.{newest}, not {version}. Choose a newer Helm.";
+    }
+
+    /// <summary>Flatcar mounts /etc with noexec since 4628 (flatcar/Flatcar#2166).</summary>
+    private static IEnumerable<string> OfPrograms(ClusterSpec spec)
+    {
+        var kubernetes = spec.Kubernetes;
+        (string Path, IReadOnlyList<FileSpec> Files)[] owners =
+        [
+            .. spec.Pools().Select(pool => (pool.Path, pool.Pool.Files)),
+            ("kubernetes.apiServer", kubernetes.ApiServer.Files),
+            ("kubernetes.controllerManager", kubernetes.ControllerManager.Files),
+            ("kubernetes.scheduler", kubernetes.Scheduler.Files),
+            ("kubernetes.kubeProxy", kubernetes.KubeProxy.Files),
+        ];
+        return
+            from owner in owners
+            from file in owner.Files
+            where file.Path.StartsWith("/etc/", StringComparison.Ordinal)
+            where file.Mode.Any(digit => digit is '1' or '3' or '5' or '7')
+            select $"{owner.Path}.files: Flatcar runs no program below /etc. Move {file.Path} to /opt.";
     }
 
     private static IEnumerable<string> OfDisks(ClusterSpec spec)

@@ -11,6 +11,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades;
 using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Lifecycle;
@@ -200,6 +201,7 @@ public sealed class UpgradeReview(
                 node => KubernetesVersion.Parse(node.KubeletVersion()),
                 StringComparer.Ordinal);
         report.VersionFaults.AddRange(UpgradeRules.Check(current, target, kubelets));
+        report.Warnings.AddRange(ContainerdSupport.Warnings(nodes, KubernetesVersion.Parse(target)));
 
         foreach (var (name, why) in nodes.Unready(plan.AllNodes.Select(node => node.Name)))
             report.Obstacles.Add($"Node '{name}' is not Ready ({why}).");

@@ -19,7 +19,9 @@ internal sealed record FirstSpec(string Name)
     /// <summary>Empty for a spec that only serves a rehearsal.</summary>
     public IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
-    public string Bucket { get; init; } = $"{Name}-backups";
+    /// <summary>All customers of Exoscale share the names of buckets.</summary>
+    public string Bucket { get; init; } =
+        $"{Name}-backups-{Surroundings.Current.Random.GetHexString(8, lowercase: true)}";
 
     /// <summary>Another zone, in the same country if it has two.</summary>
     public string BucketZone =>
@@ -32,7 +34,7 @@ internal sealed record FirstSpec(string Name)
         name: {YamlText.Scalar(Name)}
         zone: {YamlText.Scalar(Zone)}
         kubernetes:
-          version: {SupportedVersions.Kubernetes}  # raise it to upgrade
+          version: {SupportedVersions.NewestPatch}  # raise it to upgrade
 
         access:
           # Who can reach SSH. It must include the public address of the machine that runs Masterplan.

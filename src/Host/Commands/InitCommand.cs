@@ -14,7 +14,7 @@ internal static class InitCommand
         "An address or network that may reach SSH. May be repeated. Without it, the spec serves only a rehearsal.");
 
     private static readonly Option<string?> Bucket =
-        CommonOptions.Of<string?>("--bucket", "NAME", "Production: the bucket for backups (default: NAME-backups).");
+        CommonOptions.Of<string?>("--bucket", "NAME", "Production: the bucket for backups (default: NAME-backups-RANDOM).");
 
     public static Command Create() => CommonOptions.Create("init", "Write a short spec to NAME.yaml. Asks for what no option says.",
         CommonOptions.Cluster, Preset, Zone, Networks, Bucket).Running(RunAsync);

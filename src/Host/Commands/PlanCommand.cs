@@ -85,7 +85,7 @@ internal static class PlanCommand
             + $"{Plural.Of(preview.Masters, "master")}, {Plural.Of(preview.Workers, "worker")}, Kubernetes {preview.Version}");
         if (preview.CostPerMonth is { } cost)
             Console.WriteLine($"On Exoscale it costs about "
-                + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT and traffic).");
+                + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT, traffic and templates).");
         if (preview.Chain.Count > 0)
             Console.WriteLine($"The new machines take about {Math.Ceiling(preview.WaitChainSeconds / 60)} min.");
         DryRun.WriteSections(parsed, preview);

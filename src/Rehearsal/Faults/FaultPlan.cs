@@ -77,11 +77,12 @@ public static class FaultNames
     public const string WrongAddress = "wrong-address";
     public const string LostRoutes = "lost-routes";
     public const string DnsTypo = "dns-typo";
+    public const string OtherFingerprint = "other-fingerprint";
 
     public static IReadOnlyList<string> All { get; } =
     [
         Api5xx, Api429, LostResponse, OperationFailure, SlowBoot, DeadNode, ConnectionReset, EtcdPortBusy, SlowApiServer, PdbBlocks,
         Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot, EtcdFull, NarrowPolicy, ClockSkew, WrongAddress,
-        LostRoutes, DnsTypo,
+        LostRoutes, DnsTypo, OtherFingerprint,
     ];
 }

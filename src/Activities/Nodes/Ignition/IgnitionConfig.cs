@@ -8,6 +8,8 @@ namespace Masterplan.Activities.Nodes.Ignition;
 // Every process on a node can read its user data, so it contains no secret. Flatcar promises to support Ignition spec 3.3.0.
 public static class IgnitionConfig
 {
+    internal const string PinComment = "# Pinned by the cluster's spec.";
+
     /// <summary>Before base64. The API accepts 32,768 characters, and official tools refuse exactly that many.</summary>
     public const int MaximumBytes = 24_573;
 
@@ -48,7 +50,7 @@ public static class IgnitionConfig
     /// <summary>flatcar-update moves the server to the last line.</summary>
     internal static string UpdateConfig(bool isPinned) =>
         isPinned
-            ? "REBOOT_STRATEGY=off\n# Pinned by the cluster's spec.\nSERVER=disabled\n"
+            ? $"REBOOT_STRATEGY=off\n{PinComment}\nSERVER=disabled\n"
             : "REBOOT_STRATEGY=off\n";
 
     private static JsonArray Files(

@@ -6,6 +6,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Upgrades.Patches;
 using static Masterplan.Host.Clusters.Doctor.DoctorLine;
 
 namespace Masterplan.Host.Clusters.Doctor;
@@ -16,7 +17,26 @@ internal sealed class SourceChecks(ClusterScope scope)
     private ClusterSpec Spec => scope.Plan.Spec;
 
     public Task<DoctorLine[]> RunAsync() => Task.WhenAll(
-        TryAsync(scope, "image", ImageAsync), TryAsync(scope, "downloads", DownloadsAsync), TryAsync(scope, "bucket", BucketAsync));
+        TryAsync(scope, "image", ImageAsync), TryAsync(scope, "downloads", DownloadsAsync), TryAsync(scope, "bucket", BucketAsync),
+        TryAsync(scope, "version", VersionAsync));
+
+    private async Task<DoctorLine> VersionAsync(string check)
+    {
+        var (source, token) = (scope.Service<IArtifactSource>(), scope.CancellationToken);
+        var known = await scope.Registry.FindAsync(scope.Cluster, token);
+        var current = KubernetesVersion.Parse(known?.Version ?? Spec.Kubernetes.Version);
+        var found = await PatchReleases.FindAsync(source, Spec, current, scope.Clock.GetUtcNow(), token);
+
+        // A rehearsal offers patches that do not exist.
+        var real = KubernetesVersion.Parse(SupportedVersions.NewestPatch);
+        if (scope.Service<IClouds>().IsRehearsal)
+            found.RemoveAll(patch => KubernetesVersion.Parse(patch.Version) > real);
+        if (found is not [.., var newest])
+            return Ok(check, $"No newer patch of Kubernetes {current} was found.");
+
+        var message = $"Kubernetes {current} has a newer patch: {newest.Version}.";
+        return Warning(check, message, "Raise kubernetes.version, or set kubernetes.autoUpgrade: patch.");
+    }
 
     private async Task<DoctorLine> ImageAsync(string check)
     {

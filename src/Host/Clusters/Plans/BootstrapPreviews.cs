@@ -115,7 +115,10 @@ internal sealed class BootstrapPreviews(
         {
             var version = wanted.SettingsVersion;
             var afterwards = string.Join(' ', effects);
-            yield return $"settingsVersion {version} restarts the control plane, one master at a time, and the kubelets. "
+            var restarts = current.ConnectsNodes()
+                ? "restarts no node"
+                : "restarts the control plane, one master at a time, and the kubelets";
+            yield return $"settingsVersion {version} {restarts}. "
                 + $"Ingress connections may be closed once. Afterwards: {afterwards}";
         }
 

@@ -2,6 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Rehearsal.Nodes.Commands;
 
 namespace Masterplan.Host.Simulation.Events;
 
@@ -97,7 +98,24 @@ internal static class SpecEvents
         if (random.Next(3) == 0)
             spec = await TriggerEvents.AddAsync(scene, random, spec);
 
+        var download = random.Chance(0.5) ? BeginDownload(scene, random) : "";
         var typed = await scene.Terminal.ApplyAsync(spec with { OperatingSystem = system });
-        return $"A person pins Flatcar {version}, and runs {typed}.";
+        return $"{download}A person pins Flatcar {version}, and runs {typed}.";
+    }
+
+    private static string BeginDownload(Scene scene, Random random)
+    {
+        var following = scene.World.Nodes().Where(node => node is { IsReady: true, WaitsForReboot: false });
+        if (scene.Plan.Spec.OperatingSystem.Pinned || random.AnyOf(following) is not { } node)
+            return "";
+
+        var flatcar = new FlatcarUpdates(node.Machine.Disk);
+        flatcar.BeginDownload();
+        scene.Agenda.After(random.Minutes(2, 20), () =>
+        {
+            if (node.Machine.IsUp)
+                flatcar.FinishDownload();
+        });
+        return $"'{node.Name}' downloads an update. ";
     }
 }

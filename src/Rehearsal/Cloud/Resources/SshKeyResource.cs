@@ -1,12 +1,13 @@
 using System.Text.RegularExpressions;
 using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>The API changes SSH keys at once, without a pending operation.</summary>
-internal sealed partial class SshKeyResource(CloudState state) : IResource
+internal sealed partial class SshKeyResource(CloudState state, FaultPlan faults) : IResource
 {
     public IEnumerable<Route> Routes =>
     [
@@ -37,13 +38,15 @@ internal sealed partial class SshKeyResource(CloudState state) : IResource
         return OperationShape.Done();
     }
 
-    private static string Fingerprint(string publicKey)
+    private string Fingerprint(string publicKey)
     {
         var parts = publicKey.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var blob = new byte[publicKey.Length];
         if (parts.Length < 2 || !KeyTypePattern().IsMatch(parts[0]) || !Convert.TryFromBase64String(parts[1], blob, out var length)
             || length < 16)
             throw Refusal.Conflict("Public key is invalid");
+        if (faults.IsOn(FaultNames.OtherFingerprint))
+            length--;
 #pragma warning disable CA5351 // A fingerprint as the API shows it, no protection.
         return string.Join(':', MD5.HashData(blob.AsSpan(0, length)).Select(b => $"{b:x2}"));
 #pragma warning restore CA5351

@@ -10,6 +10,11 @@ public sealed class FlatcarUpdates(Disk disk)
 {
     public const string UsualVersion = "4757.2.1";
 
+    /// <summary>While this file exists, the node does not reach Flatcar's server.</summary>
+    public const string Offline = "/run/update_engine/offline";
+
+    private const string Config = "/etc/flatcar/update.conf";
+    private const string Downloading = "/run/update_engine/downloading";
     private const string Release = "/etc/os-release";
     private const string Passive = "/var/lib/update_engine/passive";
     private const string Reported = "/run/update_engine/version";
@@ -18,7 +23,7 @@ public sealed class FlatcarUpdates(Disk disk)
 
     public string AfterReboot => Read(Passive) ?? Running;
 
-    public bool IsDisabled => Read("/etc/flatcar/update.conf")?.Contains("SERVER=disabled", StringComparison.Ordinal) == true;
+    public bool IsDisabled => Read(Config)?.Contains("SERVER=", StringComparison.Ordinal) == true;
 
     internal static string NameOf(string version) => $"Flatcar Container Linux by Kinvolk {version} (Oklo)";
 
@@ -28,8 +33,24 @@ public sealed class FlatcarUpdates(Disk disk)
         if (IsDisabled)
             return false;
 
+        BeginDownload();
+        return FinishDownload();
+    }
+
+    public void BeginDownload()
+    {
         var running = Version.Parse(Running);
-        Stage($"{running.Major}.{running.Minor}.{running.Build + 1}");
+        disk.WriteText(Downloading, $"{running.Major}.{running.Minor}.{running.Build + 1}");
+    }
+
+    /// <summary>False if there is none.</summary>
+    public bool FinishDownload()
+    {
+        if (Read(Downloading) is not { } version)
+            return false;
+
+        disk.Delete(Downloading);
+        Stage(version);
         return true;
     }
 
@@ -45,14 +66,22 @@ public sealed class FlatcarUpdates(Disk disk)
             return Fail(1, "flatcar-update: a simulated node knows only '--to-version VERSION --disable-afterwards'");
         if (disk.Exists(Reported))
             return Fail(1, "flatcar-update: another update waits for a reboot");
+        if (disk.Exists(Offline))
+        {
+            disk.WriteText(Config, $"{Read(Config)}SERVER=http://localhost:19190/update\n");
+            return Fail(1, "curl: (7) Failed to connect to the update server");
+        }
 
-        Stage(version);
+        if (!FinishDownload())
+            Stage(version);
         return Ok();
     }
 
     /// <summary>A reset leaves the passive partition as the next one to boot.</summary>
     internal CommandResult Client(Invocation invocation)
     {
+        if (Read(Downloading) is { } coming)
+            return Ok($"CURRENT_OP=UPDATE_STATUS_DOWNLOADING\nNEW_VERSION={coming}\n");
         if (invocation.Has("-reset_status"))
             disk.Delete(Reported);
         return Read(Reported) is { } version
