@@ -1,6 +1,7 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
@@ -68,6 +69,8 @@ internal static class SpecGuards
 
         foreach (var group in plan.Groups)
             yield return () => ReconcileSecurityRules.AdvanceAsync(scope, group);
+        if (current.Access.ApiElasticIp)
+            yield return () => DirectApi.ProveAsync(scope);
         yield return () => ChangedMachines.FindAsync(scope, plan.Masters);
         yield return () => CheckImageAsync(scope, current);
         yield return () => EtcdUpgrade.CheckAsync(scope, current, plan.Spec);

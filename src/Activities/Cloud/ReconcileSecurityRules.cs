@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
@@ -34,6 +35,10 @@ public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
         }
 
         await OwnAccess.DemandAsync(scope, planned, surplus);
+
+        // Clients depend on the elastic IP until it is released, and it depends on the open port.
+        if (await scope.HoldsUnplannedApiAddressAsync())
+            surplus = [.. surplus.Where(rule => rule.StartPort != scope.Plan.Spec.Kubernetes.ApiPort)];
         foreach (var rules in surplus.GroupBy(SecurityRules.OpensEgress, rule => (group, rule)).OrderBy(rules => rules.Key))
         {
             if (await SecurityGroupLookup.RemoveAsync(scope, [.. rules]) is { IsSettled: false } removing)

@@ -100,11 +100,12 @@ public static class CertificateProfiles
             names = [.. names, kubernetes.EndpointName];
 
         var serviceAddress = ServiceNetwork.ApiServerAddress(kubernetes.ServiceCidr);
+        string[] addresses = [serviceAddress, address, elasticIp, "127.0.0.1"];
         var authority = CertificateAuthorityName.Kubernetes;
         return
         [
             new(ApiServer, authority, "kube-apiserver", "", KeyPurposes.Server, names,
-                [serviceAddress, address, elasticIp, "127.0.0.1"]),
+                Array.FindAll(addresses, one => one.Length > 0)),
             CertificateProfile.ForClient(ApiServerKubeletClient, authority, "kube-apiserver-kubelet-client"),
             CertificateProfile.ForClient(
                 ApiServerEtcdClient, CertificateAuthorityName.KubernetesEtcd, "kube-apiserver-etcd-client"),

@@ -9,14 +9,22 @@ public static class Kubeconfig
 
     public static string Render(
         string cluster, string server, string authority, string user, IssuedCertificate certificate) =>
-        Render(cluster, server, authority, user, $"""
+        Render([(cluster, server)], authority, user, certificate);
+
+    /// <summary>Each server gets a context. The first is the current one.</summary>
+    internal static string Render(
+        List<(string Name, string Url)> servers, string authority, string user, IssuedCertificate certificate) =>
+        Render(servers, authority, user, $"""
             client-certificate-data: {Base64(certificate.Certificate)}
             client-key-data: {Base64(certificate.PrivateKey)}
         """);
 
     /// <summary>kubectl needs the plugin oidc-login.</summary>
     public static string RenderSignIn(string cluster, string server, string authority, OidcSpec oidc) =>
-        Render(cluster, server, authority, "oidc", $"""
+        RenderSignIn([(cluster, server)], authority, oidc);
+
+    internal static string RenderSignIn(List<(string Name, string Url)> servers, string authority, OidcSpec oidc) =>
+        Render(servers, authority, "oidc", $"""
             exec:
               apiVersion: client.authentication.k8s.io/v1
               command: kubectl
@@ -40,27 +48,35 @@ public static class Kubeconfig
     }
 
     private static string Render(
-        string cluster, string server, string authority, string user, string credentials) =>
-        $"""
-        apiVersion: v1
-        kind: Config
-        clusters:
-        - name: {YamlText.Scalar(cluster)}
-          cluster:
-            certificate-authority-data: {Base64(authority)}
-            server: {YamlText.Scalar(server)}
-        users:
-        - name: {YamlText.Scalar(user)}
-          user:
-        {credentials}
-        contexts:
-        - name: {YamlText.Scalar($"{user}@{cluster}")}
-          context:
-            cluster: {YamlText.Scalar(cluster)}
-            user: {YamlText.Scalar(user)}
-        current-context: {YamlText.Scalar($"{user}@{cluster}")}
+        List<(string Name, string Url)> servers, string authority, string user, string credentials)
+    {
+        var clusters = servers.Select(server => $"""
+            - name: {YamlText.Scalar(server.Name)}
+              cluster:
+                certificate-authority-data: {Base64(authority)}
+                server: {YamlText.Scalar(server.Url)}
+            """);
+        var contexts = servers.Select(server => $"""
+            - name: {YamlText.Scalar($"{user}@{server.Name}")}
+              context:
+                cluster: {YamlText.Scalar(server.Name)}
+                user: {YamlText.Scalar(user)}
+            """);
+        return $"""
+            apiVersion: v1
+            kind: Config
+            clusters:
+            {string.Join('\n', clusters)}
+            users:
+            - name: {YamlText.Scalar(user)}
+              user:
+            {credentials}
+            contexts:
+            {string.Join('\n', contexts)}
+            current-context: {YamlText.Scalar($"{user}@{servers[0].Name}")}
 
-        """;
+            """;
+    }
 
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 }

@@ -90,11 +90,26 @@ public static class ClusterScopeExtensions
         return addresses;
     }
 
-    public static async Task<string> ElasticIpAsync(this ClusterScope scope) =>
-        (await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription))?.Address
-        ?? throw new NodeException(
+    /// <summary>
+    /// Empty if the API has none. After a cancelled switch, that may differ from the spec.
+    /// </summary>
+    public static async Task<string> ElasticIpAsync(this ClusterScope scope)
+    {
+        var entry = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription);
+        if (entry?.Address is { } address)
+            return address;
+
+        var nodes = await scope.NodesAsync();
+        if (!scope.Plan.Spec.Access.ApiElasticIp || nodes.Any(node => node.ConfiguredAt is not null))
+            return "";
+
+        throw new NodeException(
             $"Cluster '{scope.Cluster}' has no elastic IP yet. Run `masterplan bootstrap {scope.Cluster}` to reserve it.",
             isTransient: true);
+    }
+
+    internal static async Task<bool> HoldsUnplannedApiAddressAsync(this ClusterScope scope) =>
+        !scope.Plan.Spec.Access.ApiElasticIp && await scope.ElasticIpAsync() is not "";
 
     public static async Task<INode> OpenAsync(this ClusterScope scope, string node) =>
         await scope.OpenAsync(await scope.InstanceAsync(node));

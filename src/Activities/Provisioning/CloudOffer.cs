@@ -87,7 +87,7 @@ internal sealed record CloudOffer(
         yield return (ResourceKinds.SecurityGroup, ClusterPlan.GroupName(plan.Name, node.Role));
         if (node.AntiAffinityGroup is { } group)
             yield return (ResourceKinds.AntiAffinityGroup, group);
-        if (node.Role == NodeRole.Master)
+        if (node.Role == NodeRole.Master && plan.Spec.Access.ApiElasticIp)
             yield return (ResourceKinds.ElasticIp, plan.ElasticIpDescription);
     }
 

@@ -1,4 +1,6 @@
 using Masterplan.Activities.Ingress;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
@@ -7,7 +9,8 @@ using Masterplan.Exoscale.ElasticIps;
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud",
-    "Reserves the elastic IP at which people reach the API servers, and that of ingress.",
+    "Reserves the elastic IP at which people reach the API servers, and that of ingress. "
+    + "Releases the first if the spec has none.",
     DisplayName = "Reserve elastic IP")]
 public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 {
@@ -20,6 +23,9 @@ public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 
     private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
+        if (!scope.Plan.Spec.Access.ApiElasticIp)
+            return await DirectApi.ReleaseAddressAsync(scope);
+
         var name = scope.Plan.ElasticIpDescription;
         var ofIngress = await IngressAddress.EntryAsync(scope);
         var ours = (await CloudResources.ElasticIpsAsync(scope))
@@ -72,6 +78,12 @@ public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
 
     private static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
+        if (await scope.ElasticIpAsync() is "")
+        {
+            await DirectApi.ReportNewMasterAsync(scope, node);
+            return CloudStep.Settled;
+        }
+
         var instance = await scope.FindInstanceAsync(node.Name);
         var ip = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription);
         if (instance?.ResourceId is null || ip?.ResourceId is null)

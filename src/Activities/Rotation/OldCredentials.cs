@@ -60,7 +60,7 @@ internal sealed class OldCredentials(ClusterScope scope, KeyRotation? rotation)
         }
     }
 
-    private static bool IsOfCluster(string user) =>
+    public static bool IsOfCluster(string user) =>
         user.StartsWith("system:", StringComparison.Ordinal) || user is "kubernetes-super-admin" or "masterplan-helm";
 
     private async Task<IEnumerable<string>> InClusterAsync(KubernetesApi? api, List<AuditedUse> uses)

@@ -9,10 +9,15 @@ public sealed record AccessSpec
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<string> OperatorCidrs { get; init; } = ["127.0.0.0/8"];
 
-    [Description("Networks from which the API server can be reached. On Exoscale a port behind a managed elastic IP must be open to all: a "
-        + "narrower list can cut the elastic IP off.")]
+    [Description("Networks from which the API server can be reached. "
+        + "Exoscale's elastic IP needs a port that is open to all, so a narrower list needs access.apiElasticIp: false.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<string> ApiCidrs { get; init; } = ["0.0.0.0/0"];
+
+    [Description("Whether the API has an elastic IP. Without one, kubeconfigs have a context for each master. "
+        + "Switching it off releases the address.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
+    public bool ApiElasticIp { get; init; } = true;
 
     [Description("Networks from which ports 80 and 443 of the workers can be reached.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]

@@ -43,7 +43,10 @@ public sealed class ClusterPlan
 
     /// <summary>Without those of Services.</summary>
     internal IReadOnlyList<string> ElasticIps =>
-        Spec.AddOns.IngressElasticIp ? [ElasticIpDescription, IngressIpDescription] : [ElasticIpDescription];
+    [
+        .. Spec.Access.ApiElasticIp ? [ElasticIpDescription] : Array.Empty<string>(),
+        .. Spec.AddOns.IngressElasticIp ? [IngressIpDescription] : Array.Empty<string>(),
+    ];
 
     /// <summary>The Service's namespace and name follow.</summary>
     public string ServiceIpPrefix => $"{Name}: Service ";

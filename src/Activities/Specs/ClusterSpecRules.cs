@@ -183,6 +183,8 @@ public static class ClusterSpecRules
             yield return new(path, $"'{text}' is not an IPv4 network; write its first address and prefix length, as in 10.244.0.0/16.");
         foreach (var (path, text) in all.Except(all.DistinctBy(item => (item.Item1.Split('[')[0], item.Item2))))
             yield return new(path, $"'{text}' is listed twice.");
+        if (!spec.Access.ApiElasticIp && !Overlap(spec.Access.ApiCidrs, spec.Access.OperatorCidrs))
+            yield return new("access.apiCidrs", "It admits none of access.operatorCidrs. Add Masterplan's own address.");
         if (!TryParse(spec.Network.PodCidr, out var pods) || !TryParse(spec.Kubernetes.ServiceCidr, out var services))
             yield break;
         if (pods.Contains(services.BaseAddress) || services.Contains(pods.BaseAddress))
@@ -195,6 +197,15 @@ public static class ClusterSpecRules
 
         static IEnumerable<(string, string)> Listed(string path, IReadOnlyList<string> cidrs) =>
             cidrs.Select((cidr, index) => ($"{path}[{index}]", cidr));
+    }
+
+    private static bool Overlap(IEnumerable<string> some, IEnumerable<string> others)
+    {
+        var overlaps =
+            from one in some.Where(IsNetwork).Select(IPNetwork.Parse)
+            from other in others.Where(IsNetwork).Select(IPNetwork.Parse)
+            select one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
+        return overlaps.Contains(true);
     }
 
     /// <summary>IPNetwork reads '10/8' as 0.0.0.10/8, so addresses must be complete.</summary>

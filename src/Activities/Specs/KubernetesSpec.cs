@@ -32,7 +32,8 @@ public sealed record KubernetesSpec
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public int ApiPort { get; init; } = 6443;
 
-    [Description("A DNS name that points at the elastic IP, put into certificates and kubeconfigs; empty uses the address.")]
+    [Description("A DNS name for certificates and kubeconfigs; empty uses addresses. "
+        + "Point it at the elastic IP, or at all masters if there is none.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
     public string EndpointName { get; init; } = "";
 

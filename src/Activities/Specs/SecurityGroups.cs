@@ -66,6 +66,8 @@ internal static class SecurityGroups
     {
         var port = plan.Spec.Kubernetes.ApiPort;
         var api = ApiServer(plan).Append(new("Kubernetes API from workers", "tcp", port, port, SourceGroup: worker));
+        if (!plan.Spec.Access.ApiElasticIp)
+            api = api.Append(new("Kubernetes API from masters", "tcp", port, port, SourceGroup: master));
         PlannedRule[] flanneld = plan.Spec.Network.IsFlannel()
             ? [new("infra-etcd for flanneld of workers", "tcp", 2379, 2379, SourceGroup: worker)] : [];
         return

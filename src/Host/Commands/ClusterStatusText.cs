@@ -100,7 +100,12 @@ internal static class ClusterStatusText
     private static string Heading(ClusterStatus status)
     {
         var cloud = CloudName.Suffix(status.IsRehearsal ? CloudChoice.Rehearsal : status.Cloud);
-        var address = status.ElasticIp is null ? "has no address yet" : $"at {status.ElasticIp}";
+        var address = status switch
+        {
+            { ElasticIp: { } elasticIp } => $"at {elasticIp}",
+            { IsApiDirect: true } => "at each master",
+            _ => "has no address yet",
+        };
         var silence = status.ApiServer is null ? ", no API server answers" : "";
         return $"Cluster '{status.Cluster}'{cloud} is {status.Health}: Kubernetes {status.Version}, API {address}{silence}";
     }

@@ -19,6 +19,9 @@ internal sealed record FirstSpec(string Name)
     /// <summary>Empty for a spec that only serves a rehearsal.</summary>
     public IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
+    /// <summary>Only the operator's networks reach the API.</summary>
+    public bool ClosesApi { get; init; }
+
     /// <summary>All customers of Exoscale share the names of buckets.</summary>
     public string Bucket { get; init; } =
         $"{Name}-backups-{Surroundings.Current.Random.GetHexString(8, lowercase: true)}";
@@ -39,8 +42,7 @@ internal sealed record FirstSpec(string Name)
         access:
           # Who can reach SSH. It must include the public address of the machine that runs Masterplan.
           operatorCidrs: {Networks}
-          # Who can reach the API. Exoscale's elastic IP needs an open port; clients need a certificate.
-          apiCidrs: [0.0.0.0/0]
+        {(ClosesApi ? ClosedApi : OpenApi)}
 
         {Sizes}
 
@@ -49,6 +51,17 @@ internal sealed record FirstSpec(string Name)
     private string Networks => OperatorCidrs.Count == 0
         ? "[127.0.0.0/8]  # only for a rehearsal"
         : "[" + string.Join(", ", OperatorCidrs.Select(YamlText.Scalar)) + "]";
+
+    private static string OpenApi => """
+          # Who can reach the API. Exoscale's elastic IP needs an open port; clients need a certificate.
+          apiCidrs: [0.0.0.0/0]
+        """;
+
+    private string ClosedApi => $"""
+          # Who can reach the API. Add the networks of your team and your pipelines.
+          apiCidrs: {Networks}
+          apiElasticIp: false  # kubeconfigs get a context for each master
+        """;
 
     private string Sizes => Preset == Production ? OfProduction : OfTrial;
 
@@ -87,6 +100,8 @@ internal sealed record FirstSpec(string Name)
             faults.Add(new("--preset", $"'{Preset}' is not known; use trial or production."));
         if (!Zones.Contains(Zone))
             faults.Add(new("--zone", $"'{Zone}' is not known; use one of {string.Join(", ", Zones)}."));
+        if (ClosesApi && OperatorCidrs.Count == 0)
+            faults.Add(new("--closed-api", "It needs --operator-cidr."));
         if (Bucket.Length == 0)
             faults.Add(new("--bucket", "It is empty."));
 

@@ -13,11 +13,14 @@ internal static class InitCommand
     private static readonly Option<string[]> Networks = CommonOptions.Of<string[]>("--operator-cidr", "CIDR",
         "An address or network that may reach SSH. May be repeated. Without it, the spec serves only a rehearsal.");
 
+    private static readonly Option<bool> ClosedApi = CommonOptions.Of<bool>("--closed-api", null,
+        "Only the networks of --operator-cidr may reach the API, which gets no elastic IP.");
+
     private static readonly Option<string?> Bucket =
         CommonOptions.Of<string?>("--bucket", "NAME", "Production: the bucket for backups (default: NAME-backups-RANDOM).");
 
     public static Command Create() => CommonOptions.Create("init", "Write a short spec to NAME.yaml. Asks for what no option says.",
-        CommonOptions.Cluster, Preset, Zone, Networks, Bucket).Running(RunAsync);
+        CommonOptions.Cluster, Preset, Zone, Networks, ClosedApi, Bucket).Running(RunAsync);
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
@@ -26,6 +29,7 @@ internal static class InitCommand
         {
             Preset = parsed.GetValue(Preset) ?? spec.Preset,
             Zone = parsed.GetValue(Zone) ?? spec.Zone,
+            ClosesApi = parsed.GetValue(ClosedApi),
             Bucket = parsed.GetValue(Bucket) ?? spec.Bucket,
         };
         spec.Check();
@@ -64,8 +68,22 @@ internal static class InitCommand
             spec = await AskAsync(spec, "Your public IPv4 address, for SSH? [only a rehearsal]", text => spec.WithNetworks(text), token);
         if (spec.Preset == FirstSpec.Production && parsed.GetValue(Bucket) is null)
             spec = await AskAsync(spec, $"Bucket in {spec.BucketZone}? [{spec.Bucket}]", answer => spec with { Bucket = answer }, token);
+        if (spec is { OperatorCidrs.Count: > 0, ClosesApi: false })
+        {
+            const string Offer = "Close the API to all other addresses? [yes]";
+            spec = spec with { ClosesApi = true };
+            spec = await AskAsync(spec, Offer, answer => spec with { ClosesApi = IsYes(answer) }, token);
+        }
+
         return spec;
     }
+
+    private static bool IsYes(string answer) => answer.ToLowerInvariant() switch
+    {
+        "y" or "yes" => true,
+        "n" or "no" => false,
+        _ => throw new ConfigurationException("The answer", "", "Answer yes or no."),
+    };
 
     /// <summary>Asks again after a bad answer.</summary>
     private static async Task<FirstSpec> AskAsync(FirstSpec spec, string question, Func<string, FirstSpec> take, CancellationToken token)
@@ -93,7 +111,9 @@ internal static class InitCommand
         Console.WriteLine($"Wrote {file}: a {spec.Preset} cluster in {spec.Zone}, whose nodes run Flatcar.");
         Console.WriteLine($"On Exoscale it costs about CHF {spec.CostPerMonth} a month, or {spec.CostPerMonth / 730:0.00} an hour.");
         Console.WriteLine($"SSH is open to {ssh}.");
-        Console.WriteLine("The API is open to the internet. Clients need a certificate.");
+        Console.WriteLine($"The API is open to {(spec.ClosesApi ? ssh : "the internet")}. Clients need a certificate.");
+        if (spec is { OperatorCidrs.Count: > 0, ClosesApi: false })
+            Console.WriteLine("`init --closed-api` limits it to your networks.");
         if (spec.Preset == FirstSpec.Production)
             Console.WriteLine($"Create the bucket '{spec.Bucket}' in {spec.BucketZone} before you build it.");
         Console.WriteLine($"Next: ./masterplan doctor {spec.Name} --spec {file}");

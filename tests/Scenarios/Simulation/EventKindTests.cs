@@ -29,6 +29,8 @@ public sealed class EventKindTests
     [InlineData(1, "foreign-release; foreign-release; exported-secret; local-volume; local-volume",
         "other team's release | which ends with 2 | worker-remove has succeeded")]
     [InlineData(1, "lone-webhook; lone-webhook", "checks its own pods | maintenance has succeeded")]
+    [InlineData(3, "backup; api-address cancel@4; masters-lost; api-address host-killed@9",
+        "closes the API | was cancelled | recovery has succeeded | opens the API | bootstrap has succeeded")]
     [InlineData(1, "ingress-address; ingress-address; os-pin",
         "larger disks | bootstrap has succeeded | pins Flatcar | bootstrap has succeeded")]
     [InlineData(1, "apply-upgrade; rollback",

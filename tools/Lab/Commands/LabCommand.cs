@@ -276,7 +276,7 @@ internal static class LabCommand
         return Inside(lab.Name, lab.Ssh(node, command));
     }
 
-    /// <summary>After a rotation, kubectl needs a new kubeconfig.</summary>
+    /// <summary>After a change of keys or masters, kubectl needs a new kubeconfig.</summary>
     private static int RunProgram(string name, string[] arguments)
     {
         var file = Array.IndexOf(arguments, "--spec") + 1;
@@ -284,7 +284,8 @@ internal static class LabCommand
             arguments[file] = LabSpec.Adapt(target, arguments[file]);
 
         var code = Inside(name, ["env", $"MASTERPLAN_CALLED_AS=./lab\trun\t{name}", LabCloud.Program, .. arguments]);
-        if (arguments is ["rotate" or "runs", ..] && LabDescription.Find(name) is { } lab)
+        var mayOutdate = arguments is ["rotate" or "runs" or "apply" or "bootstrap" or "recover" or "master-replace", ..];
+        if (mayOutdate && LabDescription.Find(name) is { } lab)
             File.Delete(lab.Kubeconfig);
         return code;
     }

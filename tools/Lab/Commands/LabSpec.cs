@@ -8,7 +8,7 @@ internal static class LabSpec
 {
     public static ClusterSpec Of(ClusterSpec spec, bool isReal, ArtifactsSpec mirror) => spec with
     {
-        Access = spec.Access with { OperatorCidrs = [$"{Switch.Address}/32"] },
+        Access = FromSwitch(spec.Access),
         AddOns = isReal ? spec.AddOns : WithStandIns(spec.AddOns),
         OperatingSystem = spec.OperatingSystem with { ImageMd5 = new string('0', 32) },
         Artifacts = spec.Artifacts with { Mirror = mirror.Mirror, Checksums = mirror.Checksums },
@@ -34,6 +34,14 @@ internal static class LabSpec
         };
         File.WriteAllText($"{folder}/applied.yaml", SpecWriter.Write(spec));
         return $"{folder}/applied.yaml";
+    }
+
+    /// <summary>The lab's switch takes the place of the operator's networks.</summary>
+    private static AccessSpec FromSwitch(AccessSpec access)
+    {
+        string[] own = [$"{Switch.Address}/32"];
+        var clients = access.ApiElasticIp ? access.ApiCidrs : [.. access.ApiCidrs.Union(own)];
+        return access with { OperatorCidrs = own, ApiCidrs = clients };
     }
 
     /// <summary>Only NGINX has a stand-in.</summary>

@@ -63,10 +63,10 @@ internal static class ControlPlaneFlags
     /// <summary>Without the flag, each API server announces its own address.</summary>
     private static string[] TokenKeys(NodeContext context)
     {
-        if (!context.Spec.AnnouncesKeysAtEndpoint())
-            return [];
         var kubernetes = context.Spec.Kubernetes;
         var host = kubernetes.EndpointName.Length > 0 ? kubernetes.EndpointName : context.ElasticIp;
+        if (!context.Spec.AnnouncesKeysAtEndpoint() || host.Length == 0)
+            return [];
         return [$"--service-account-jwks-uri=https://{host}:{kubernetes.ApiPort}/openid/v1/jwks"];
     }
 

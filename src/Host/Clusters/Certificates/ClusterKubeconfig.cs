@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
@@ -10,7 +11,8 @@ namespace Masterplan.Host.Clusters.Certificates;
 internal sealed partial class ClusterKubeconfig(
     ClusterRegistry registry,
     ResourceLedger ledger,
-    ClusterSecrets secrets)
+    ClusterSecrets secrets,
+    IKubernetesClients kubernetes)
 {
     private const int LongestDays = 365;
 
@@ -32,38 +34,56 @@ internal sealed partial class ClusterKubeconfig(
             throw new ConfigurationException(subject, "person", problem);
         }
 
-        var (_, name, server, authority) = await FindAsync(cluster, cancellationToken);
+        var (_, servers, authority) = await FindAsync(cluster, cancellationToken);
         var profile = CertificateProfile.ForClient(
             "person", CertificateAuthorityName.Kubernetes, person, CertificateProfiles.AdminGroup);
         var certificate = secrets.IssuerOf(cluster).Issue(profile, TimeSpan.FromDays(days));
-        return Kubeconfig.Render(name, server, authority, person, certificate);
+        return Kubeconfig.Render(servers, authority, person, certificate);
     }
 
     public async Task<string> RenderSignInAsync(string cluster, CancellationToken cancellationToken)
     {
-        var (plan, name, server, authority) = await FindAsync(cluster, cancellationToken);
+        var (plan, servers, authority) = await FindAsync(cluster, cancellationToken);
         if (plan.Spec.Access.Oidc is { Issuer.Length: > 0 } oidc)
-            return Kubeconfig.RenderSignIn(name, server, authority, oidc);
+            return Kubeconfig.RenderSignIn(servers, authority, oidc);
 
         throw new ConfigurationException($"Cluster '{cluster}'", "access.oidc", "The spec names no identity provider.");
     }
 
-    private async Task<(ClusterPlan Plan, string Name, string Server, string Authority)> FindAsync(
+    private async Task<(ClusterPlan Plan, List<(string Name, string Url)> Servers, string Authority)> FindAsync(
         string cluster, CancellationToken cancellationToken)
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
-        var entry = await ledger.FindAsync(cluster, ResourceKinds.ElasticIp, plan.ElasticIpDescription, cancellationToken);
-        if (entry?.Address is not { } address || !HasSuperAdmin(cluster))
+        var held = await ledger.ListAsync(cluster, cancellationToken);
+        var hosts = HasSuperAdmin(cluster) ? await HostsAsync(plan, held, cancellationToken) : [];
+        if (hosts.Count == 0)
         {
             var problem = $"It has no address or certificates yet. Run `masterplan bootstrap {cluster}` to its end.";
             throw new ConfigurationException($"Cluster '{cluster}'", "", problem);
         }
 
-        var kubernetes = plan.Spec.Kubernetes;
-        var host = kubernetes.EndpointName.Length > 0 ? kubernetes.EndpointName : address;
-        var name = CloudChoice.IsRehearsalAddress(address) ? $"{cluster}-rehearsal" : cluster;
-        var authority = secrets.Trusted(cluster);
-        return (plan, name, $"https://{host}:{kubernetes.ApiPort}", authority);
+        var suffix = CloudName.OfLedger(held) == CloudChoice.Rehearsal ? "-rehearsal" : "";
+        var port = plan.Spec.Kubernetes.ApiPort;
+        var servers = hosts.ConvertAll(one => (one.Name + suffix, $"https://{one.Host}:{port}"));
+        return (plan, servers, secrets.Trusted(cluster));
+    }
+
+    /// <summary>Without an elastic IP, the DNS name comes first, or else a master that answers.</summary>
+    private async Task<List<(string Name, string Host)>> HostsAsync(
+        ClusterPlan plan, IReadOnlyList<LedgerEntry> held, CancellationToken cancellationToken)
+    {
+        var name = plan.Spec.Kubernetes.EndpointName;
+        var elasticIp = held.FirstOrDefault(entry => entry.Name == plan.ElasticIpDescription)?.Address;
+        if (plan.Spec.Access.ApiElasticIp && elasticIp is not null)
+            return [(plan.Name, name.Length > 0 ? name : elasticIp)];
+
+        var masters = held.AddressesOf(plan.Masters).Select(master => (master.Key, Address: master.Value));
+        if (name.Length > 0)
+            return [(plan.Name, name), .. masters];
+
+        var ready = await kubernetes.FindReadyAsync(plan, held, cancellationToken);
+        var preferred = ready is null ? null : new Uri(ready.Server).Host;
+        return [.. masters.OrderBy(master => master.Address != preferred)];
     }
 
     private bool HasSuperAdmin(string cluster) =>

@@ -4,6 +4,7 @@ using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
@@ -34,6 +35,8 @@ internal sealed class CareChecks(ClusterScope scope)
             lines.Add(Warning("traffic", "Without the probe's pods, only some paths are tested.", "Set addOns.trafficProbe: true."));
         if (scope.Plan.Spec.AddOns.IngressElasticIp)
             lines.Add(await TryAsync(scope, "ingress", IngressAsync));
+        if (scope.Plan.Spec is { Access.ApiElasticIp: false, Kubernetes.EndpointName.Length: > 0 })
+            lines.Add(await TryAsync(scope, "dns", ApiNameAsync));
         lines.Add(await HealthAsync("health"));
         lines.AddRange(await SuspendedAsync("run"));
         return [.. lines, await BackupAsync("backup"), Channels("notifications"), Schedules("schedules"), Advisories("advisories")];
@@ -120,6 +123,15 @@ internal sealed class CareChecks(ClusterScope scope)
         return lacking.Length == 0
             ? Ok(check, $"{ip.Ip} is attached to every public worker.")
             : Warning(check, $"{ip.Ip} is not attached to {lacking}.", remedy);
+    }
+
+    private async Task<DoctorLine> ApiNameAsync(string check)
+    {
+        if (await DirectApi.ProblemOfNameAsync(scope) is { } problem)
+            return Warning(check, problem, "Until then, use the context of a master.");
+
+        var isRehearsal = scope.Service<IClouds>().IsRehearsal;
+        return Ok(check, isRehearsal ? "A rehearsal resolves no names." : "The API's name leads to all masters.");
     }
 
     private async Task<DoctorLine> BackupAsync(string check)

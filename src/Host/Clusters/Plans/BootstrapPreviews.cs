@@ -143,10 +143,10 @@ internal sealed class BootstrapPreviews(
         if (policies.Count > 0)
             yield return $"These network policies begin to apply: {string.Join(", ", policies)}.";
 
-        if (!plan.Spec.Access.ApiCidrs.Contains("0.0.0.0/0"))
+        if (plan.Spec.Access.ApiElasticIp && !plan.Spec.Access.ApiCidrs.Contains("0.0.0.0/0"))
         {
             yield return "access.apiCidrs: On Exoscale a port behind a managed elastic IP must be open to all. "
-                + "With this list, the API server may not answer at the elastic IP.";
+                + "With this list, the API server may not answer at the elastic IP. Set access.apiElasticIp: false.";
         }
     }
 

@@ -54,6 +54,13 @@ internal static class CareConditions
 
         if (OfApply(status) is { } apply)
             yield return apply;
+        if (status is { IsApiDirect: true, ElasticIp: { } address, Run: null })
+        {
+            var open = Due("api-address", "The API is still open", $"Its elastic IP {address} is not released.")
+                .AdviseCommand($"bootstrap {name}", "releases it");
+            yield return open with { Alert = $"The API of cluster '{name}' is still open" };
+        }
+
         if (status.UnappliedSettings is { } unapplied)
             yield return Due("settings", "Settings are not applied", unapplied, $"bootstrap {name}");
         if (status.Patches?.Problem is { } patch)

@@ -67,13 +67,16 @@ internal sealed record ClusterStatus
 
     public string? ElasticIp { get; init; }
 
+    /// <summary>Whether the spec asks for an API without an elastic IP.</summary>
+    public bool IsApiDirect { get; init; }
+
     /// <summary>Null unless ingress has an elastic IP.</summary>
     public string? IngressAddress { get; init; }
 
     /// <summary>Null unless the spec pins the version of Flatcar.</summary>
     public string? PinnedOperatingSystem { get; init; }
 
-    public bool IsRehearsal => CloudChoice.IsRehearsalAddress(ElasticIp);
+    public bool IsRehearsal => CloudChoice.IsRehearsalAddress(ElasticIp) || Cloud == CloudChoice.Rehearsal;
 
     public required IReadOnlyList<ClusterNode> Nodes { get; init; }
 

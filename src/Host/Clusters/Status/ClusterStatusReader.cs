@@ -84,6 +84,7 @@ internal sealed class ClusterStatusReader(
             Zone = plan.Spec.Zone,
             ApiServer = snapshot.ApiServer,
             ElasticIp = ElasticIpOf(plan, held),
+            IsApiDirect = !plan.Spec.Access.ApiElasticIp,
             IngressAddress = held.FirstOrDefault(entry => entry.Name == plan.IngressIpDescription)?.Address,
             PinnedOperatingSystem = plan.Spec.OperatingSystem is { Pinned: true } system ? system.Version : null,
             Nodes = NodesOf(plan, held, snapshot),

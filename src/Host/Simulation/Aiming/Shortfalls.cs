@@ -9,14 +9,14 @@ internal static class Shortfalls
 {
     public static string? Unfurnished(Trial trial)
     {
-        var scene = trial.Scene;
+        var (scene, spec) = (trial.Scene, trial.Scene.Plan.Spec);
         if (scene.World.Cluster?.Objects.Find("configmaps", "default", Situations.Marker) is null)
             return "a manifest of the spec is not installed";
         var addOns = scene.World.Cluster.Objects.List("deployments", "kube-system");
         if (!addOns.Any(one => one.Name() == "coredns" && one.Number("status", "readyReplicas") > 0))
             return "CoreDNS does not run";
         var unpublished = scene.World.Nodes()
-            .Where(node => scene.IsMaster(node) || scene.Plan.Spec.AddOns.IngressElasticIp)
+            .Where(node => scene.IsMaster(node) ? spec.Access.ApiElasticIp : spec.AddOns.IngressElasticIp)
             .Where(node => scene.Plan.FindNode(node.Name) is { HasPublicAddress: true })
             .FirstOrDefault(node => !scene.World.HasElasticIp(node.Id));
         return If(unpublished is not null, $"'{unpublished?.Name}' is not behind its elastic IP");

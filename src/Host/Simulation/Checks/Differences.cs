@@ -49,6 +49,7 @@ internal static class Differences
             { IsUp: false } => "is down",
             { IsReady: false } => "is not Ready",
             _ when !scene.IsWell(node) => "lacks its API server or a member of etcd",
+            { ApiServer: not null } when IsStillOpen(scene, node) => "still has the API's elastic IP",
             { HasOurCordon: true } => "is still cordoned",
             _ when node.Kubelet != version => $"has the kubelet {node.Kubelet} instead of {version}",
             { ApiServer: { } server } when server != version => $"has the API server {server} instead of {version}",
@@ -57,6 +58,9 @@ internal static class Differences
         };
         return difference is null ? null : $"'{node.Name}' {difference}";
     }
+
+    private static bool IsStillOpen(Scene scene, NodeState master) =>
+        !scene.Plan.Spec.Access.ApiElasticIp && scene.World.HasElasticIp(master.Id);
 
     /// <summary>Masterplan joins some values with its own.</summary>
     private static string? MissingFlag(Scene scene, NodeState master)

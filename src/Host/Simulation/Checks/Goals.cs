@@ -114,7 +114,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     {
         var lacking =
             from node in nodes
-            where spec.AddOns.IngressElasticIp && WasCalm
+            where WasCalm && (scene.IsMaster(node) ? spec.Access.ApiElasticIp : spec.AddOns.IngressElasticIp)
             where scene.Plan.FindNode(node.Name) is { HasPublicAddress: true } && !scene.World.HasElasticIp(node.Id)
             select $"'{node.Name}' is not behind its elastic IP";
         return lacking.FirstOrDefault();

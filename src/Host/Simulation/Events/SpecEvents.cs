@@ -16,6 +16,7 @@ internal static class SpecEvents
         Kind("apply", 40, ResizeAsync),
         Kind("apply-upgrade", 90, GrowAndUpgradeAsync),
         Kind("ingress-address", 60, ChangeIngressAsync) with { HappensTwice = true },
+        Kind("api-address", 40, SwitchApiAsync),
         Kind("os-pin", 40, PinAsync),
     ];
 
@@ -88,6 +89,18 @@ internal static class SpecEvents
             scene.Break(Promise.Plan, "The plan does not say that a site loses its password.");
 
         return $"A person asks for Traefik and an elastic IP, and runs {typed}.";
+    }
+
+    private static async Task<string?> SwitchApiAsync(Scene scene, Random random)
+    {
+        var spec = scene.Plan.Spec;
+        var closes = spec.Access.ApiElasticIp;
+        var clients = closes ? spec.Access.OperatorCidrs : ["0.0.0.0/0"];
+        var access = spec.Access with { ApiElasticIp = !closes, ApiCidrs = clients };
+
+        var typed = await scene.Terminal.ApplyAsync(spec with { Access = access });
+        var verb = closes ? "closes" : "opens";
+        return $"A person {verb} the API, and runs {typed}.";
     }
 
     private static async Task<string?> PinAsync(Scene scene, Random random)
