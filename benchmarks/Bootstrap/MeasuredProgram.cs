@@ -25,6 +25,8 @@ internal sealed class MeasuredProgram : IAsyncDisposable
 
     public Task<Measurement> ApplyAsync(double speed) => MeasureAsync("apply", ["--spec", spec], speed, ChangesOfRun);
 
+    public Task<Measurement> BackUpAsync(double speed) => MeasureAsync("backup", [], speed, ChangesOfRun);
+
     public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", ["--spec", spec], speed, summary => summary.GetProperty("steps").GetArrayLength());
 
     /// <summary>One reading of the cluster. A reading that gives up on nodes would look cheap, so the cluster must be healthy.</summary>

@@ -61,6 +61,8 @@ public sealed partial class DocumentedPolicyTests
         BlockStorageApi.DeleteAsync delete-block-storage-volume
         BlockStorageApi.ListSnapshotsAsync list-block-storage-snapshots
         BlockStorageApi.DeleteSnapshotAsync delete-block-storage-snapshot
+        BlockStorageApi.CreateSnapshotAsync create-block-storage-snapshot
+        BlockStorageApi.CreateAsync create-block-storage-volume
         IamApi.ListRolesAsync list-iam-roles
         IamApi.FindRoleAsync get-iam-role
         IamApi.CreateRoleAsync create-iam-role

@@ -10,11 +10,14 @@ namespace Masterplan.Activities.Etcd.Backups;
 
 [Activity("Masterplan", "etcd",
     "Takes a snapshot of both etcd clusters and stores it away from the nodes. "
+    + "Then takes snapshots of the volumes that the spec chooses. "
     + "Deletes the oldest backups beyond the number that the spec keeps.",
     DisplayName = "Back up etcd")]
 public sealed class BackupEtcd : ClusterActivity, IPreviewed
 {
     internal const string Effect = "A backup is taken.";
+
+    private const string TakenProperty = "Taken";
 
     [Input(
         DisplayName = "Before restore",
@@ -24,6 +27,15 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
     public Input<bool> BeforeRestore { get; set; } = new(false);
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        if (scope.Context.GetProperty<string>(TakenProperty) is not { } taken)
+            return await SaveEtcdAsync(scope);
+
+        await VolumeBackup.FinishAsync(scope, taken);
+        return Progress.Done;
+    }
+
+    private async Task<Progress> SaveEtcdAsync(ClusterScope scope)
     {
         var runs = await scope.ActiveRunsAsync();
 
@@ -45,7 +57,8 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
         var isBeforeRestore = scope.Context.Get(BeforeRestore);
         try
         {
-            await TakeAsync(scope, suffix, isBeforeRestore, triesAll: scope.Context.Get(MayFail));
+            if (await TakeAsync(scope, suffix, isBeforeRestore, triesAll: scope.Context.Get(MayFail)) is { } id)
+                return ContinueWithVolumes(scope.Context, id);
         }
         catch (EtcdException) when (isBeforeRestore)
         {
@@ -59,8 +72,19 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    internal static async Task TakeAsync(ClusterScope scope, string suffix, bool isBeforeRestore, bool triesAll)
+    /// <summary>The wait stores a checkpoint, so that a crash does not repeat the part of etcd.</summary>
+    private static Progress ContinueWithVolumes(ActivityExecutionContext context, string id)
     {
+        context.SetProperty(TakenProperty, id);
+        RenewDeadline(context);
+        return Progress.NotYet("etcd is saved. Snapshots of the volumes are being taken", TimeSpan.Zero);
+    }
+
+    /// <summary>Returns the backup's id if <see cref="VolumeBackup.FinishAsync"/> must follow.</summary>
+    internal static async Task<string?> TakeAsync(
+        ClusterScope scope, string suffix, bool isBeforeRestore, bool triesAll)
+    {
+        var volumes = isBeforeRestore ? null : await VolumeBackup.BeginAsync(scope);
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
         var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
         var version = cluster!.Version;
@@ -70,15 +94,22 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
         foreach (var etcd in EtcdCluster.All)
             snapshots.Add(await TakeAsync(scope, id, etcd, etcd.SnapshotFile + suffix, triesAll));
 
+        snapshots = VolumeBackup.Attach(volumes, snapshots);
         await backups.CompleteAsync(scope.Cluster, id, snapshots, scope.CancellationToken);
         if (!isBeforeRestore)
             await backups.PruneAsync(scope.Cluster, scope.Plan.Spec.Backup.Keep, scope.CancellationToken);
 
         scope.Context.JournalData["Backup"] = id;
         scope.Context.JournalData["Snapshots"] = string.Join("; ", snapshots.Select(Describe));
+        return volumes is null ? null : id;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.DescribeAsync(Effect);
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        await scope.DescribeAsync(Effect);
+        if (!scope.Context.Get(BeforeRestore))
+            await VolumeBackup.PreviewAsync(scope);
+    }
 
     private static string Describe(EtcdSnapshot snapshot) =>
         $"{snapshot.Etcd}-etcd: {snapshot.Keys} keys at revision {snapshot.Revision}, {snapshot.Size} bytes, from {snapshot.Master}";

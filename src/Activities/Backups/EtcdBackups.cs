@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
@@ -229,6 +230,9 @@ public sealed record EtcdBackup(
     /// <summary>Why it was taken, such as "scheduled". Null if its run is not known.</summary>
     public string? Reason { get; init; }
 
+    internal IReadOnlyList<SavedVolume>? Volumes =>
+        Snapshots.FirstOrDefault(snapshot => snapshot.Volumes is not null)?.Volumes;
+
     public EtcdSnapshot Of(EtcdCluster etcd) => Snapshots.Single(snapshot => snapshot.Etcd == etcd.Id);
 }
 
@@ -238,4 +242,8 @@ public sealed record EtcdSnapshot(string Etcd, string Master, long Revision, lon
     /// <summary>A copy of etcd's database file lacks the checksum that etcd appends to a snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsFileCopy { get; init; }
+
+    /// <summary>Of the claims in this snapshot. Null if the cluster's backups have no volumes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SavedVolume>? Volumes { get; init; }
 }

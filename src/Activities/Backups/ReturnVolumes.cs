@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
@@ -14,7 +15,6 @@ namespace Masterplan.Activities.Cloud;
 public sealed class ReturnVolumes : CloudActivity, IPreviewed
 {
     private const string Attachments = "/apis/storage.k8s.io/v1/volumeattachments";
-    private const string Plugins = "/var/lib/kubelet/plugins/kubernetes.io/csi";
 
     protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
@@ -81,19 +81,16 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
         await using var node = await scope.OpenAsync(holder);
 
         // The kubelet keeps a record from before it mounts a file system or maps a raw device, until it has released it.
-        var handle = Encoding.UTF8.GetBytes($"{scope.Plan.Spec.Zone}/{volume.Id}");
-        var digest = Convert.ToHexStringLower(SHA256.HashData(handle));
         var paths = names.Distinct()
-            .Select(name => $"volumeDevices/{name}/data")
-            .Append($"csi.exoscale.com/{digest}")
-            .Select(folder => $"{Plugins}/{folder}/vol_data.json");
+            .Select(name => $"{VolumePaths.Plugins}/volumeDevices/{name}/data")
+            .Append(VolumePaths.Staging($"{scope.Plan.Spec.Zone}/{volume.Id}"))
+            .Select(folder => $"{folder}/vol_data.json");
         var records = await node.InspectAsync([.. paths], scope.CancellationToken);
         if (records.Any())
             return true;
 
-        // A virtio serial number has 20 characters. findmnt exits with 1 if nothing matches.
-        var serial = volume.Id.ToString()[..20];
-        var disk = $"/dev/disk/by-id/virtio-{serial}";
+        // findmnt exits with 1 if nothing matches.
+        var disk = VolumePaths.Disk(volume.Id);
         var result = await node.RunAsync(new("findmnt", "--source", disk), scope.CancellationToken);
         return result is not { ExitCode: 1 };
     }

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -84,9 +85,16 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (AsksForChange(context))
             preview.Accept(preview.NextSpec ?? Revise(context, known).Spec);
         if (preview.Stored is { } stored && await EtcdUpgrade.IsDueAsync(scope, stored, preview.Plan.Spec))
+        {
             await scope.DescribeAsync(BackupEtcd.Effect);
+            await VolumeBackup.PreviewAsync(scope);
+        }
 
-        await AnswerAsync(new(context, preview, scope.CancellationToken), known);
+        var planned = new ClusterScope(context, preview, scope.CancellationToken);
+        if (JsonSerializer.Serialize(preview.Stored?.Backup) != JsonSerializer.Serialize(preview.Plan.Spec.Backup))
+            await VolumeBackup.DescribeCostAsync(planned);
+
+        await AnswerAsync(planned, known);
     }
 
     /// <summary>A bootstrap passes its own input, and an empty one asks for the defaults.</summary>

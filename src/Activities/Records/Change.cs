@@ -56,9 +56,12 @@ internal sealed record ChangeData(
     /// Two plans of the same spec may differ in this change, because pods and data come and go.
     /// </summary>
     [JsonIgnore]
-    public bool DependsOnTheMoment => Kind == Subjects.RebootLock || Verb
+    public bool DependsOnTheMoment => Kind == Subjects.RebootLock || ServesSnapshots || Verb
         is Verbs.Evict or Verbs.Scale or Verbs.ScaleUp or Verbs.ScaleBack or Verbs.Taint or Verbs.Untaint
         or Verbs.Compact or Verbs.Defragment or Verbs.Disarm;
+
+    [JsonIgnore]
+    public bool ServesSnapshots => Kind is Subjects.Snapshot or Subjects.Retention;
 
     /// <summary>Needed only if the volumes of a drained node have not left it in time.</summary>
     [JsonIgnore]

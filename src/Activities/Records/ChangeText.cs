@@ -61,6 +61,10 @@ internal static class ChangeText
             (Verbs.Delete, Subjects.Instance) when cause is not null =>
                 $"instance '{name}' ({detail}), {cause}",
             (Verbs.Delete, _) => null,
+            (_, Subjects.Snapshot) => $"a snapshot of claim {name}",
+            (_, Subjects.Retention) => $"volume '{name}'",
+            (Verbs.Restore, Subjects.ClaimVolume) => $"the data of claim {name} from backup {detail}",
+            (_, Subjects.ClaimVolume) => $"the {detail} volume of claim {name}",
             (Verbs.Return, Subjects.Instance) => $"'{name}' to its security group",
             (Verbs.Return, Subjects.Volume) => $"volume '{name}' to node '{node}'",
             (Verbs.Reserve, Subjects.Volume) => $"volume '{name}' for {cause}",

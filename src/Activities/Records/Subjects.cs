@@ -20,6 +20,11 @@ internal static class Subjects
     public const string SecurityRule = "security-rule";
     public const string Volume = "volume";
 
+    // Of the volumes in backups.
+    public const string ClaimVolume = "claim-volume";
+    public const string Retention = "retention";
+    public const string Snapshot = "snapshot";
+
     // On a node.
     public const string Command = "command";
     public const string File = "file";

@@ -34,6 +34,7 @@ internal static class Verbs
     public const string Reserve = "reserve";
     public const string Restart = "restart";
     public const string Restore = "restore";
+    public const string Retain = "retain";
     public const string Return = "return";
     public const string Revoke = "revoke";
     public const string Run = "run";

@@ -138,6 +138,10 @@ public sealed record BackupSpec
         + "cluster's zone.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Endpoint { get; init; } = "";
+
+    [Description("The claims of whose volumes each backup takes snapshots. The first entry that matches a claim applies.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
+    public IReadOnlyList<VolumeBackupSpec> Volumes { get; init; } = [];
 }
 
 public sealed record EtcdSpec

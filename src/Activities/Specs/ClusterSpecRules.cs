@@ -44,6 +44,7 @@ public static class ClusterSpecRules
             .. Marks(spec), .. SignIn(spec), .. TokenIssuers.Faults(spec), .. Windows(spec), .. Backups(spec), .. Images(spec),
             .. ApplicationRules.Faults(spec),
             .. spec.Repair.Faults(),
+            .. VolumeBackupSpec.FaultsOf(spec),
             .. HealthRules.Faults(spec),
             .. TriggerRules.Faults(spec.Triggers),
             .. FirewallRules.Faults(spec), .. SettingsRules.Faults(spec), .. spec.Kubernetes.PodSecurity.Faults()];

@@ -116,7 +116,7 @@ public static partial class HealthRules
     }
 
     [GeneratedRegex(@"\A[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\z")]
-    private static partial Regex Label();
+    internal static partial Regex Label();
 
     [GeneratedRegex(@"\A([A-Za-z-]{1,20} )?\$\{secret:[a-z0-9][a-z0-9-]{0,62}\}\z")]
     private static partial Regex Authorization();

@@ -71,7 +71,7 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
         return reading.Failure is { } failure ? throw new DrillException(failure) : reading;
     }
 
-    private static ConfigurationException Refusal(ClusterScope scope, IEnumerable<ConfigurationFault> faults) =>
+    public static ConfigurationException Refusal(ClusterScope scope, IEnumerable<ConfigurationFault> faults) =>
         new($"The undelete in cluster '{scope.Cluster}'", [.. faults]);
 
     private async Task<IReadOnlyList<EtcdBackup>> CandidatesAsync(ClusterScope scope, UndeleteRequest request)
@@ -98,7 +98,7 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
         SavedObjects? onlyNamespace = null;
         foreach (var backup in candidates)
         {
-            var selection = new Selection(request.Namespace, lacking);
+            var selection = new Selection(request.Namespace, lacking) { Backup = backup.Id, Reverted = request.Reverted };
             saved.NoteUnreadable(await VisitAsync(scope, backup, selection), backup);
 
             if (selection.Objects() is not { Count: > 0 } found)
@@ -151,7 +151,9 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
             return [new("namespace", $"{lacks} the namespace '{request.Namespace}'.")];
 
         var place = request.Namespace.Length > 0 ? $"in namespace '{request.Namespace}'" : "outside the namespaces";
-        return lacking.Select(name => new ConfigurationFault("objects", $"{lacks} {name} {place}, or a controller creates it."));
+        return lacking.Select(name => request.Reverted.Contains(name.Name)
+            ? new ConfigurationFault("revertClaims", $"{lacks} {name} {place}.")
+            : new ConfigurationFault("objects", $"{lacks} {name} {place}, or a controller creates it."));
     }
 
     private sealed record Recent(string Cluster, UndeleteRequest Request, string First, DateTimeOffset At, SavedObjects Saved)

@@ -1,4 +1,5 @@
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Undeletion;
 
@@ -25,11 +26,12 @@ internal sealed record ClaimFate(SavedObject Claim, string Volume, VolumeFate Fa
 
     public static string VolumeOf(JsonObject claim) => $"{claim["spec"]?["volumeName"]}";
 
+    /// <summary>The claim that a PersistentVolume names, as NAMESPACE/NAME.</summary>
+    public static string HolderOf(JsonObject volume) =>
+        $"{volume.String("spec.claimRef.namespace")}/{volume.String("spec.claimRef.name")}";
+
     /// <summary>Null for a PersistentVolume of another driver.</summary>
-    public static string? CloudIdOf(JsonObject? volume) =>
-        volume?["spec"]?["csi"] is { } csi && $"{csi["driver"]}" == AddOnManifests.VolumeDriver
-            ? $"{csi["volumeHandle"]}".Split('/')[^1]
-            : null;
+    public static string? CloudIdOf(JsonObject? volume) => BoundClaim.CloudIdOf(volume)?.ToString();
 
     public static ClaimFate Of(SavedObject claim, JsonObject? saved, IReadOnlyList<JsonObject> volumes, IReadOnlySet<string> inCloud)
     {

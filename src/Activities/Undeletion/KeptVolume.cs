@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
@@ -7,6 +8,9 @@ namespace Masterplan.Activities.Undeletion;
 /// <summary>A volume that has outlived its claim. The claim is NAMESPACE/NAME, and the cost is in CHF.</summary>
 internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal CostPerMonth)
 {
+    /// <summary>Whether it is deleted after its last snapshot.</summary>
+    public bool IsForBackups { get; init; }
+
     public static async Task<IEnumerable<KeptVolume>> ListAsync(ClusterScope scope, KubernetesApi api)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
@@ -21,12 +25,17 @@ internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal C
         return
             from volume in released
             join held in listed on ClaimFate.CloudIdOf(volume) equals $"{held.Id}"
-            let claim = volume["spec"]!["claimRef"]
-            select new KeptVolume(held.Name, $"{claim?["namespace"]}/{claim?["name"]}", held.Size, ClusterCost.OfVolume(held.Size));
+            select new KeptVolume(held.Name, ClaimFate.HolderOf(volume), held.Size, ClusterCost.OfVolume(held.Size))
+            {
+                IsForBackups = VolumeRetention.IsMarked(volume),
+            };
     }
 
-    public override string ToString() =>
-        $"Volume '{Name}' ({Gib} GiB) of the deleted claim {Claim} is kept, and costs about CHF {CostPerMonth:0.00} a month.";
+    public override string ToString()
+    {
+        var kept = IsForBackups ? "is kept while it has snapshots" : "is kept";
+        return $"Volume '{Name}' ({Gib} GiB) of the deleted claim {Claim} {kept}, and costs about CHF {CostPerMonth:0.00} a month.";
+    }
 
     private static bool IsKept(JsonObject volume) =>
         (string?)volume["status"]?["phase"] == "Released" && (string?)volume["spec"]!["persistentVolumeReclaimPolicy"] == "Retain";

@@ -10,7 +10,8 @@ namespace Masterplan.Activities.Undeletion;
 /// <summary>Makes the changes of an undelete.</summary>
 internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
 {
-    private const string Manager = "masterplan-undelete";
+    public const string Manager = "masterplan-undelete";
+
     private const int MostNamed = 5;
 
     /// <summary>One statement records a batch, and databases limit the number of its values.</summary>

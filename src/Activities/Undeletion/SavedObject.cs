@@ -1,4 +1,5 @@
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Activities.Undeletion;
 
@@ -26,6 +27,9 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller", "volume.kubernetes.io/selected-node",
         "kubernetes.io/service-account.uid",
     ];
+
+    /// <summary>The id of that backup.</summary>
+    public string Backup { get; init; } = "";
 
     public string Name => $"{Metadata["name"]}";
 
@@ -140,6 +144,16 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         }
 
         return item;
+    }
+
+    /// <summary>This claim, for another PersistentVolume.</summary>
+    public SavedObject BoundTo(JsonObject volume)
+    {
+        var claim = Content.DeepClone().AsObject();
+        var spec = claim["spec"]!;
+        spec["volumeName"] = volume.String("metadata.name");
+        spec["resources"]!["requests"]!["storage"] = volume.String("spec.capacity.storage");
+        return this with { Content = claim };
     }
 
     /// <summary>Whether it is a StatefulSet that creates this claim if it is missing.</summary>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Drills;
 
 namespace Masterplan.Activities.Undeletion;
@@ -7,6 +8,11 @@ internal sealed class Selection(string space, IReadOnlyList<ObjectName> names) :
 {
     private readonly HashSet<string> _kinds = new(StringComparer.Ordinal);
     private readonly List<SavedObject> _read = [];
+
+    public string Backup { get; init; } = "";
+
+    /// <summary>The claims that are reverted. No controller would create their bare pods again.</summary>
+    public IReadOnlyList<string> Reverted { get; init; } = [];
 
     public IEnumerable<ObjectName> Lacking => names.Where(name => !Asked.Any(one => name.Matches(one.Resource, one.Name)));
 
@@ -32,6 +38,7 @@ internal sealed class Selection(string space, IReadOnlyList<ObjectName> names) :
         bool IsNeeded(SavedObject one) => one.Resource.Name switch
         {
             "namespaces" => one.Name == space,
+            "pods" => !one.RunsOnce && BoundClaim.UsedBy(one.Content).Intersect(Reverted).Any(),
             SavedObject.Claims => sets.Exists(set => set.Creates(one)),
             var kind => kind == CopyReader.Definitions.Name && kinds.Contains(one.Name),
         };
@@ -55,6 +62,7 @@ internal sealed class Selection(string space, IReadOnlyList<ObjectName> names) :
         {
             "namespaces" => id == space,
             SavedObject.Claims => id.StartsWith($"{space}/", StringComparison.Ordinal),
+            "pods" when Reverted.Count > 0 => id.StartsWith($"{space}/", StringComparison.Ordinal),
             SavedObject.Volumes => true,
             _ when SavedObject.MayPointIntoNamespace(resource) => names.Count == 0,
             _ => resource.Name == CopyReader.Definitions.Name && (space.Length == 0 || _kinds.Contains(id)),
@@ -67,7 +75,7 @@ internal sealed class Selection(string space, IReadOnlyList<ObjectName> names) :
         // A deleted claim keeps its volume for as long as a pod uses it.
         var isInUse = item["metadata"]!["deletionTimestamp"] is null || resource.Name is SavedObject.Claims or SavedObject.Volumes;
         if (isInUse && !new SavedObject(resource, item).IsDerived)
-            _read.Add(new(resource, JsonNode.Parse(item.ToJsonString())!.AsObject()));
+            _read.Add(new(resource, JsonNode.Parse(item.ToJsonString())!.AsObject()) { Backup = Backup });
     }
 
     private bool IsAsked(ApiResource resource, string id)

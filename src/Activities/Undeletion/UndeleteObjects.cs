@@ -1,3 +1,4 @@
+using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -5,7 +6,8 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Undeletion;
 
-[Activity("Masterplan", "Recovery", "Creates missing objects again from a backup, and binds their volumes. Overwrites nothing.",
+[Activity("Masterplan", "Recovery",
+    "Creates missing objects again from a backup, with their volumes. Replaces only the claims that it is asked to revert.",
     DisplayName = "Undelete objects")]
 public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 {
@@ -18,12 +20,17 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
     [Input(DisplayName = "Backup", Description = "The backup's id; empty takes the newest that has the objects.")]
     public Input<string> Backup { get; set; } = new("");
 
+    [Input(
+        DisplayName = "Revert claims",
+        Description = "Claims that go back to the backup's data, with commas between them. Their pods restart.")]
+    public Input<string> RevertClaims { get; set; } = new("");
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
         var reader = scope.Service<BackupReader>();
         var (request, workflow) = (RequestOf(scope), scope.Context.WorkflowExecutionContext);
-        var property = $"Backup of {request.Namespace}/{request.Objects}";
+        var property = $"Backup of {request.Namespace}/{request.Objects}{request.RevertClaims}";
         var chosen = workflow.GetProperty<string>(property);
         var saved = await reader.FindAsync(scope, request, chosen);
         var backups = string.Join(", ", saved.Backups);
@@ -35,10 +42,53 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
             return Progress.NotYet($"The objects are taken from backup {backups}", TimeSpan.Zero);
         }
 
-        var plan = await UndeletePlan.ReadAsync(scope, api, saved);
-        if (plan.Terminating is { } terminating)
+        var plan = await UndeletePlan.ReadAsync(scope, api, request, saved);
+        if (await PrepareVolumesAsync(scope, api, plan) is { } preparing)
+            return preparing;
+        if (await CreateAsync(scope, api, plan, saved) is { } binding)
+            return binding;
+
+        if (scope.Preview is null)
+        {
+            reader.Forget();
+            scope.Context.JournalData["Backup"] = backups;
+            return Progress.Done;
+        }
+
+        await scope.DescribeAsync($"The objects are taken from backup {backups}.");
+        foreach (var fate in plan.Claims.Where(fate => fate.CanReturn))
+            await scope.DescribeAsync($"{fate}");
+        return Progress.Done;
+    }
+
+    /// <summary>No pod stops before every restored volume is ready.</summary>
+    private static async Task<Progress?> PrepareVolumesAsync(ClusterScope scope, KubernetesApi api, UndeletePlan plan)
+    {
+        if (plan is { Terminating: { } terminating, Swaps: [] })
             return Progress.NotYet($"{terminating} is still being deleted");
 
+        var restoring = await CloudActivity.ConvergeAsync(scope, () => RestoredVolume.AdvanceAsync(scope, api, plan.Restored));
+        if (!restoring.IsDone)
+            return restoring;
+        if (plan.Swaps is not [var first, ..])
+            return null;
+        if (scope.Preview is null && ServiceGap.Open(scope.Context, "Claims change their volumes") is { } opening)
+            return opening;
+
+        // A pod that restarts between two swaps cannot run, because its first claim is ending.
+        foreach (var swap in plan.Swaps)
+            await swap.DeleteAsync(scope, api);
+        if (scope.Preview is not null)
+            return null;
+
+        // A StatefulSet may create the claim again, and then no later plan has its warnings.
+        plan.Warnings.ForEach(scope.Warn);
+        return Progress.NotYet($"The pods of {first.Claim} are stopping");
+    }
+
+    private static async Task<Progress?> CreateAsync(
+        ClusterScope scope, KubernetesApi api, UndeletePlan plan, SavedObjects saved)
+    {
         var writer = new ObjectWriter(scope, api);
         foreach (var fate in plan.Claims.Where(fate => fate.Fate == VolumeFate.Released))
             await writer.ReserveAsync(fate);
@@ -46,22 +96,19 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 
         plan.Warnings.ForEach(scope.Warn);
         if (scope.Preview is not null)
-        {
-            await scope.DescribeAsync($"The objects are taken from backup {backups}.");
-            foreach (var fate in plan.Claims.Where(fate => fate.CanReturn))
-                await scope.DescribeAsync($"{fate}");
-            return Progress.Done;
-        }
+            return null;
 
         await writer.ReturnOwnersAsync(saved);
         writer.ThrowRefusals();
-        reader.Forget();
-        scope.Context.JournalData["Backup"] = backups;
-        return Progress.Done;
+        var unbound = plan.Unbound ?? plan.Restored.FirstOrDefault()?.Claim;
+        return unbound is null ? null : Progress.NotYet($"{unbound} is not bound to its restored volume yet");
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.TryAsync(AttemptAsync);
 
     private UndeleteRequest RequestOf(ClusterScope scope) =>
-        new(scope.Context.Get(Namespace) ?? "", scope.Context.Get(Objects) ?? "", scope.Context.Get(Backup) ?? "");
+        new(scope.Context.Get(Namespace) ?? "", scope.Context.Get(Objects) ?? "", scope.Context.Get(Backup) ?? "")
+        {
+            RevertClaims = scope.Context.Get(RevertClaims) ?? "",
+        };
 }

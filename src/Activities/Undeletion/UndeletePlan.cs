@@ -1,29 +1,45 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
-using Masterplan.Exoscale.BlockStorage;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Undeletion;
 
 /// <summary>Compares the saved objects with the running cluster.</summary>
 internal sealed class UndeletePlan
 {
-    private UndeletePlan()
-    {
-    }
+    private readonly ClusterScope _scope;
+    private readonly UndeleteRequest _request;
+    private readonly List<ConfigurationFault> _faults = [];
+
+    /// <summary>The existing claims that still have to be reverted, each with its present state.</summary>
+    private readonly Dictionary<SavedObject, JsonObject> _outdated = [];
+
+    private UndeletePlan(ClusterScope scope, UndeleteRequest request) => (_scope, _request) = (scope, request);
 
     public List<SavedObject> Missing { get; } = [];
 
     /// <summary>Of the missing claims.</summary>
     public List<ClaimFate> Claims { get; } = [];
 
+    public List<RestoredVolume> Restored { get; } = [];
+
+    /// <summary>Their claims and bare pods count as missing.</summary>
+    public List<ClaimSwap> Swaps { get; } = [];
+
+    /// <summary>A claim that waits for its restored volume.</summary>
+    public SavedObject? Unbound { get; private set; }
+
     public List<string> Warnings { get; } = [];
 
     /// <summary>An object whose deletion has not ended yet.</summary>
     public SavedObject? Terminating { get; private set; }
 
-    public static async Task<UndeletePlan> ReadAsync(ClusterScope scope, KubernetesApi api, SavedObjects saved)
+    public static async Task<UndeletePlan> ReadAsync(
+        ClusterScope scope, KubernetesApi api, UndeleteRequest request, SavedObjects saved)
     {
-        var plan = new UndeletePlan();
+        var plan = new UndeletePlan(scope, request);
         plan.Warnings.AddRange(saved.Unreadable);
         foreach (var kind in saved.Objects.GroupBy(one => one.Resource.PathIn(one.Namespace)))
         {
@@ -41,9 +57,10 @@ internal sealed class UndeletePlan
         if (saved.IsWholeNamespace)
             await plan.RespectLaterChangesAsync(api, saved, scope.CancellationToken);
 
-        await plan.FindVolumesAsync(scope, api, saved);
+        await plan.FindVolumesAsync(api, saved);
+        await plan.FindSwapsAsync(api, saved);
         plan.StopSetsWithoutVolumes();
-        return plan;
+        return plan._faults.Count == 0 ? plan : throw BackupReader.Refusal(scope, plan._faults);
     }
 
     /// <summary>A request for a whole namespace must not repeat work, nor undo a later decision.</summary>
@@ -83,38 +100,106 @@ internal sealed class UndeletePlan
         if (live["metadata"]!["deletionTimestamp"] is not null)
             Terminating ??= saved;
 
-        var volume = saved.Resource.Name == SavedObject.Claims ? ClaimFate.VolumeOf(saved.Content) : "";
-        if (volume.Length > 0 && volume != ClaimFate.VolumeOf(live))
-            Warnings.Add($"{saved} exists and stays, but it does not have its earlier volume '{volume}', nor that data.");
+        if (saved.Resource.Name == SavedObject.Claims)
+            CompareClaim(saved, live);
 
         if (saved.Resource.Name == "serviceaccounts" && new SavedObject(saved.Resource, live).IsDerived)
             Warnings.Add($"{saved} exists and stays, but without its earlier settings, such as imagePullSecrets.");
     }
 
-    private async Task FindVolumesAsync(ClusterScope scope, KubernetesApi api, SavedObjects saved)
+    private void CompareClaim(SavedObject saved, JsonObject live)
     {
-        var claims = Missing.FindAll(one => one.Resource.Name == SavedObject.Claims);
+        var (earlier, present) = (ClaimFate.VolumeOf(saved.Content), ClaimFate.VolumeOf(live));
+        var isRestored = present == RestoredVolume.NameFor(_scope, saved);
+        var isReverted = _request.Reverted.Contains(saved.Name);
+        if ((isRestored || isReverted) && live.String("status.phase") != "Bound")
+            Unbound ??= saved;
+        if (isRestored)
+            return;
+
+        if (isReverted)
+            _outdated[saved] = live;
+        else if (earlier.Length > 0 && earlier != present)
+            Warnings.Add($"{saved} exists and stays, but it does not have its earlier volume '{earlier}', nor that data.");
+    }
+
+    private async Task FindVolumesAsync(KubernetesApi api, SavedObjects saved)
+    {
+        List<SavedObject> claims = [.. Missing.Where(one => one.Resource.Name == SavedObject.Claims), .. _outdated.Keys];
         if (claims.Count == 0)
             return;
 
-        var live = await api.ItemsAsync($"/api/v1/{SavedObject.Volumes}", scope.CancellationToken);
-        var usesCloud = saved.Volumes.Exists(volume => ClaimFate.CloudIdOf(volume.Content) is not null);
-        var listed = usesCloud ? await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken) : [];
-        var inCloud = listed.Where(volume => volume.State != VolumeState.Deleting).Select(volume => $"{volume.Id}").ToHashSet();
+        var sources = await VolumeSources.ReadAsync(_scope, api, saved);
         foreach (var claim in claims)
         {
-            var volume = saved.Volumes.Find(one => one.Name == ClaimFate.VolumeOf(claim.Content));
-            var fate = ClaimFate.Of(claim, volume?.Content, live, inCloud);
-            Claims.Add(fate);
-            if (fate.Fate == VolumeFate.Orphaned && !Missing.Contains(volume!))
-                Missing.Add(volume!);
-            if (fate.CanReturn)
-                continue;
-
+            var name = ClaimFate.VolumeOf(claim.Content);
+            var volume = saved.Volumes.Find(one => one.Name == name && one.Backup == claim.Backup);
+            var fate = sources.FateOf(claim, volume?.Content);
+            var isReverted = _request.Reverted.Contains(claim.Name);
             Missing.Remove(claim);
+
+            if ((isReverted || !fate.CanReturn) && sources.SnapshotOf(volume) is { } snapshot)
+                await RestoreAsync(claim, volume!, snapshot);
+            else if (isReverted)
+                Refuse($"Backup {claim.Backup} has no snapshot of claim '{claim.Name}'. backup.volumes chooses the claims.");
+            else
+                BindAgain(fate, volume);
+        }
+
+        if (await sources.ShortageAsync(_scope, Restored) is { } shortage)
+            _faults.Add(new("", shortage));
+    }
+
+    private void BindAgain(ClaimFate fate, SavedObject? volume)
+    {
+        Claims.Add(fate);
+        if (fate.Fate == VolumeFate.Orphaned && !Missing.Exists(one => one.Path == volume!.Path))
+            Missing.Add(volume!);
+        if (fate.CanReturn)
+            Missing.Add(fate.Claim);
+        else
             Warnings.Add($"{fate}");
+    }
+
+    private async Task RestoreAsync(SavedObject claim, SavedObject volume, BackupSnapshot snapshot)
+    {
+        var restored = new RestoredVolume(_scope, claim, volume, snapshot);
+        Restored.Add(restored);
+        if (!_outdated.TryGetValue(claim, out var live) || HasVolume(live))
+            Missing.Add(restored.Claim);
+
+        if (snapshot.Backup != claim.Backup)
+        {
+            var gap = $"Backup {claim.Backup} has no snapshot of claim '{claim.Name}'.";
+            if (_request.Backup.Length > 0 && _request.Reverted.Contains(claim.Name))
+                Refuse($"{gap} The last one before it is that of backup {snapshot.Backup}.");
+            Warnings.Add($"{gap} It gets the older data of backup {snapshot.Backup}.");
+        }
+
+        var backups = await _scope.Service<EtcdBackups>().ListAsync(_scope.Cluster, _scope.CancellationToken);
+        Warnings.AddRange(backups.SelectMany(backup => backup.Volumes ?? [])
+            .Where(one => one.Snapshot == snapshot.InCloud.Id && !one.IsSound)
+            .Select(one => one.Describe(snapshot.Backup)));
+    }
+
+    /// <summary>A claim without a volume takes the reserved one by itself.</summary>
+    private static bool HasVolume(JsonObject claim) => ClaimFate.VolumeOf(claim).Length > 0;
+
+    private async Task FindSwapsAsync(KubernetesApi api, SavedObjects saved)
+    {
+        foreach (var (claim, live) in _outdated.Where(one => HasVolume(one.Value)))
+            Swaps.Add(await ClaimSwap.ReadAsync(_scope, api, claim with { Content = live }));
+
+        foreach (var name in Swaps.SelectMany(swap => swap.BarePods).Distinct())
+        {
+            if (saved.Objects.Find(one => one.Resource.Name == "pods" && one.Name == name) is { } pod)
+                Missing.Add(pod);
+            else
+                Refuse($"Pod '{name}' uses such a claim, and nothing would create it again. Delete it first.");
         }
     }
+
+    private void Refuse(string problem) => _faults.Add(new("revertClaims", problem));
 
     private void StopSetsWithoutVolumes()
     {

@@ -7,9 +7,16 @@ namespace Masterplan.Activities.Undeletion;
 /// <summary>The objects have commas between them. Without any, it asks for the whole namespace. Each part may be empty.</summary>
 internal sealed partial record UndeleteRequest(string Namespace, string Objects, string Backup)
 {
-    public IEnumerable<ObjectName> Names => Words.Select(ObjectName.Parse).OfType<ObjectName>().Distinct();
+    /// <summary>The claims that go back to the backup's data, with commas between them.</summary>
+    public string RevertClaims { get; init; } = "";
 
-    private string[] Words => Objects.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    public string[] Reverted => Split(RevertClaims);
+
+    public IEnumerable<ObjectName> Names => Words.Select(ObjectName.Parse)
+        .OfType<ObjectName>()
+        .Union(Reverted.Select(claim => new ObjectName("persistentvolumeclaim", claim)));
+
+    private string[] Words => Split(Objects);
 
     public IEnumerable<ConfigurationFault> Faults()
     {
@@ -21,7 +28,14 @@ internal sealed partial record UndeleteRequest(string Namespace, string Objects,
             yield return new("objects", "It names no object. Leave it out to undelete the whole namespace.");
         foreach (var word in Words.Where(word => ObjectName.Parse(word) is null))
             yield return new("objects", $"'{word}' is not KIND/NAME, such as deployment/web.");
+        if (RevertClaims.Length > 0 && (Reverted.Length == 0 || Namespace.Length == 0))
+            yield return new("revertClaims", "Name a claim, and its namespace.");
+        foreach (var claim in Reverted.Where(claim => claim.Contains('/')))
+            yield return new("revertClaims", $"'{claim}' is not a claim's name. Leave out its kind and namespace.");
     }
+
+    private static string[] Split(string list) =>
+        list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     [GeneratedRegex(@"\A[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\z")]
     private static partial Regex Label();

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes;
@@ -24,7 +25,8 @@ internal static class EtcdUpgrade
             return;
 
         await CheckAsync(scope, scope.Plan.Spec, next);
-        await BackupEtcd.TakeAsync(scope, suffix: "", isBeforeRestore: false, triesAll: false);
+        if (await BackupEtcd.TakeAsync(scope, suffix: "", isBeforeRestore: false, triesAll: false) is { } id)
+            await VolumeBackup.FinishAsync(scope, id);
     }
 
     public static async Task<bool> IsDueAsync(ClusterScope scope, ClusterSpec current, ClusterSpec next)

@@ -69,4 +69,8 @@ public enum VolumeState
 
 /// <summary>The size is in GiB.</summary>
 public sealed record VolumeSnapshot(Guid Id = default, string Name = "", long VolumeSize = 0, ResourceRef? BlockStorageVolume = null,
-    DateTimeOffset? CreatedAt = null);
+    DateTimeOffset? CreatedAt = null)
+{
+    /// <summary>Only a snapshot in the state <c>created</c> can fill a volume.</summary>
+    public string? State { get; init; }
+}

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Undeletion;
 using Masterplan.Host.Api;
@@ -93,12 +94,26 @@ internal static class BackupCommand
     private static void Write(string cluster, IReadOnlyList<EtcdBackup> backups)
     {
         if (backups.Count == 0)
+        {
             Console.WriteLine($"Cluster '{cluster}' has no backup yet; `masterplan backup {cluster}` takes one.");
-        else
-            Output.PrintTable(["BACKUP", "TAKEN", "KUBERNETES", "KEYS", "BYTES", "REASON"], backups.Select(backup => new[]
-            {
-                backup.Id, $"{backup.TakenAt:yyyy-MM-dd HH:mm:ss}", backup.Version, $"{backup.Snapshots.Sum(snapshot => snapshot.Keys)}",
-                $"{backup.Snapshots.Sum(snapshot => snapshot.Size)}", backup.Reason ?? (backup.IsBeforeRestore ? "before a restore" : ""),
-            }));
+            return;
+        }
+
+        string[] header = ["BACKUP", "TAKEN", "KUBERNETES", "KEYS", "BYTES", "REASON", "VOLUMES"];
+        var columns = backups.Any(backup => backup.Volumes is not null) ? .. : ..^1;
+        Output.PrintTable(header[columns], backups.Select(backup => RowOf(backup)[columns]));
+        foreach (var gap in backups.SelectMany(SavedVolume.GapsOf))
+            Console.WriteLine(Printable.Line(gap));
     }
+
+    private static string[] RowOf(EtcdBackup backup) =>
+    [
+        backup.Id,
+        $"{backup.TakenAt:yyyy-MM-dd HH:mm:ss}",
+        backup.Version,
+        $"{backup.Snapshots.Sum(snapshot => snapshot.Keys)}",
+        $"{backup.Snapshots.Sum(snapshot => snapshot.Size)}",
+        backup.Reason ?? (backup.IsBeforeRestore ? "before a restore" : ""),
+        SavedVolume.CountOf(backup),
+    ];
 }

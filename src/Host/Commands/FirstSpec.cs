@@ -90,6 +90,7 @@ internal sealed record FirstSpec(string Name)
         backup:
           bucket: {{YamlText.Scalar(Bucket)}}
           endpoint: https://sos-{{BucketZone}}.exo.io
+          volumes: [{namespace: '*'}]  # snapshots of all claims; they stay in the cluster's zone
         """;
 
     /// <summary>Throws with every fault.</summary>

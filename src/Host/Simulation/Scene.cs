@@ -33,6 +33,7 @@ internal sealed class Scene : IAsyncDisposable
         Internet = new(this);
         Workloads = new(this);
         Tenants = new(this);
+        Database = new(this);
         Portal = new(this);
         Injuries = new(clock);
     }
@@ -62,6 +63,8 @@ internal sealed class Scene : IAsyncDisposable
     public Workloads Workloads { get; }
 
     public Tenants Tenants { get; }
+
+    public DatabaseTeam Database { get; }
 
     public Portal Portal { get; }
 

@@ -17,6 +17,8 @@ public sealed class FaultPlan
 
     public bool IsOn(string name) => _names.Contains(name);
 
+    internal bool SnapshotsHoldTheirVolume => !IsOn(FaultNames.SnapshotsCascade) && !IsOn(FaultNames.SnapshotsSurvive);
+
     public void Switch(IEnumerable<string> faults, int seed)
     {
         HashSet<string> next = [.. faults];
@@ -78,11 +80,14 @@ public static class FaultNames
     public const string LostRoutes = "lost-routes";
     public const string DnsTypo = "dns-typo";
     public const string OtherFingerprint = "other-fingerprint";
+    public const string StorageQuota = "storage-quota";
+    public const string SnapshotsCascade = "snapshots-cascade";
+    public const string SnapshotsSurvive = "snapshots-survive";
 
     public static IReadOnlyList<string> All { get; } =
     [
         Api5xx, Api429, LostResponse, OperationFailure, SlowBoot, DeadNode, ConnectionReset, EtcdPortBusy, SlowApiServer, PdbBlocks,
         Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot, EtcdFull, NarrowPolicy, ClockSkew, WrongAddress,
-        LostRoutes, DnsTypo, OtherFingerprint,
+        LostRoutes, DnsTypo, OtherFingerprint, StorageQuota, SnapshotsCascade, SnapshotsSurvive,
     ];
 }

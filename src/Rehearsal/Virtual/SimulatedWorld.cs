@@ -77,6 +77,13 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
 
     public bool HasElasticIp(Guid instance) => _cloud.Instances.Find(instance)?.ElasticIps.Any() == true;
 
+    /// <summary>The names of a volume's complete snapshots.</summary>
+    public IReadOnlyList<string> SnapshotsOf(Guid volume) =>
+        [.. from one in _cloud.VolumeSnapshots.All where one.Volume == volume && one.State == "created" select one.Name];
+
+    /// <summary>The name of the snapshot that has filled a volume.</summary>
+    public string? SourceOf(Guid volume) => _cloud.Volumes.Find(volume)?.Source;
+
     public IReadOnlyList<CloudResource> Resources() =>
     [
         .. _cloud.Instances.All.Select(one => Resource("instance", one.Id, one.Name, one)),

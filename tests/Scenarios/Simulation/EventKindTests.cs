@@ -44,6 +44,8 @@ public sealed class EventKindTests
     [InlineData("rotation; rotation host-killed@20", "--complete | rotation has succeeded")]
     [InlineData("namespace-deleted; namespace-deleted; masters-lost; protection; protection",
         "undelete has succeeded | recovery has succeeded | wrong name | unprotect has succeeded")]
+    [InlineData("data-lost; data-lost#1 host-killed@1; data-lost#2; storage-quota backup",
+        "deletes its namespace | undelete has succeeded | drops a table | undelete has succeeded | backup has failed")]
     public async Task A_cluster_with_volumes_survives_its_worst_days(string episodes, string situation)
     {
         var script = Script.Of(masters: 3, episodes);

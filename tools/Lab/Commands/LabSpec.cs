@@ -10,6 +10,7 @@ internal static class LabSpec
     {
         Access = FromSwitch(spec.Access),
         AddOns = isReal ? spec.AddOns : WithStandIns(spec.AddOns),
+        Backup = isReal ? spec.Backup : spec.Backup with { Volumes = [] },
         OperatingSystem = spec.OperatingSystem with { ImageMd5 = new string('0', 32) },
         Artifacts = spec.Artifacts with { Mirror = mirror.Mirror, Checksums = mirror.Checksums },
     };

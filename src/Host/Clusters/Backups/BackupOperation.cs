@@ -24,7 +24,7 @@ internal sealed class BackupOperation : Operation
 
     public override Footprint Footprint => Footprint.Harmless with { Duties = Duties.SaveData };
 
-    public override IReadOnlyList<string> Effects => ["Both etcd clusters are saved. The cluster is not changed."];
+    public override IReadOnlyList<string> Effects => ["Both etcd clusters are saved, and the volumes that the spec chooses."];
 
     public override string BackupReason => "manual";
 
@@ -32,6 +32,8 @@ internal sealed class BackupOperation : Operation
 
     public override string? ClosingText(RunSummary summary)
     {
+        if (summary is { Missed: { } missed, Warnings.Count: > 0 })
+            return $"{missed} Fix the cause in the warnings, then take another backup.";
         if (!summary.IsSuccess)
             return null;
 

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Undeletion;
@@ -37,17 +38,30 @@ internal sealed class UndeleteOperation : Operation
         ChoicesAsync = BackupsAsync,
     };
 
+    public static OperationInput RevertClaims { get; } = new(
+        "RevertClaims",
+        InputKind.Names,
+        "Take this claim back to the backup's data. Its pods restart, and its newer volume is kept. May be repeated.")
+    {
+        Option = "--revert-claim",
+        ValueName = "NAME",
+        Label = "Claims that go back to the backup's data, with commas between them",
+        IsLater = true,
+    };
+
     public override string Id => WorkflowIds.Undelete;
 
     public override string Command => "undelete";
 
-    public override string Summary => "Put deleted objects back from a backup. Overwrites nothing.";
+    public override string Summary => "Put deleted objects and volume data back from a backup.";
 
     public override string Label => "Undelete";
 
     public override int Rank => 83;
 
-    public override IReadOnlyList<OperationInput> Inputs => [Namespace, Objects, Backup];
+    public override IReadOnlyList<OperationInput> Inputs => [Namespace, Objects, Backup, RevertClaims];
+
+    public override Consent Consent => Consent.Losses;
 
     public override Footprint Footprint => Footprint.Harmless;
 
@@ -55,15 +69,22 @@ internal sealed class UndeleteOperation : Operation
 
     public override async Task CheckAsync(OperationScope scope)
     {
-        var request = new UndeleteRequest(scope.Input.Text(Namespace), scope.Input.Text(Objects), scope.Input.Text(Backup));
-        await scope.Get<BackupReader>().FindAsync(await scope.OfClusterAsync(), request);
+        var request = new UndeleteRequest(scope.Input.Text(Namespace), scope.Input.Text(Objects), scope.Input.Text(Backup))
+        {
+            RevertClaims = scope.Input.Text(RevertClaims),
+        };
+        var cluster = await scope.OfClusterAsync();
+        var saved = await scope.Get<BackupReader>().FindAsync(cluster, request);
+        if (request.Reverted.Length > 0 && await cluster.FindApiServerAsync() is { } api)
+            await UndeletePlan.ReadAsync(cluster, api, request, saved);
     }
 
     public override string? ClosingText(RunSummary summary) => summary switch
     {
         { IsSuccess: false } => null,
         { Warnings.Count: > 0 } => "Not everything is as in the backup; see the warnings.",
-        { Changes: 0 } => "No object of that backup is missing. To search older backups, name the object with --object.",
+        { Changes: 0 } => "No object of that backup is missing. To search older backups, name the object with --object. "
+            + "To get a claim's earlier data, add --revert-claim.",
         _ => $"The objects are back. List them with: ./masterplan runs show {summary.Run}{summary.There}",
     };
 

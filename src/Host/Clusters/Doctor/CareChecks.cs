@@ -1,6 +1,8 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Ingress;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Notifications;
@@ -37,6 +39,7 @@ internal sealed class CareChecks(ClusterScope scope)
             lines.Add(await TryAsync(scope, "ingress", IngressAsync));
         if (scope.Plan.Spec is { Access.ApiElasticIp: false, Kubernetes.EndpointName.Length: > 0 })
             lines.Add(await TryAsync(scope, "dns", ApiNameAsync));
+        lines.Add(await TryAsync(scope, "volumes", VolumesAsync));
         lines.Add(await HealthAsync("health"));
         lines.AddRange(await SuspendedAsync("run"));
         return [.. lines, await BackupAsync("backup"), Channels("notifications"), Schedules("schedules"), Advisories("advisories")];
@@ -132,6 +135,23 @@ internal sealed class CareChecks(ClusterScope scope)
 
         var isRehearsal = scope.Service<IClouds>().IsRehearsal;
         return Ok(check, isRehearsal ? "A rehearsal resolves no names." : "The API's name leads to all masters.");
+    }
+
+    private async Task<DoctorLine> VolumesAsync(string check)
+    {
+        var claims = await BoundClaim.ListAsync(scope, await scope.AnyApiServerAsync());
+        if (claims.Count == 0)
+            return Ok(check, "The cluster has no bound claim.");
+
+        var uncovered = string.Join(", ", claims.Where(claim => !claim.IsCovered));
+        if (uncovered.Length > 0)
+            return Warning(check, $"No backup covers {uncovered}.", "Add claims on Exoscale's volumes to backup.volumes.");
+
+        var saved = (await BackupSnapshot.ListAsync(scope)).Where(one => one.IsReady).Select(one => one.Volume);
+        var unsaved = string.Join(", ", claims.ExceptBy(saved, claim => claim.CloudId!.Value));
+        return unsaved.Length == 0
+            ? Ok(check, "Every claim has a snapshot.")
+            : Warning(check, $"There is no snapshot of {unsaved}.", $"Run `masterplan backup {scope.Cluster}`.");
     }
 
     private async Task<DoctorLine> BackupAsync(string check)

@@ -31,6 +31,8 @@ internal static partial class KeyPolicy
         "delete-block-storage-snapshot",
     ];
 
+    private static readonly string[] ForSnapshots = ["create-block-storage-snapshot", "create-block-storage-volume"];
+
     private static readonly string[] ForVolumeKeys =
     [
         "list-iam-roles", "get-iam-role", "create-iam-role", "update-iam-role-policy", "delete-iam-role", "list-api-keys",
@@ -46,6 +48,8 @@ internal static partial class KeyPolicy
             compute.AddRange(ForProtection);
         if (plan.Spec.AddOns.Volumes)
             compute.AddRange(ForVolumes);
+        if (plan.Spec.Backup.Volumes.Count > 0)
+            compute.AddRange(ForSnapshots);
 
         var iam = plan.Spec.AddOns.Volumes ? ForVolumeKeys : [];
         return [.. compute.Select(name => ("compute", name)), .. iam.Select(name => ("iam", name))];

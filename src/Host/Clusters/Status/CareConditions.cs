@@ -83,6 +83,14 @@ internal static class CareConditions
             yield return bucket with { IsGrave = true, Alert = $"Backups of cluster '{name}' do not reach their bucket" };
         }
 
+        if (backup.VolumeGaps is [var gap, ..] gaps)
+        {
+            var more = gaps.Count > 1 ? $" `masterplan backup {name} --list` names {gaps.Count - 1} more." : "";
+            var snapshots = Due("snapshots", "Volumes are not backed up", gap + more)
+                .AdviseCommand($"backup {name}", "tries again");
+            yield return snapshots with { Alert = $"The backup of cluster '{name}' lacks volumes" };
+        }
+
         if (backup.Drills.DescribeFailure() is { } drill)
             yield return Due("drill", "A backup failed its drill", drill, $"backup {name} --verify") with { IsGrave = true };
     }

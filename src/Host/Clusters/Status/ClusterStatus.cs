@@ -199,6 +199,9 @@ internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int Eve
     /// <summary>Null unless the last copy to the bucket failed.</summary>
     public CopyFailure? CopyFailure { get; init; }
 
+    /// <summary>The volumes that the last finished backup lacks, each with the cause.</summary>
+    public IReadOnlyList<string> VolumeGaps { get; init; } = [];
+
     public DrillView Drills { get; init; } = DrillView.None;
 
     public bool IsLate => OverdueHours > Tolerance;

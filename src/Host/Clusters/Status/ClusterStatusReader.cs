@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drills;
@@ -145,8 +146,19 @@ internal sealed class ClusterStatusReader(
         return Describe(plan, row.CreatedAt, newest) with
         {
             CopyFailure = hasBucket ? await copyFailures.FindAsync(row.Name, cancellationToken) : null,
+            VolumeGaps = plan.Spec.Backup.Volumes.Count > 0 ? await VolumeGapsAsync(row.Name, cancellationToken) : [],
             Drills = DrillView.Of(await drills.ListAsync(row.Name, cancellationToken)),
         };
+    }
+
+    private async Task<List<string>> VolumeGapsAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var active = (await runs.ListAsync(cluster, cancellationToken)).Select(run => run.Id).ToHashSet();
+        var all = await backups.ListAsync(cluster, cancellationToken);
+        return SavedVolume.GapsOf(all.FirstOrDefault(backup => !backup.IsBeforeRestore && !IsUnderWay(backup)));
+
+        bool IsUnderWay(EtcdBackup backup) =>
+            active.Contains(backup.Run) && backup.Volumes?.Any(volume => volume.IsUnfinished) == true;
     }
 
     private async Task<PatchView?> PatchesAsync(

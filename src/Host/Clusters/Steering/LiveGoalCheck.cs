@@ -1,4 +1,5 @@
 using k8s.Models;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
@@ -123,6 +124,9 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
             return null;
 
         var backups = await scope.Get<EtcdBackups>().ListAsync(plan.Name, cancellationToken: token);
+        if (SavedVolume.GapsOf(backups.FirstOrDefault(backup => backup.Run == scope.Run)).Count > 0)
+            return "not every volume was saved as the spec asks. The backup of etcd is complete";
+
         var hasNew = backups.Any(backup => backup.Run == scope.Run || backup.TakenAt >= scope.Began);
         return hasNew ? null : $"cluster '{plan.Name}' has no new backup";
     }

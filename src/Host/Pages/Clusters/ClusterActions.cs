@@ -46,8 +46,8 @@ internal sealed class ClusterActions(ActiveRuns active, OwnWorkflows own)
     private static ActionGroup GroupOf(Operation operation) => operation switch
     {
         BootstrapOperation or WorkerAddOperation or { Command: "apply" or "upgrade" or "rollback" or "patch" } => ActionGroup.Change,
-        UnprotectOperation or { Consent: Consent.Losses or Consent.LossesByName } => ActionGroup.Danger,
         { Command: "backup" or "undelete" } => ActionGroup.Backups,
+        UnprotectOperation or { Consent: Consent.Losses or Consent.LossesByName } => ActionGroup.Danger,
         _ => ActionGroup.Maintenance,
     };
 }

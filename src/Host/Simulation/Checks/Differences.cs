@@ -34,6 +34,9 @@ internal static class Differences
         var (last, place) = scene.Internet.Bucket is null
             ? (scene.World.World.Etcds.LastSnapshot, "snapshot of etcd")
             : (scene.Internet.LastCopy, "backup in the bucket");
+        if (hours > 0 && scene.Database.Snapshots.Count > scene.Plan.Spec.Backup.Keep + 1)
+            return "old snapshots of a volume are not deleted";
+
         var age = scene.Now - (last ?? scene.History.Start);
         if (hours == 0 || age <= TimeSpan.FromHours(hours) + BackupTolerance)
             return null;

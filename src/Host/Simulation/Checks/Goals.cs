@@ -21,6 +21,8 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private readonly string _version = scene.Plan.Spec.Kubernetes.Version;
     private readonly List<string> _keptVolumes = KeptVolumes(scene);
     private readonly bool _hadBucket = scene.Internet.HasWorkingBucket;
+    private readonly Guid? _savedVolume = scene.Database.IsCovered ? scene.Database.Volume : null;
+    private readonly List<string> _snapshots = scene.Database.Snapshots;
     private bool _wasDnsSpread = IsDnsSpread(scene);
 
     /// <summary>A run may skip nodes, with a warning, beside failures and other runs.</summary>
@@ -143,6 +145,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         ["backup", _] when !scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery, WorkflowIds.Teardown) => NoSnapshot(),
         ["restore" or "recover", ..] when !scene.Injuries.HasFresh && nodes.All(node => node.ApiServer is null) =>
             "no API server runs",
+        ["undelete", _, _, DatabaseTeam.Space, ..] => scene.Database.MissingData(typed.Arguments.Contains("--revert-claim")),
         ["undelete", ..] => NotUndeleted(),
         ["rotate", _, "--complete" or "--leak", ..] => OldTrust(nodes),
         ["teardown", ..] => Differences.Billed(scene).FirstOrDefault(),
@@ -235,8 +238,14 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         .Select(node => $"'{node.Name}' was not rebooted")
         .FirstOrDefault();
 
-    private string? NoSnapshot() =>
-        scene.World.World.Etcds.LastSnapshot >= _began.AddSeconds(-1) ? null : "no snapshot was taken";
+    private string? NoSnapshot()
+    {
+        var isDue = _savedVolume is not null && _savedVolume == scene.Database.Volume;
+        if (isDue && !scene.Database.Snapshots.Except(_snapshots).Any())
+            return "the database's volume has no new snapshot";
+
+        return scene.World.World.Etcds.LastSnapshot >= _began.AddSeconds(-1) ? null : "no snapshot was taken";
+    }
 
     private string? NotRenewed()
     {

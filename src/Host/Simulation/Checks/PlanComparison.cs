@@ -33,6 +33,7 @@ internal static class PlanComparison
     {
         _ when change.Kind == Subjects.RebootLock || change.Verb is Verbs.Taint or Verbs.Untaint => false,
         _ when change.Verb is Verbs.Compact or Verbs.Defragment or Verbs.Disarm => false,
+        _ when change.ServesSnapshots && change.Verb is Verbs.Delete or Verbs.Release => false,
         // The run finds the objects of the backup.
         WorkflowIds.Restore or WorkflowIds.Recovery => IsOfMachine(change),
         WorkflowIds.Teardown => true,

@@ -10,6 +10,7 @@ internal sealed class Possessions
 {
     private readonly Scene _scene;
     private readonly Dictionary<Guid, string> _volumes = [];
+    private int _usersSnapshots;
 
     /// <summary>The time of the backup that the last accepted restore has named.</summary>
     private DateTimeOffset? _restoredTo;
@@ -71,6 +72,11 @@ internal sealed class Possessions
             _volumes.TryAdd(volume.Id, volume.Name);
         foreach (var (_, name) in _volumes.Where(known => resources.All(resource => resource.Id != known.Key)))
             _scene.Break(Promise.Data, $"The volume '{name}' was deleted.");
+
+        var snapshots = resources.Count(resource => resource.Name == DatabaseTeam.OwnSnapshot);
+        if (snapshots < _usersSnapshots)
+            _scene.Break(Promise.Foreign, "A team's own snapshot was deleted.");
+        _usersSnapshots = snapshots;
     }
 
     /// <summary>

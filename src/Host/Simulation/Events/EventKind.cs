@@ -16,6 +16,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         .. SpecEvents.All,
         .. ApplicationEvents.All,
         .. WorstDayEvents.All,
+        VolumeEvents.DataLost,
         .. UsersWorkflowEvents.All,
         RunbookEvents.OnEachNode,
         .. SteeringEvents.All,

@@ -22,6 +22,7 @@ internal static class OutsideEvents
         new("cloud-away", CutCloud) { IsOutside = true },
         Faulting("cloud-flaky", "The cloud's API fails some calls, and loses some answers",
             FaultNames.Api5xx, FaultNames.LostResponse),
+        Faulting("storage-quota", "The account's quota of volumes and snapshots runs out", FaultNames.StorageQuota),
         Faulting("quota", "The account's quota of instances runs out", FaultNames.Quota) with
         {
             Moment = PlannedEvent.Before,

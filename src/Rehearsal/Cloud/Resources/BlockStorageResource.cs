@@ -1,6 +1,7 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Cloud.State;
+using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Machines;
 
@@ -8,7 +9,7 @@ namespace Masterplan.Rehearsal.Cloud.Resources;
 
 /// <summary>Assumption: deleting a volume that is attached or has snapshots is answered with a conflict.</summary>
 internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResource snapshots, OperationQueue queue, QuotaLimits quota,
-    IMachines machines, TimeProvider clock) : IResource
+    IMachines machines, FaultPlan faults, TimeProvider clock) : IResource
 {
     private const string Kind = "block-storage";
     private const int DefaultSize = 100;
@@ -30,7 +31,7 @@ internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResou
     public IEnumerable<Effect> Effects =>
     [
         new("create-block-storage-volume", o => Become(o, VolumeRecord.Detached), o => state.Volumes.Remove(o.Target), FillAsync),
-        new("delete-block-storage-volume", o => state.Volumes.Remove(o.Target), o => Become(o, VolumeRecord.Detached)),
+        new("delete-block-storage-volume", Remove, o => Become(o, VolumeRecord.Detached)),
         new("attach-block-storage-volume-to-instance", o => Become(o, VolumeRecord.Attached), o => Become(o, VolumeRecord.Detached),
             PlaceAsync),
         new("detach-block-storage-volume", o => Become(o, VolumeRecord.Detached), o => Become(o, VolumeRecord.Attached), PlaceAsync),
@@ -58,9 +59,12 @@ internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResou
         quota.Demand(QuotaLimits.Volumes);
         var source = call.Body.Has("block-storage-snapshot")
             ? snapshots.Find(call.Body.RequiredId("block-storage-snapshot"), call.Zone) : null;
+        if (source is { State: not "created" })
+            throw Refusal.Conflict($"Snapshot is {source.State}");
         var size = call.Body.Number("size", source?.Size ?? 1, MostGib) ?? source?.Size ?? DefaultSize;
         var volume = new VolumeRecord(Surroundings.Current.NewId(), call.Zone, call.Body.Text("name") ?? "", size, VolumeRecord.Creating,
             Reply.Now(clock));
+        volume = volume with { Source = source?.Name };
         state.Volumes.Put(volume.Id, volume);
         return Start("create-block-storage-volume", volume, source?.Id);
     }
@@ -79,9 +83,16 @@ internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResou
     private JsonObject Delete(Call call)
     {
         var volume = Find(call);
-        if (volume.Instance is not null || SnapshotsOf(volume).Any())
+        if (volume.Instance is not null || (faults.SnapshotsHoldTheirVolume && SnapshotsOf(volume).Any()))
             throw Refusal.Conflict(volume.Instance is null ? "Volume has snapshots" : "Volume is attached");
         return Start("delete-block-storage-volume", volume with { State = VolumeRecord.Deleting });
+    }
+
+    private void Remove(OperationRecord operation)
+    {
+        if (faults.IsOn(FaultNames.SnapshotsCascade) && state.Volumes.Find(operation.Target) is { } volume)
+            SnapshotsOf(volume).ToList().ForEach(snapshot => state.VolumeSnapshots.Remove(snapshot.Id));
+        state.Volumes.Remove(operation.Target);
     }
 
     private JsonObject Attach(Call call)
@@ -126,9 +137,11 @@ internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResou
     }
 }
 
-internal sealed class VolumeSnapshotResource(CloudState state, OperationQueue queue, IMachines machines, TimeProvider clock) : IResource
+internal sealed class VolumeSnapshotResource(
+    CloudState state, OperationQueue queue, IMachines machines, FaultPlan faults, TimeProvider clock) : IResource
 {
     private const string Kind = "block-storage-snapshot";
+    private const int MostPerVolume = 20;
 
     public IEnumerable<Route> Routes =>
     [
@@ -166,6 +179,10 @@ internal sealed class VolumeSnapshotResource(CloudState state, OperationQueue qu
     {
         var volume = state.Volumes.Find(call.Id) is { } found && found.Zone == call.Zone ? found
             : throw Refusal.NotFound("Block storage volume");
+        if (faults.IsOn(FaultNames.StorageQuota))
+            throw Refusal.Conflict($"Quota exceeded for resource '{Kind}'");
+        if (state.VolumeSnapshots.All.Count(snapshot => snapshot.Volume == volume.Id) >= MostPerVolume)
+            throw Refusal.Conflict($"Volume has {MostPerVolume} snapshots");
         return Start("create-block-storage-snapshot",
             new(Surroundings.Current.NewId(), call.Zone, call.Body.Text("name") ?? "", volume.Id, volume.Size, "creating",
                 Reply.Now(clock)));

@@ -96,6 +96,7 @@ internal sealed class QuotaLimits(CloudState state, FaultPlan faults, RehearsalO
     internal long Limit(string kind) => kind switch
     {
         Instances => faults.IsOn(FaultNames.Quota) ? 4 : RehearsalAddresses.MaxNodes,
+        Volumes when faults.IsOn(FaultNames.StorageQuota) => Usage(Volumes),
         "gpu" => 0,
         _ when options.HasLargeQuotas => 100,
         ElasticIps => 5,

@@ -65,6 +65,9 @@ internal sealed record VolumeRecord(Guid Id, string Zone, string Name, int Size,
     public const string Deleting = "deleting";
 
     public Guid? Instance { get; init; }
+
+    /// <summary>The name of the snapshot that has filled it.</summary>
+    public string? Source { get; init; }
 }
 
 internal sealed record VolumeSnapshotRecord(Guid Id, string Zone, string Name, Guid Volume, int Size, string State, string CreatedAt);

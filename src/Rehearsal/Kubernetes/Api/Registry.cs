@@ -27,6 +27,11 @@ public sealed class Registry(ApiCluster cluster)
     public IEnumerable<JsonObject> PodsOn(string? node) =>
         cluster.Store.List(Catalogue.Of("pods").KeyPrefix(null)).Where(s => s.NodeName == node).Select(s => s.Value);
 
+    /// <summary>The pods with a node that use a claim. A deleted claim stays until they are gone.</summary>
+    internal IEnumerable<JsonObject> UsersOf(string scope, string claim) => List("pods", scope).Where(pod =>
+        pod.NodeName() is not null
+        && pod.Items("spec", "volumes").Any(volume => volume.Text("persistentVolumeClaim", "claimName") == claim));
+
     public IEnumerable<JsonObject> OwnedBy(string plural, JsonObject owner)
     {
         var (uid, prefix) = (owner.Uid(), Catalogue.Of(plural).KeyPrefix(owner.Namespace()));
@@ -176,8 +181,13 @@ public sealed class Registry(ApiCluster cluster)
         }
     }
 
-    private static bool IsFree(ResourceType type, JsonObject value) =>
-        !value.Texts("metadata", "finalizers").Any() && (type.Plural != "namespaces" || !value.Texts("spec", "finalizers").Any());
+    private bool IsFree(ResourceType type, JsonObject value) => type.Plural switch
+    {
+        _ when value.Texts("metadata", "finalizers").Any() => false,
+        "namespaces" => !value.Texts("spec", "finalizers").Any(),
+        "persistentvolumeclaims" => !UsersOf(value.Namespace(), value.Name()).Any(),
+        _ => true,
+    };
 
     private JsonObject Save(ResourceType type, string scope, string name, JsonObject before, JsonObject after, WriteOptions options)
     {

@@ -87,7 +87,8 @@ public sealed class Scheduler(ApiCluster cluster)
 
     /// <summary>Claims stay unbound if no volume driver is installed.</summary>
     private bool HasUnboundClaim(JsonObject pod) => VolumeDriver.Claims(pod)
-        .Any(claim => cluster.Objects.Find("persistentvolumeclaims", pod.Namespace(), claim).Text("status", "phase") != "Bound");
+        .Select(claim => cluster.Objects.Find("persistentvolumeclaims", pod.Namespace(), claim))
+        .Any(claim => claim.Text("status", "phase") != "Bound" || claim!.IsEnding());
 
     private bool HasLocalVolumes(JsonObject pod, JsonObject node) => VolumeDriver.Claims(pod)
         .Select(claim => cluster.Objects.Find("persistentvolumeclaims", pod.Namespace(), claim))

@@ -72,7 +72,7 @@ public sealed class VolumeDriver(ApiCluster cluster)
 
     private async Task ProvideAsync(ExoscaleApi api, JsonObject claim)
     {
-        if (claim.Text("spec", "volumeName") is { } named)
+        if ((claim.Text("spec", "volumeName") ?? ReservedFor(claim)?.Name()) is { } named)
         {
             Bind(claim, cluster.Objects.Find("persistentvolumes", "", named));
             return;
@@ -104,6 +104,13 @@ public sealed class VolumeDriver(ApiCluster cluster)
         });
     }
 
+    private JsonObject? ReservedFor(JsonObject claim) => cluster.Objects.List("persistentvolumes").FirstOrDefault(volume =>
+        volume.At("spec", "claimRef") is { } holder
+        && (holder.Text("namespace"), holder.Text("name"), holder.Text("uid")) == (claim.Namespace(), claim.Name(), null));
+
+    /// <summary>The real driver writes ZONE/ID.</summary>
+    internal static Guid IdOf(string handle) => Guid.Parse(handle.Split('/')[^1]);
+
     /// <summary>A claim that names its volume stays pending while that volume is missing, or names the uid of another claim.</summary>
     private void Bind(JsonObject claim, JsonObject? volume)
     {
@@ -119,7 +126,11 @@ public sealed class VolumeDriver(ApiCluster cluster)
             value.Make("spec")["claimRef"] = Json.Of(("namespace", claim.Namespace()), ("name", claim.Name()), ("uid", claim.Uid()));
             value["status"] = Json.Of(("phase", "Bound"));
         });
-        cluster.Objects.Change("persistentvolumeclaims", claim, value => value["status"] = Json.Of(("phase", "Bound")));
+        cluster.Objects.Change("persistentvolumeclaims", claim, value =>
+        {
+            value.Make("spec")["volumeName"] = volume.Name();
+            value["status"] = Json.Of(("phase", "Bound"));
+        });
     }
 
     private static JsonObject Volume(
@@ -146,9 +157,8 @@ public sealed class VolumeDriver(ApiCluster cluster)
         if (volume.Text("spec", "claimRef", "uid") is null)
             return;
         var (space, name) = (volume.Text("spec", "claimRef", "namespace")!, volume.Text("spec", "claimRef", "name")!);
-        var nodes = cluster.Objects.List("pods", space).Where(p => Claims(p).Contains(name)).Select(p => p.NodeName()).OfType<string>()
-            .ToHashSet();
-        var id = Guid.Parse(volume.Text("spec", "csi", "volumeHandle")!);
+        var nodes = NodesUsing(volume, space, name);
+        var id = IdOf(volume.Text("spec", "csi", "volumeHandle")!);
         var attachments = cluster.Objects.List("volumeattachments")
             .Where(a => a.Text("spec", "source", "persistentVolumeName") == volume.Name()).ToList();
         if (attachments.Find(a => !nodes.Contains(a.NodeName()!)) is { } old)
@@ -174,13 +184,22 @@ public sealed class VolumeDriver(ApiCluster cluster)
             await GrowAsync(api, volume, id, claim.Gib("spec", "resources", "requests", "storage"));
         else if (volume.Text("spec", "persistentVolumeReclaimPolicy") == "Retain")
             cluster.Objects.Change("persistentvolumes", volume, value => value["status"] = Json.Of(("phase", "Released")));
-        else if (volume.Text("spec", "persistentVolumeReclaimPolicy") == "Delete"
-            && (await api.BlockStorage.ListSnapshotsAsync()).All(s => s.BlockStorageVolume?.Id != id))
+        else if (volume.Text("spec", "persistentVolumeReclaimPolicy") == "Delete" && !await IsHeldBySnapshotsAsync(api, id))
         {
             await DoneAsync(api, api.BlockStorage.DeleteAsync(id));
             cluster.Objects.Delete("persistentvolumes", volume);
         }
     }
+
+    /// <summary>A later claim of the same name has another volume.</summary>
+    private HashSet<string> NodesUsing(JsonObject volume, string space, string claim) =>
+        cluster.Objects.Find("persistentvolumeclaims", space, claim).Text("spec", "volumeName") == volume.Name()
+            ? [.. cluster.Objects.UsersOf(space, claim).Select(pod => pod.NodeName()!)]
+            : [];
+
+    private async Task<bool> IsHeldBySnapshotsAsync(ExoscaleApi api, Guid id) =>
+        cluster.World.Faults.SnapshotsHoldTheirVolume
+        && (await api.BlockStorage.ListSnapshotsAsync()).Any(snapshot => snapshot.BlockStorageVolume?.Id == id);
 
     /// <summary>A dead kubelet confirms no unmount. Kubernetes then waits six minutes, unless the node is out of service.</summary>
     private bool MayStillBeMounted(JsonObject attachment)

@@ -39,12 +39,12 @@ internal sealed class VolumeSnapshots(ApiCluster cluster)
         var claim = snapshot.Text("spec", "source", "persistentVolumeClaimName");
         var volume = cluster.Objects.List("persistentvolumes")
             .FirstOrDefault(v => v.Text("spec", "claimRef", "namespace") == snapshot.Namespace()
-                && v.Text("spec", "claimRef", "name") == claim);
+                && v.Text("spec", "claimRef", "name") == claim && v.Text("status", "phase") == "Bound");
         if (found is null || volume.Text("spec", "csi", "volumeHandle") is not { } handle)
             return;
         var name = $"{driver.Prefix("snapshot")}-{snapshot.Uid()}";
         var id = (await api.BlockStorage.ListSnapshotsAsync()).FirstOrDefault(s => s.Name == name)?.Id
-            ?? (await driver.DoneAsync(api, api.BlockStorage.CreateSnapshotAsync(Guid.Parse(handle), name))).ReferenceId;
+            ?? (await driver.DoneAsync(api, api.BlockStorage.CreateSnapshotAsync(VolumeDriver.IdOf(handle), name))).ReferenceId;
         var content = Json.Of(
             ("metadata", Json.Of(("name", $"snapcontent-{snapshot.Uid()}"))),
             ("spec", Json.Of(

@@ -18,6 +18,8 @@ public sealed class WorkloadControllers(ApiCluster cluster)
         _eviction.Reconcile();
         foreach (var scope in cluster.Objects.List("namespaces").ToList())
             Namespace(scope);
+        foreach (var claim in cluster.Objects.List("persistentvolumeclaims").Where(IsUnused).ToList())
+            cluster.Objects.Remove(Catalogue.Of("persistentvolumeclaims"), claim.Namespace(), claim.Name(), claim.Uid());
         _replicas.Reconcile();
         _slices.Reconcile();
         new JobController(cluster).Reconcile();
@@ -25,6 +27,9 @@ public sealed class WorkloadControllers(ApiCluster cluster)
             Budget(budget);
         CollectGarbage();
     }
+
+    private bool IsUnused(JsonObject claim) =>
+        claim.IsEnding() && !cluster.Objects.UsersOf(claim.Namespace(), claim.Name()).Any();
 
     private void Namespace(JsonObject scope)
     {

@@ -23,6 +23,7 @@ public sealed class CommandTable
         Transients = new(machine);
         new FileCommands(machine.Disk, machine.Artifacts).AddTo(_programs);
         _programs["true"] = _ => Task.FromResult(Ok());
+        _programs["sync"] = _ => Task.FromResult(Ok());
         _programs["journalctl"] = invocation => Task.FromResult(ReadJournal(invocation));
         _programs["ip"] = invocation => Task.FromResult(ShowInterface(invocation));
         _programs["networkctl"] = invocation => Task.FromResult(invocation.Arguments is ["reload"] ? Ok() : Fail(1, "Unknown verb."));

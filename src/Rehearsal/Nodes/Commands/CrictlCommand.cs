@@ -23,6 +23,8 @@ public sealed class CrictlCommand(SimulatedMachine machine)
                 return Ok(Json.Of(("containers", Json.Array(Containers(label)))).ToJsonString() + "\n");
             case ["logs", "--tail", var count, var id]:
                 return Logs(id, int.Parse(count));
+            case ["exec", "--sync", "--timeout", var seconds, var id, .. var argv]:
+                return await ExecuteAsync(id, JobScript.Of([.. argv]), int.Parse(seconds), invocation.Cancellation);
             case ["stopp", ..] when !machine.Units.IsActive("kubelet"):
                 // Only the kubelet removes what is left of a pod.
                 return Ok();
@@ -39,6 +41,18 @@ public sealed class CrictlCommand(SimulatedMachine machine)
             default:
                 return Fail(1, $"crictl: a simulated node does not know '{string.Join(' ', invocation.Arguments)}'");
         }
+    }
+
+    private async Task<CommandResult> ExecuteAsync(string id, JobScript script, int seconds, CancellationToken token)
+    {
+        if (!machine.Containers.Pods.SelectMany(pod => pod.Containers).Any(container => container.Id == id))
+            return Fail(1, $"FATA[0000] container \"{id}\": not found");
+
+        await machine.World.Pace.Wait(TimeSpan.FromSeconds(Math.Min(seconds, script.Duration.TotalSeconds)), token);
+        if (script.Duration.TotalSeconds > seconds)
+            return Fail(1, "FATA[0000] command timed out");
+
+        return script.ExitCode == 0 ? Ok() : Fail(1, $"FATA[0000] command exited with {script.ExitCode}");
     }
 
     private IEnumerable<PodWorker> Find(string label) =>

@@ -1,0 +1,96 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Backups;
+
+/// <summary>
+/// A running pod that uses covered claims. Nothing is frozen before a snapshot, so nothing can stay frozen.
+/// </summary>
+internal sealed class ClaimUser(JsonObject pod)
+{
+    private const int LongestError = 300;
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+
+    /// <summary>By NAMESPACE/NAME of the claim. Of several pods, it takes the oldest.</summary>
+    public static async Task<Dictionary<string, ClaimUser>> ListAsync(KubernetesApi api, CancellationToken token)
+    {
+        var pods = api.PagesAsync("/api/v1/pods", token)
+            .Where(one => one.String("status.phase") == "Running" && BoundClaim.UsedBy(one).Any())
+            .Select(one => JsonNode.Parse(one.ToJsonString())!.AsObject())
+            .OrderBy(one => one.String("metadata.creationTimestamp"), StringComparer.Ordinal);
+
+        var users = new Dictionary<string, ClaimUser>(StringComparer.Ordinal);
+        await foreach (var one in pods)
+        {
+            var user = new ClaimUser(one);
+            foreach (var claim in BoundClaim.UsedBy(one))
+                users.TryAdd($"{one.String("metadata.namespace")}/{claim}", user);
+        }
+
+        return users;
+    }
+
+    /// <summary>Runs the claims' commands, and flushes their volumes. Returns the first problem.</summary>
+    public async Task<string?> PrepareAsync(ClusterScope scope, IReadOnlyList<BoundClaim> claims)
+    {
+        try
+        {
+            await using var node = await scope.OpenAsync(pod.String("spec.nodeName"));
+            string? problem = null;
+            foreach (var claim in claims.DistinctBy(one => one.Entry).Where(one => one.Entry!.Command.Any()))
+                problem ??= await RunCommandAsync(node, claim, scope.CancellationToken);
+            foreach (var claim in claims)
+                await node.MustRunAsync(FlushOf(claim) with { Limit = Limit }, scope.CancellationToken);
+
+            return problem;
+        }
+        catch (NodeException fault)
+        {
+            return fault.Message;
+        }
+    }
+
+    private async Task<string?> RunCommandAsync(INode node, BoundClaim claim, CancellationToken token)
+    {
+        var (name, container) = (pod.String("metadata.name"), ContainerFor(claim));
+        var status = pod.Fields("status.containerStatuses|initContainerStatuses")
+            .FirstOrDefault(one => one.String("name") == container);
+        if (status.Field("state.running") is null)
+            return $"Pod '{name}' has no running container '{container}' for the command.";
+
+        var id = status.String("containerID").Split('/')[^1];
+        string[] argv = ["crictl", "exec", "--sync", "--timeout", $"{Limit.TotalSeconds}", id];
+        var command = new NodeCommand([.. argv, .. claim.Entry!.Command]) { Limit = Limit + NodeLimits.Command };
+        var result = await node.RunAsync(command, token);
+        if (result.Succeeded)
+            return null;
+
+        var error = result.Error.Trim().Split('\n')[^1];
+        return $"The command failed in pod '{name}': {error[^Math.Min(error.Length, LongestError)..]}";
+    }
+
+    private string ContainerFor(BoundClaim claim)
+    {
+        if (claim.Entry!.Container is { Length: > 0 } named)
+            return named;
+
+        var volume = pod.Fields("spec.volumes")
+            .First(one => one.String("persistentVolumeClaim.claimName") == claim.Name);
+        return pod.Fields("spec.containers")
+            .OrderByDescending(one => one.Strings("volumeMounts|volumeDevices.name").Contains(volume.String("name")))
+            .First()
+            .String("name");
+    }
+
+    /// <summary>A snapshot lacks the writes that are still in the node's memory.</summary>
+    private static NodeCommand FlushOf(BoundClaim claim)
+    {
+        if (claim.Volume.String("spec.volumeMode") == "Block")
+            return new("sync", VolumePaths.Disk(claim.CloudId!.Value));
+
+        var folder = VolumePaths.Staging(claim.Volume.String("spec.csi.volumeHandle"));
+        return new("sync", "--file-system", $"{folder}/globalmount");
+    }
+}

@@ -1,0 +1,68 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Undeletion;
+
+/// <summary>
+/// Deletes a claim and its pods, so that it can return with a restored volume. No workload is scaled:
+/// new pods stay Pending while the claim ends, and whoever creates it again gets the reserved volume.
+/// </summary>
+/// <param name="Claim">As the cluster has it now.</param>
+/// <param name="Pods">Those that keep it from ending.</param>
+/// <param name="Successor">The name of the restored PersistentVolume.</param>
+internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, string Successor)
+{
+    /// <summary>An older backup still names the replaced volume, whose data nobody wants back.</summary>
+    public const string ReplacedBy = "masterplan/replaced-by";
+
+    public IEnumerable<string> BarePods =>
+        from pod in Pods
+        where !pod.Strings("metadata.ownerReferences.controller").Contains("true")
+        where pod.String("status.phase") is not ("Succeeded" or "Failed")
+        select pod.String("metadata.name");
+
+    private string Volume => ClaimFate.VolumeOf(Claim.Content);
+
+    public static async Task<ClaimSwap> ReadAsync(ClusterScope scope, KubernetesApi api, SavedObject live)
+    {
+        var pods = await api.PagesAsync($"/api/v1/namespaces/{live.Namespace}/pods", scope.CancellationToken)
+            .Where(pod => pod.Field("spec.nodeName") is not null && BoundClaim.UsedBy(pod).Contains(live.Name))
+            .ToListAsync(scope.CancellationToken);
+        return new(live, pods, RestoredVolume.NameFor(scope, live));
+    }
+
+    public async Task DeleteAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var (id, token) = ($"{Claim.Namespace}/{Claim.Name}", scope.CancellationToken);
+        var path = $"{BoundClaim.Volumes}/{Volume}";
+        var volume = await api.GetAsync(path, token);
+        if (volume is not null && (string?)volume.Field("metadata.annotations")?[ReplacedBy] != Successor)
+        {
+            var patch = VolumeRetention.Patch("Retain", isMarked: false);
+            patch["metadata"]!["annotations"]![ReplacedBy] = Successor;
+            var change = Change.Of(Verbs.Retain, Subjects.ClaimVolume, id, detail: "current");
+            await scope.ChangeAsync([change], () => api.PatchAsync(path, patch, token));
+        }
+
+        scope.Preview?.Losses.Enqueue($"Claim {id} loses its newer data, which stays on the volume '{Volume}'.");
+        await DeleteAsync(Claim.Content, Claim.Resource.Kind, SavedObject.Claims);
+        foreach (var pod in Pods)
+        {
+            var name = pod.String("metadata.name");
+            scope.Preview?.Losses.Enqueue($"Pod {Claim.Namespace}/{name} stops until its claims are back.");
+            await DeleteAsync(pod, "Pod", "pods");
+        }
+
+        async Task DeleteAsync(JsonObject item, string kind, string plural)
+        {
+            if (item.Field("metadata.deletionTimestamp") is not null)
+                return;
+
+            var name = item.String("metadata.name");
+            await scope.ChangeAsync(
+                [Change.Of(Verbs.Delete, kind, $"{Claim.Namespace}/{name}")],
+                () => api.DeleteAsync($"/api/v1/namespaces/{Claim.Namespace}/{plural}/{name}", token));
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale.BlockStorage;
+
+namespace Masterplan.Activities.Undeletion;
+
+/// <summary>A new volume for a claim, filled from a snapshot of the backup's PersistentVolume.</summary>
+internal sealed class RestoredVolume(
+    ClusterScope scope, SavedObject claim, SavedObject original, BackupSnapshot snapshot)
+{
+    public string Name { get; } = NameFor(scope, claim);
+
+    public SavedObject Claim => claim.BoundTo(PersistentVolume(Guid.Empty));
+
+    private string ClaimId => $"{claim.Namespace}/{claim.Name}";
+
+    /// <summary>Each attempt of a step finds the same name. It has the form of the driver's names.</summary>
+    public static string NameFor(ClusterScope scope, SavedObject claim)
+    {
+        var step = scope.IsInStep ? $"{scope.Context.WorkflowExecutionContext.Id} {scope.Step}" : "";
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{step} {claim.Path}"));
+        return $"{scope.Cluster}-{new Guid(hash.AsSpan(0, 16))}";
+    }
+
+    /// <summary>Settled once each has a PersistentVolume that waits for its claim.</summary>
+    public static async Task<CloudStep> AdvanceAsync(
+        ClusterScope scope, KubernetesApi api, List<RestoredVolume> volumes)
+    {
+        if (volumes.Count == 0)
+            return CloudStep.Settled;
+
+        var listed = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
+        var byName = listed.Where(one => one.State != VolumeState.Error).ToLookup(one => one.Name);
+        var missing = volumes.FindAll(volume => !byName.Contains(volume.Name));
+        if (missing.IntersectBy(listed.Select(one => one.Name), one => one.Name).FirstOrDefault() is { } failed)
+        {
+            const string Problem = "Exoscale reports an error for it. Delete it there, then retry the step.";
+            throw new ConfigurationException($"The new volume '{failed.Name}'", "", Problem);
+        }
+
+        var ordering = await CloudStep.ChangeAllAsync(scope, missing, one => one.OrderAsync(), one => one.Order);
+        if (!ordering.IsSettled)
+            return ordering;
+
+        foreach (var volume in volumes)
+        {
+            var found = byName[volume.Name].FirstOrDefault();
+            if (found?.State == VolumeState.Creating)
+                return CloudStep.Waiting($"The volume of claim {volume.ClaimId} is being filled");
+
+            await volume.ReserveAsync(api, found?.Id ?? Guid.Empty);
+        }
+
+        return CloudStep.Settled;
+    }
+
+    private Change Order => Change.Of(Verbs.Restore, Subjects.ClaimVolume, ClaimId, detail: snapshot.Backup);
+
+    private Task<Exoscale.Operations.Operation> OrderAsync() => scope.Cloud.BlockStorage.CreateAsync(
+        Name, (int)snapshot.InCloud.VolumeSize, snapshot.InCloud.Id, scope.CancellationToken);
+
+    private async Task ReserveAsync(KubernetesApi api, Guid id)
+    {
+        var token = scope.CancellationToken;
+        if (await api.GetAsync($"{BoundClaim.Volumes}/{Name}", token) is not null)
+            return;
+
+        var volumes = await api.ItemsAsync(BoundClaim.Volumes, token);
+        await scope.ChangeAsync([Change.Of(Verbs.Reserve, Subjects.ClaimVolume, ClaimId, detail: "new")], async () =>
+        {
+            // A cancelled run may have left a volume that waits for the claim too. A false uid releases it.
+            foreach (var rival in volumes.Where(WaitsForClaim))
+            {
+                var patch = VolumeRetention.Patch("Retain", isMarked: false);
+                patch["spec"]!["claimRef"] = new JsonObject { ["uid"] = $"{Guid.Empty}" };
+                await api.PatchAsync($"{BoundClaim.Volumes}/{rival.String("metadata.name")}", patch, token);
+            }
+
+            await api.CreateAsync(ObjectWriter.Manager, BoundClaim.Volumes, PersistentVolume(id), token);
+        });
+    }
+
+    private bool WaitsForClaim(JsonObject volume) =>
+        ClaimFate.HolderOf(volume) == ClaimId && volume.Field("spec.claimRef.uid") is null;
+
+    private JsonObject PersistentVolume(Guid id)
+    {
+        var volume = original.ForCreation();
+        var metadata = volume["metadata"]!.AsObject();
+        metadata["name"] = Name;
+        metadata.Remove("finalizers");
+        metadata.Remove("managedFields");
+        volume["spec"]!["capacity"]!["storage"] = $"{snapshot.InCloud.VolumeSize}Gi";
+        volume["spec"]!["csi"]!["volumeHandle"] = $"{scope.Plan.Spec.Zone}/{id}";
+        return volume;
+    }
+}

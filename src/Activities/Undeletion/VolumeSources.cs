@@ -1,0 +1,66 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Exoscale.BlockStorage;
+
+namespace Masterplan.Activities.Undeletion;
+
+/// <summary>The volumes and snapshots from which claims can get their data.</summary>
+internal sealed record VolumeSources(
+    IReadOnlyList<JsonObject> InCluster, List<Volume> InCloud, List<BackupSnapshot> Snapshots)
+{
+    public static async Task<VolumeSources> ReadAsync(ClusterScope scope, KubernetesApi api, SavedObjects saved)
+    {
+        var live = await api.ItemsAsync(BoundClaim.Volumes, scope.CancellationToken);
+        if (!saved.Volumes.Exists(volume => ClaimFate.CloudIdOf(volume.Content) is not null))
+            return new(live, [], []);
+
+        var listed = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
+        var staying = listed.Where(volume => volume.State != VolumeState.Deleting);
+        return new(live, [.. staying], await BackupSnapshot.ListAsync(scope));
+    }
+
+    /// <summary>If the claim was reverted after its backup, the restored volume counts.</summary>
+    public ClaimFate FateOf(SavedObject claim, JsonObject? saved)
+    {
+        var ids = InCloud.Select(volume => $"{volume.Id}").ToHashSet();
+        var name = ClaimFate.VolumeOf(claim.Content);
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        while (seen.Add(name) && Find(name).Field("metadata.annotations")?[ClaimSwap.ReplacedBy] is { } next)
+        {
+            name = $"{next}";
+            if (Find(name) is not { } successor)
+                return new(claim, name, VolumeFate.Deleted);
+
+            (claim, saved) = (claim.BoundTo(successor), successor);
+        }
+
+        return ClaimFate.Of(claim, saved, InCluster, ids);
+    }
+
+    /// <summary>That of the volume's backup, or else the newest before it.</summary>
+    public BackupSnapshot? SnapshotOf(SavedObject? volume)
+    {
+        var id = BoundClaim.CloudIdOf(volume?.Content);
+        var usable = Snapshots.FindAll(snapshot => snapshot.IsReady && snapshot.Volume == id);
+        return usable.Find(snapshot => snapshot.Backup == volume!.Backup)
+            ?? usable.Find(snapshot => string.CompareOrdinal(snapshot.Backup, volume!.Backup) < 0);
+    }
+
+    /// <summary>Null if the account has room for these volumes.</summary>
+    public async Task<string?> ShortageAsync(ClusterScope scope, List<RestoredVolume> restored)
+    {
+        var needed = restored.Select(one => one.Name).Except(InCloud.Select(one => one.Name)).Count();
+        var quotas = needed == 0 ? [] : await scope.Cloud.Quotas.ListAsync(scope.CancellationToken);
+        var quota = quotas.FirstOrDefault(one => one.Resource == "block-storage-volume");
+        if (quota is not { Limit: >= 0 } || quota.Usage + needed <= quota.Limit)
+            return null;
+
+        return $"The quota of '{quota.Resource}' is {quota.Limit} with {quota.Usage} in use, "
+            + $"and this needs {needed} more. Have it raised, or delete other volumes.";
+    }
+
+    private JsonObject? Find(string name) =>
+        InCluster.FirstOrDefault(volume => volume.String("metadata.name") == name);
+}

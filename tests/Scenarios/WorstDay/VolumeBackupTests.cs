@@ -1,0 +1,216 @@
+using Masterplan.Exoscale.BlockStorage;
+using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Meetings;
+using static Masterplan.Rehearsals.Harness.Applications;
+
+namespace Masterplan.Scenarios.WorstDay;
+
+public sealed class VolumeBackupTests
+{
+    private const string Claim = "data-database-0";
+    private const string Revert = "undelete demo --namespace shop --revert-claim";
+
+    private const string Fields = """
+        addOns: {coreDns: false, metricsServer: false, ingress: none, networkPolicies: false}
+        backup:
+          keep: 2
+          volumes:
+          - {labels: {hook: fails}, command: [sh, -c, exit 3]}
+          - {namespace: shop, command: [sleep, 1]}
+        """;
+
+    private const string BarePod = """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: notes}
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: writer}
+        spec:
+          containers: [{name: app, image: app}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: notes}}]
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_claim_goes_back_to_a_backup_and_its_newer_volume_is_kept()
+    {
+        await using var stage = await WithDatabaseAsync();
+        var newer = await VolumeAsync(stage);
+        var backup = await stage.SucceedAsPlannedAsync("backup demo");
+        backup.Effects.ShouldContain(effect => effect.Contains("10 GiB cost about CHF 1.02"));
+        (await stage.RefuseAsync($"{Revert} data")).ShouldContain("revertClaims: Backup");
+
+        var plan = await stage.SucceedAsync($"{Revert} {Claim} --dry-run");
+        await stage.SucceedAsync($"{Revert} {Claim}");
+
+        plan.Summary["losses"].ShouldMatch($"{newer}.*Pod shop/database-0 stops");
+        var restored = await VolumeAsync(stage);
+        restored.ShouldNotBe(newer);
+        (await stage.StatusAsync())["keptVolumes"].ShouldContain(newer);
+
+        await stage.KubectlSucceedsAsync("delete namespace shop");
+        await stage.SucceedAsync("undelete demo --namespace shop");
+        (await VolumeAsync(stage)).ShouldBe(restored);
+    }
+
+    [Fact]
+    public async Task A_full_quota_costs_neither_the_backup_of_etcd_nor_the_last_snapshot()
+    {
+        await using var stage = await WithDatabaseAsync();
+        await stage.SucceedAsync("backup demo");
+        var last = (await SnapshotsAsync(stage)).ShouldHaveSingleItem();
+        await stage.InjectAsync(FaultNames.StorageQuota);
+
+        await stage.RunAsync("backup", "demo");
+        var failed = await stage.RunAsync("backup", "demo");
+
+        failed.ExitCode.ShouldNotBe(0);
+        failed.Summary["warnings"].ShouldMatch($"lacks the volume of claim shop/{Claim}.*Quota exceeded");
+        (await stage.RunPlainAsync("backup", "demo", "--list")).Output.ShouldMatch("(?s)0 of 1.*0 of 1.*lacks");
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain("Attention: Backup");
+        (await SnapshotsAsync(stage)).ShouldBe([last]);
+        (await stage.RefuseAsync($"{Revert} {Claim}")).ShouldContain("this needs 1 more");
+
+        await stage.InjectAsync();
+        (await stage.SucceedAsync($"{Revert} {Claim}")).Summary["warnings"].ShouldContain("the older data");
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData]
+    [InlineData(FaultNames.SnapshotsCascade)]
+    [InlineData(FaultNames.SnapshotsSurvive)]
+    public async Task A_deleted_claim_keeps_its_volume_until_its_backups_expire(params string[] faults)
+    {
+        await using var stage = await WithDatabaseAsync();
+        await stage.InjectAsync(faults);
+        var volume = await VolumeAsync(stage);
+        await stage.SucceedAsync("backup demo");
+        await stage.KubectlSucceedsAsync("delete namespace shop");
+        await BackUpLaterAsync(stage);
+
+        await stage.SucceedAsPlannedAsync("undelete demo --namespace shop");
+
+        (await VolumeAsync(stage)).ShouldBe(volume);
+        await stage.KubectlSucceedsAsync("delete namespace shop");
+        await BackUpLaterAsync(stage);
+        using var cloud = stage.Cloud();
+        await stage.UntilAsync(async () => (await cloud.BlockStorage.ListAsync(Token)).Count == 0);
+        (await SnapshotsAsync(stage)).ShouldBeEmpty();
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_volume_that_was_deleted_in_the_portal_returns_from_a_surviving_snapshot()
+    {
+        await using var stage = await WithDatabaseAsync();
+        await stage.InjectAsync(FaultNames.SnapshotsSurvive);
+        var lost = await VolumeAsync(stage);
+        await stage.SucceedAsync("backup demo");
+        await stage.KubectlSucceedsAsync("delete namespace shop");
+        await stage.KubectlSucceedsAsync($"wait --for=jsonpath={{.status.phase}}=Released pv/{lost}");
+        using var portal = new Portal(stage);
+        var storage = portal.Cloud.BlockStorage;
+        await portal.FinishAsync(await storage.DeleteAsync((await storage.ListAsync(Token))[0].Id, Token));
+
+        var plan = await stage.SucceedAsPlannedAsync("undelete demo --namespace shop");
+
+        plan.Warnings.ShouldBeEmpty();
+        (await VolumeAsync(stage)).ShouldNotBe(lost);
+        await stage.SucceedAsync("teardown demo --delete-volumes");
+        await stage.ShouldBeEmptyAsync();
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Snapshots_of_users_stay_and_count_towards_the_limit()
+    {
+        await using var stage = await WithDatabaseAsync();
+        await stage.SucceedAsync("backup demo");
+        await stage.SucceedAsync("backup demo");
+        var old = await SnapshotsAsync(stage);
+        using var portal = new Portal(stage);
+        foreach (var name in Enumerable.Repeat($"{old[0].Name}-mine", 18))
+            await portal.Cloud.BlockStorage.CreateSnapshotAsync(old[0].BlockStorageVolume!.Id, name, Token);
+
+        await stage.SucceedAsync("backup demo");
+
+        var now = await SnapshotsAsync(stage);
+        (now.Count, now.Count(one => one.Name.Contains("-mine")), now.Intersect(old).Count()).ShouldBe((19, 18, 0));
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Crashes_and_lost_answers_create_nothing_twice()
+    {
+        await using var stage = await WithDatabaseAsync();
+        await StartBarePodAsync(stage, "shop");
+        await stage.InjectAsync(FaultNames.LostResponse, FaultNames.OperationFailure);
+        var crashes = new Interruptions(stage);
+
+        (await crashes.AtInstantsAsync(["backup", "demo"], new(1), kills: 1)).ShouldSucceed();
+        var revert = $"{Revert} {Claim} --revert-claim notes".Split(' ');
+        (await crashes.AtInstantsAsync(revert, new(1), kills: 2)).ShouldSucceed();
+
+        crashes.Kills.ShouldBeGreaterThan(1);
+        await stage.KubectlSucceedsAsync("wait --for=condition=Ready pod/writer pod/database-0 -n shop");
+        using var cloud = stage.Cloud();
+        (await cloud.BlockStorage.ListAsync(Token)).Count.ShouldBe(4);
+        (await SnapshotsAsync(stage)).Count.ShouldBe(2);
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task An_uncovered_claim_and_a_failed_command_are_named()
+    {
+        await using var stage = await WithDatabaseAsync();
+        await StartBarePodAsync(stage, "default");
+        (await stage.RunAsync("doctor", "demo")).Output.ShouldContain("No backup covers default/notes.");
+        await stage.KubectlSucceedsAsync("label pvc notes hook=fails");
+
+        var backup = await stage.RunAsync("backup", "demo");
+
+        backup.Summary["warnings"].ShouldMatch("unprepared snapshot of claim default/notes.*exited with 3");
+        (await SnapshotsAsync(stage)).Count.ShouldBe(2);
+    }
+
+    private static async Task<Stage> WithDatabaseAsync()
+    {
+        var stage = new Stage();
+        await stage.BootstrapAsync(stage.Spec(more: Fields));
+        await stage.KubectlSucceedsAsync("create namespace shop");
+        await stage.KubectlSucceedsAsync($"apply -f {stage.Write(Workloads.Database.Replace("default", "shop"))}");
+        await stage.KubectlSucceedsAsync("rollout status statefulset database -n shop");
+        return stage;
+    }
+
+    private static async Task StartBarePodAsync(Stage stage, string space)
+    {
+        await stage.KubectlSucceedsAsync($"apply -n {space} -f {stage.Write(BarePod)}");
+        await stage.KubectlSucceedsAsync($"wait --for=condition=Ready pod/writer -n {space}");
+    }
+
+    private static Task<Ended> BackUpLaterAsync(Stage stage)
+    {
+        stage.Pass(TimeSpan.FromMinutes(1));
+        return stage.SucceedAsync("backup demo");
+    }
+
+    /// <summary>The one on which the database runs.</summary>
+    private static async Task<string> VolumeAsync(Stage stage)
+    {
+        await stage.KubectlSucceedsAsync("rollout status statefulset database -n shop");
+        return await ReadAsync(stage, $"pvc {Claim} -n shop", "spec.volumeName");
+    }
+
+    private static async Task<IReadOnlyList<VolumeSnapshot>> SnapshotsAsync(Stage stage)
+    {
+        using var cloud = stage.Cloud();
+        return await cloud.BlockStorage.ListSnapshotsAsync(Token);
+    }
+}
