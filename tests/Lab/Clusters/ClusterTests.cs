@@ -207,7 +207,7 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
         {
             state.Add(await node.RunAsync(
                 "find", "/etc", "/opt/bin", "/opt/cni", "/opt/masterplan", "/var/lib/kubelet/config.yaml", "/var/lib/kube-proxy", "/var/lib/masterplan", "-printf", "%p %i %T@ %m\\n"));
-            state.Add(await node.RunAsync("systemctl", "show", "--property=Id,InvocationID", "infra-etcd.service", "flanneld.service", "containerd.service", "kubelet.service", "ssh.service", "masterplan-*.service", "pod-*.service"));
+            state.Add(await node.RunAsync("systemctl", "show", "--property=Id,InvocationID", "infra-etcd.service", "flanneld.service", "containerd.service", "kubelet.service", "sshd.socket", "masterplan-*.service", "pod-*.service"));
         }
 
         return state;

@@ -104,7 +104,7 @@ public sealed class OsMaintenanceTests(BuiltCluster lab, ITestOutputHelper outpu
     private static async Task RecordAsync(LinuxNode node)
     {
         const string unit = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'echo up $(date +%%s.%%N) >> " + Record + "'\nExecStop=/bin/sh -c 'echo down $(date +%%s.%%N) >> " + Record + "'\n[Install]\nWantedBy=multi-user.target\n";
-        await node.RunAsync("sh", "-c", $"mkdir -p /usr/local/lib/systemd/system && printf '%b' \"$0\" > /usr/local/lib/systemd/system/updown.service", unit.Replace("\n", "\\n", StringComparison.Ordinal));
+        await node.RunAsync("sh", "-c", $"mkdir -p /etc/systemd/system && printf '%b' \"$0\" > /etc/systemd/system/updown.service", unit.Replace("\n", "\\n", StringComparison.Ordinal));
         await node.RunAsync("systemctl", "daemon-reload");
         await node.RunAsync("systemctl", "enable", "--now", "updown.service");
         await node.RunAsync("touch", "/run/reboot-required");

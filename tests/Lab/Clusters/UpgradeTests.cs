@@ -31,7 +31,7 @@ public sealed class UpgradeTests(BuiltCluster lab)
         await lab.Node("lab-worker-1").CutPowerAsync();
         lab.Node("lab-worker-1").Start();
         await retry.UntilAsync(line => line.Is("Started", "DrainAndUpgrade", "lab-worker-2"));
-        await lab.Node("lab-worker-2").TryAsync("sh", "-c", "systemctl restart ssh; pkill -9 -u core sshd");
+        await lab.Node("lab-worker-2").TryAsync("sh", "-c", "systemctl restart sshd.socket; pkill -9 -u core sshd");
         (await retry.EndAsync()).ShouldExitWith(0);
 
         var nodes = await lab.NodesAsync();

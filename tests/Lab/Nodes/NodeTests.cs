@@ -154,11 +154,25 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     }
 
     [LabFact]
+    public async Task Node_has_the_mounts_the_shell_and_the_sshd_of_Flatcar()
+    {
+        const string Script = """
+            install /bin/true /etc/program && /etc/program; touch /usr/file
+            echo "${BASH_VERSION:+bash}" $(ls /etc/ssh/ssh_host_*_key | wc -l) $(systemctl is-active sshd.socket)
+            """;
+
+        var result = await lab.RunAsync(Name, "sh", "-c", Script);
+
+        result.Output.ShouldBe("bash 3 active\n");
+        result.Error.ShouldMatch("(?s)Permission denied.*Read-only file system");
+    }
+
+    [LabFact]
     public async Task Connection_that_broke_is_made_again()
     {
         await using (var node = await lab.OpenAsync(Name))
         {
-            var cut = await Should.ThrowAsync<NodeException>(() => node.RunAsync(new("sh", "-c", "systemctl restart ssh; pkill -9 -u core sshd; sleep 60"), Token));
+            var cut = await Should.ThrowAsync<NodeException>(() => node.RunAsync(new("sh", "-c", "systemctl restart sshd.socket; pkill -9 -u core sshd; sleep 60"), Token));
             cut.IsTransient.ShouldBeTrue();
         }
 
@@ -284,7 +298,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     {
         const string name = "lab-master-3";
         (await lab.RunAsync(name, "true")).Succeeded.ShouldBeTrue();
-        await lab.RunAsync(name, "sh", "-c", "rm /etc/ssh/ssh_host_ed25519_key*; ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key; systemctl restart ssh");
+        await lab.RunAsync(name, "sh", "-c", "rm /etc/ssh/ssh_host_*; ssh-keygen -A");
         using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, TimeProvider.System);
         var refused = await Should.ThrowAsync<NodeException>(() => doors.OpenAsync(lab.Target(name), Token));
         refused.IsTransient.ShouldBeFalse();

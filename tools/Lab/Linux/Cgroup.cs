@@ -38,6 +38,17 @@ internal static class Cgroup
         return Tool.Start("/bin/sh", ["-c", $"{enter}kill -0 {Environment.ProcessId} && exec \"$@\"", "sh", .. argv], environment, pipes);
     }
 
+    /// <summary>A prefix of the command that a group starts with. /proc/meminfo still shows the whole machine.</summary>
+    public static string[] LimitingMemory(string lab, string group, long bytes)
+    {
+        var file = IsUnified ? $"{lab}/{group}/memory.max" : $"memory/{lab}/{group}/memory.limit_in_bytes";
+        return ["/bin/sh", "-c", $"echo {bytes} > /sys/fs/cgroup/{file}; exec \"$@\"", "sh"];
+    }
+
+    public static Task PauseAsync(string lab, string group, bool isPaused) => IsUnified
+        ? File.WriteAllTextAsync($"/sys/fs/cgroup/{lab}/{group}/cgroup.freeze", isPaused ? "1" : "0")
+        : File.WriteAllTextAsync($"/sys/fs/cgroup/freezer/{lab}/{group}/freezer.state", isPaused ? "FROZEN" : "THAWED");
+
     /// <summary>Kills everything in a lab's groups, or in one of them, and removes them.</summary>
     /// <exception cref="LabException">Something in them could not be killed.</exception>
     public static async Task EndAsync(string lab, string group = "")

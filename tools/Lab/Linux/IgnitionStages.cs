@@ -23,7 +23,7 @@ internal static class IgnitionStages
         await File.WriteAllTextAsync($"{root}/etc/selinux/config", "SELINUX=disabled\nSELINUXTYPE=none\n");
         var environment = new Dictionary<string, string>
         {
-            ["IGNITION_WRITE_AUTHORIZED_KEYS_FRAGMENT"] = "false",
+            ["IGNITION_WRITE_AUTHORIZED_KEYS_FRAGMENT"] = "true",
             ["PATH"] = $"{bin}:/usr/sbin:/usr/bin:/sbin:/bin",
         };
         foreach (var stage in Stages)

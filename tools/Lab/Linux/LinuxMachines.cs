@@ -82,7 +82,8 @@ internal sealed class LinuxMachines : IMachines, IFirewall, IAsyncDisposable
     public Task PlaceVolumeAsync(Guid volume, int gib, Guid? machine, CancellationToken cancellationToken) =>
         volumes.PlaceAsync(volume, gib, Nodes, machine is { } id ? nodes[id] : null);
 
-    public Task CopyVolumeAsync(Guid source, Guid copy, CancellationToken cancellationToken) => volumes.CopyAsync(source, copy);
+    public Task CopyVolumeAsync(Guid source, Guid copy, CancellationToken cancellationToken) =>
+        volumes.CopyAsync(source, copy, Nodes);
 
     public void Apply(IReadOnlyDictionary<Guid, IReadOnlyList<AllowedTraffic>> machines) =>
         firewall.Apply([.. nodes.Where(node => node.Value.Space.Length > 0 && machines.ContainsKey(node.Key)).Select(

@@ -86,6 +86,8 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
         await running;
     }
 
+    public Task PauseAsync(bool isPaused) => IsOn ? Cgroup.PauseAsync(lab.Name, Group, isPaused) : Task.CompletedTask;
+
     /// <summary>Pulls its network cable, or plugs it in.</summary>
     public Task PlugAsync(bool isIn) => Tool.RunAsync("ip", "link", "set", $"v{number}", isIn ? "up" : "down");
 
@@ -140,7 +142,7 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
         return Cgroup.Start(
             lab.Name,
             Group,
-            nspawn,
+            [.. Cgroup.LimitingMemory(lab.Name, Group, machine.MemoryBytes), .. nspawn],
             new Dictionary<string, string>
             {
                 ["SYSTEMD_NSPAWN_UNIFIED_HIERARCHY"] = software.Real is null || Cgroup.IsUnified ? "1" : "0",

@@ -9,8 +9,26 @@ internal sealed class Volumes(LabFolder lab)
     /// <summary>The part of a volume's id that fits into the serial number of a virtio disk.</summary>
     public static string DiskOf(Guid volume) => $"virtio-{volume.ToString()[..20]}";
 
-    public Task CopyAsync(Guid source, Guid copy) =>
-        Tool.RunAsync("/bin/sh", "-c", $"cd {folder} && touch {source} && cp --sparse=always {source} {copy}");
+    /// <summary>A snapshot shows one instant of the disk, without the writes in the node's memory.</summary>
+    public async Task CopyAsync(Guid source, Guid copy, IEnumerable<LinuxNode> nodes)
+    {
+        await using var turn = await Turn.TakeAsync($"{folder}/copy.lock");
+        var holders = nodes.Where(node => File.Exists($"{node.Disks}/{DiskOf(source)}")).ToList();
+        await Task.WhenAll(holders.Select(node => node.PauseAsync(true)));
+        try
+        {
+            // The kernel may still write for a paused node.
+            await Tool.RunAsync("/bin/sh", "-ec", $"""
+                cd {folder}
+                until touch -d @0 {source}; cp --sparse=always {source} {copy} || exit; [ "$(stat -c %Y {source})" = 0 ]
+                do :; done
+                """);
+        }
+        finally
+        {
+            await Task.WhenAll(holders.Select(node => node.PauseAsync(false)));
+        }
+    }
 
     /// <summary>Attaches a volume to a node, or detaches it if none is named.</summary>
     public async Task PlaceAsync(Guid volume, int gib, IReadOnlyCollection<LinuxNode> nodes, LinuxNode? to)
