@@ -95,7 +95,8 @@ kubernetes:
   clusterDomain: cluster.local
   # The API servers' port, on masters and on the elastic IP.
   apiPort: 6443
-  # A DNS name that points at the elastic IP, put into certificates and kubeconfigs; empty uses the address.
+  # A DNS name for certificates and kubeconfigs; empty uses addresses. Point it at the elastic IP, or at all masters if
+  # there is none.
   endpointName: ""
   # More issuers of service account tokens, as in https://id.example.org/prod. New tokens name the first. Tokens of the
   # others and of https://kubernetes.default.svc.<clusterDomain> stay valid.
@@ -185,10 +186,13 @@ access:
   # address here.
   operatorCidrs:
     - 127.0.0.0/8
-  # Networks from which the API server can be reached. On Exoscale a port behind a managed elastic IP must be open to
-  # all: a narrower list can cut the elastic IP off.
+  # Networks from which the API server can be reached. Exoscale's elastic IP needs a port that is open to all, so a
+  # narrower list needs access.apiElasticIp: false.
   apiCidrs:
     - 0.0.0.0/0
+  # Whether the API has an elastic IP. Without one, kubeconfigs have a context for each master. Switching it off
+  # releases the address.
+  apiElasticIp: true
   # Networks from which ports 80 and 443 of the workers can be reached.
   ingressCidrs:
     - 0.0.0.0/0
@@ -329,6 +333,8 @@ backup:
   # The address of the bucket's server, as in https://s3.example.org. Empty: Exoscale's object storage in the cluster's
   # zone.
   endpoint: ""
+  # The claims of whose volumes each backup takes snapshots. The first entry that matches a claim applies.
+  volumes: []
 
 # The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.
 images:
@@ -341,7 +347,7 @@ images:
   # metrics-server.
   metricsServer: registry.k8s.io/metrics-server/metrics-server:v0.9.1@sha256:9b0ba1926e1d3089673f45461c3c1416109dea33b3ba3434048defd380df329b
   # The ingress controller Traefik.
-  traefik: docker.io/library/traefik:v3.7.13
+  traefik: docker.io/library/traefik:v3.7.20
   # The ingress controller NGINX.
   ingress: docker.io/nginx/nginx-ingress:5.5.4@sha256:379143154a02d16e4b7d56ad505636bdf73b2c190825ef023c803958ba5eb57c
   # kube-network-policies.
@@ -371,9 +377,9 @@ images:
   # The liveness probe of the driver on each node.
   volumeNodeProbe: registry.k8s.io/sig-storage/livenessprobe:v2.18.0@sha256:c4cc074199c045dd73ab85f28897e2a32f4d6f38ffdba4f3b13b8007ccbd3570
 
-# Which of Masterplan's flags, units and configuration files the nodes get: 1 to 5. A cluster keeps its own until you
+# Which of Masterplan's flags, units and configuration files the nodes get: 1 to 6. A cluster keeps its own until you
 # name a higher one or adopt newer defaults.
-settingsVersion: 5
+settingsVersion: 6
 
 # Whether a teardown and a start with an empty cluster are refused. Masters get Exoscale's instance protection too.
 protected: false

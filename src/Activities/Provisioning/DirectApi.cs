@@ -139,7 +139,7 @@ internal static class DirectApi
         var users = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var master in await BuiltMastersAsync(scope))
         {
-            await using var node = await scope.OpenAsync(master);
+            await using var node = await scope.Until(scope.CancellationToken).OpenAsync(master);
             var uses = await AuditedUse.ReadAsync(node, scope.CancellationToken);
             users.UnionWith(uses.Select(use => use.User).Where(user => !OldCredentials.IsOfCluster(user)));
         }

@@ -24,6 +24,17 @@ public sealed class FirstSpecTests
     }
 
     [Fact]
+    public void A_closed_API_admits_only_the_operator()
+    {
+        var first = new FirstSpec("no") { ClosesApi = true };
+
+        var access = first.WithNetworks("203.0.113.7").Check().Access;
+
+        (access.ApiElasticIp, access.ApiCidrs.Single()).ShouldBe((false, "203.0.113.7/32"));
+        Should.Throw<ConfigurationException>(first.Check).Message.ShouldContain("--operator-cidr");
+    }
+
+    [Fact]
     public void Every_bad_answer_is_named()
     {
         var first = new FirstSpec("../x") { Preset = "huge", Zone = "mars" }.WithNetworks("1.2.3");
