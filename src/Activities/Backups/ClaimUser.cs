@@ -67,8 +67,10 @@ internal sealed class ClaimUser(JsonObject pod)
         if (result.Succeeded)
             return null;
 
-        var error = result.Error.Trim().Split('\n')[^1];
-        return $"The command failed in pod '{name}': {error[^Math.Min(error.Length, LongestError)..]}";
+        // crictl quotes the command, and then its error output.
+        var error = result.Error.Trim().Split('\n')[^1].Split("' exited with ")[^1];
+        error = error.Replace("\\n", " ", StringComparison.Ordinal).TrimEnd('"', ' ', ':', '.');
+        return $"The command in pod '{name}' failed with {error[..Math.Min(error.Length, LongestError)]}.";
     }
 
     private string ContainerFor(BoundClaim claim)

@@ -14,7 +14,7 @@ namespace Masterplan.Activities.Undeletion;
 internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, string Successor)
 {
     /// <summary>An older backup still names the replaced volume, whose data nobody wants back.</summary>
-    public const string ReplacedBy = "masterplan/replaced-by";
+    private const string ReplacedBy = "masterplan/replaced-by";
 
     public IEnumerable<string> BarePods =>
         from pod in Pods
@@ -23,6 +23,17 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
         select pod.String("metadata.name");
 
     private string Volume => ClaimFate.VolumeOf(Claim.Content);
+
+    public static string? SuccessorOf(JsonObject? volume) =>
+        (string?)volume.Field("metadata.annotations")?[ReplacedBy];
+
+    /// <summary>The patch that keeps a replaced PersistentVolume until a person deletes it.</summary>
+    public static JsonObject Retirement(string successor)
+    {
+        var patch = VolumeRetention.Patch("Retain", isMarked: false);
+        patch["metadata"]!["annotations"]![ReplacedBy] = successor;
+        return patch;
+    }
 
     public static async Task<ClaimSwap> ReadAsync(ClusterScope scope, KubernetesApi api, SavedObject live)
     {
@@ -37,20 +48,19 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
         var (id, token) = ($"{Claim.Namespace}/{Claim.Name}", scope.CancellationToken);
         var path = $"{BoundClaim.Volumes}/{Volume}";
         var volume = await api.GetAsync(path, token);
-        if (volume is not null && (string?)volume.Field("metadata.annotations")?[ReplacedBy] != Successor)
+        if (volume is not null && SuccessorOf(volume) != Successor)
         {
-            var patch = VolumeRetention.Patch("Retain", isMarked: false);
-            patch["metadata"]!["annotations"]![ReplacedBy] = Successor;
+            var patch = Retirement(Successor);
             var change = Change.Of(Verbs.Retain, Subjects.ClaimVolume, id, detail: "current");
             await scope.ChangeAsync([change], () => api.PatchAsync(path, patch, token));
         }
 
-        scope.Preview?.Losses.Enqueue($"Claim {id} loses its newer data, which stays on the volume '{Volume}'.");
+        scope.Preview?.Losses.Enqueue($"Claim {id} loses its newer changes. A copy stays on the volume '{Volume}'.");
         await DeleteAsync(Claim.Content, Claim.Resource.Kind, SavedObject.Claims);
         foreach (var pod in Pods)
         {
             var name = pod.String("metadata.name");
-            scope.Preview?.Losses.Enqueue($"Pod {Claim.Namespace}/{name} stops until its claims are back.");
+            scope.Preview?.Losses.Enqueue($"Pod {Claim.Namespace}/{name} stops, and loses its temporary files.");
             await DeleteAsync(pod, "Pod", "pods");
         }
 

@@ -11,6 +11,9 @@ internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal C
     /// <summary>Whether it is deleted after its last snapshot.</summary>
     public bool IsForBackups { get; init; }
 
+    /// <summary>Whether its claim was reverted, and has another volume now.</summary>
+    public bool IsReplaced { get; init; }
+
     public static async Task<IEnumerable<KeptVolume>> ListAsync(ClusterScope scope, KubernetesApi api)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
@@ -28,15 +31,17 @@ internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal C
             select new KeptVolume(held.Name, ClaimFate.HolderOf(volume), held.Size, ClusterCost.OfVolume(held.Size))
             {
                 IsForBackups = VolumeRetention.IsMarked(volume),
+                IsReplaced = ClaimSwap.SuccessorOf(volume) is not null,
             };
     }
 
     public override string ToString()
     {
+        var owner = IsReplaced ? $"that claim {Claim} had before its revert" : $"of the deleted claim {Claim}";
         var kept = IsForBackups ? "is kept while it has snapshots" : "is kept";
-        return $"Volume '{Name}' ({Gib} GiB) of the deleted claim {Claim} {kept}, and costs about CHF {CostPerMonth:0.00} a month.";
+        return $"Volume '{Name}' ({Gib} GiB) {owner} {kept}, and costs about CHF {CostPerMonth:0.00} a month.";
     }
 
-    private static bool IsKept(JsonObject volume) =>
+    public static bool IsKept(JsonObject volume) =>
         (string?)volume["status"]?["phase"] == "Released" && (string?)volume["spec"]!["persistentVolumeReclaimPolicy"] == "Retain";
 }

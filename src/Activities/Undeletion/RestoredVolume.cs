@@ -71,10 +71,10 @@ internal sealed class RestoredVolume(
         var volumes = await api.ItemsAsync(BoundClaim.Volumes, token);
         await scope.ChangeAsync([Change.Of(Verbs.Reserve, Subjects.ClaimVolume, ClaimId, detail: "new")], async () =>
         {
-            // A cancelled run may have left a volume that waits for the claim too. A false uid releases it.
-            foreach (var rival in volumes.Where(WaitsForClaim))
+            foreach (var rival in volumes.Where(IsRival))
             {
-                var patch = VolumeRetention.Patch("Retain", isMarked: false);
+                // With a false uid, it can no longer take the claim.
+                var patch = ClaimSwap.Retirement(Name);
                 patch["spec"]!["claimRef"] = new JsonObject { ["uid"] = $"{Guid.Empty}" };
                 await api.PatchAsync($"{BoundClaim.Volumes}/{rival.String("metadata.name")}", patch, token);
             }
@@ -83,8 +83,10 @@ internal sealed class RestoredVolume(
         });
     }
 
-    private bool WaitsForClaim(JsonObject volume) =>
-        ClaimFate.HolderOf(volume) == ClaimId && volume.Field("spec.claimRef.uid") is null;
+    /// <summary>The volume that a cancelled run has reserved, or the newer volume of a deleted claim.</summary>
+    private bool IsRival(JsonObject volume) =>
+        ClaimFate.HolderOf(volume) == ClaimId
+        && (volume.Field("spec.claimRef.uid") is null || KeptVolume.IsKept(volume));
 
     private JsonObject PersistentVolume(Guid id)
     {

@@ -27,9 +27,9 @@ internal sealed record VolumeSources(
         var ids = InCloud.Select(volume => $"{volume.Id}").ToHashSet();
         var name = ClaimFate.VolumeOf(claim.Content);
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        while (seen.Add(name) && Find(name).Field("metadata.annotations")?[ClaimSwap.ReplacedBy] is { } next)
+        while (seen.Add(name) && ClaimSwap.SuccessorOf(Find(name)) is { } next)
         {
-            name = $"{next}";
+            name = next;
             if (Find(name) is not { } successor)
                 return new(claim, name, VolumeFate.Deleted);
 

@@ -1,3 +1,6 @@
+using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
+
 namespace Masterplan.Scenarios.FirstCluster;
 
 public sealed class FingerprintTests

@@ -164,6 +164,20 @@ public sealed class RegressionTests
         WithLateOperator(masters: 3, "backup; spec-flag cutting-os-update@2 portal-reboot@3")
             .ShouldReachAsync("ends with 13 | Pods are cut off | pinned.yaml | maintenance has succeeded");
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("backup; master-replace#1 master-moves@10", "is suspended | recovery has succeeded")]
+    [InlineData("backup; master-replace master-moves#1@31", "was cancelled | replace has succeeded")]
+    public Task A_master_that_moves_during_a_replacement_gets_a_remedy(string episodes, string situation) =>
+        WithLateOperator(masters: 3, episodes).ShouldReachAsync(situation);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1, "cutting-command etcd-full@3", "cutting-command has failed | compaction has succeeded")]
+    [InlineData(3, "own-drain maintenance portal-stop-worker", "repair has succeeded | maintenance has succeeded")]
+    public Task The_claims_of_a_users_workflow_last_as_long_as_its_run(int masters, string episodes, string situation) =>
+        WithLateOperator(masters, episodes).ShouldReachAsync(situation);
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

@@ -59,6 +59,24 @@ public sealed class VolumeBackupTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
+    public async Task The_revert_of_a_deleted_claim_keeps_its_newer_volume_for_good()
+    {
+        await using var stage = await WithDatabaseAsync();
+        var newer = await VolumeAsync(stage);
+        await stage.SucceedAsync("backup demo");
+        await stage.KubectlSucceedsAsync("delete namespace shop");
+        await stage.KubectlSucceedsAsync($"wait --for=jsonpath={{.status.phase}}=Released pv/{newer}");
+
+        await stage.SucceedAsPlannedAsync($"{Revert} {Claim} --object statefulset/database");
+
+        (await VolumeAsync(stage)).ShouldNotBe(newer);
+        await BackUpLaterAsync(stage);
+        await BackUpLaterAsync(stage);
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldMatch($"{newer}.*before its revert is kept,");
+    }
+
+    [Fact]
     public async Task A_full_quota_costs_neither_the_backup_of_etcd_nor_the_last_snapshot()
     {
         await using var stage = await WithDatabaseAsync();
@@ -175,7 +193,7 @@ public sealed class VolumeBackupTests
 
         var backup = await stage.RunAsync("backup", "demo");
 
-        backup.Summary["warnings"].ShouldMatch("unprepared snapshot of claim default/notes.*exited with 3");
+        backup.Summary["warnings"].ShouldMatch("unprepared snapshot of claim default/notes.*failed with 3");
         (await SnapshotsAsync(stage)).Count.ShouldBe(2);
     }
 

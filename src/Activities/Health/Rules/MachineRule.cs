@@ -121,9 +121,8 @@ internal sealed class MachineRule : IHealthRule
 
     private static Condition Moved(ClusterSnapshot snapshot, MovedMachine machine, List<MovedMachine> all)
     {
-        // A replacement forgets its machine before it removes the member.
-        var machines = snapshot.Held.Where(entry => entry.Kind == ResourceKinds.Instance).Select(entry => entry.Name);
-        var members = snapshot.Members.Intersect(machines).Count(member => !snapshot.IsAbsent(member));
+        // Without an API server, too few members are left for a replacement.
+        var members = snapshot.ApiServer is null ? 0 : snapshot.Members.Count(member => !snapshot.IsAbsent(member));
         var (command, effect) = MovedMachines.RemedyOf(snapshot.Cluster, members, all);
         return Of(machine.Name)
             .Fails("A machine has another address", $"{machine}")

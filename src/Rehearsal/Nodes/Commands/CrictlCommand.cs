@@ -52,7 +52,7 @@ public sealed class CrictlCommand(SimulatedMachine machine)
         if (script.Duration.TotalSeconds > seconds)
             return Fail(1, "FATA[0000] command timed out");
 
-        return script.ExitCode == 0 ? Ok() : Fail(1, $"FATA[0000] command exited with {script.ExitCode}");
+        return script.ExitCode == 0 ? Ok() : Fail(1, $"FATA[0000] command '…' exited with {script.ExitCode}: ");
     }
 
     private IEnumerable<PodWorker> Find(string label) =>
