@@ -69,7 +69,14 @@ public sealed class FindClustersToRepair : DurableActivity
             return Finding.Skipped(null);
 
         var health = areAllReady is null ? null : await FailedNodes.ReadAsync(scope, known);
-        var finding = await JudgeAsync(scope, known.Current?.Run, health);
+        var paused = runs.FirstOrDefault(run => run.Does(Duties.RepairWorkers));
+        var finding = await JudgeAsync(scope, paused is null ? known.Current?.Run : null, health);
+        if (paused is not null && health is { Workers.Count: > 0 })
+        {
+            var waiting = new RepairNotices(scope.Plan).Paused(paused.Id, health.Workers);
+            finding = finding with { Problems = [.. finding.Problems, waiting] };
+        }
+
         var getsLock = holding is null
             || Arbiter.Decide(new Request.ExpectLock(holding.Owner, IsRecovery: true), new(runs)).IsYes;
         var mayStart = finding.IsDue
@@ -81,12 +88,13 @@ public sealed class FindClustersToRepair : DurableActivity
         return finding with { IsDue = mayStart, Unproven = [.. unproven] };
     }
 
-    /// <summary>Whether the run accounts for the state of the whole cluster. A repair reports its own result.</summary>
+    /// <summary>Whether the run accounts for the state of the whole cluster. A working repair reports its own result.</summary>
     private static bool Explains(ActiveRun run, bool isApiSilent) => run.Footprint.Reach switch
     {
         Reach.Final => true,
         Reach.Alone => run.Pace != RunPace.Halted,
-        Reach.Disruptive => run.Does(Duties.RepairWorkers) || (isApiSilent && run.Pace == RunPace.Working),
+        Reach.Disruptive when run.Does(Duties.RepairWorkers) => run.Pace != RunPace.Halted,
+        Reach.Disruptive => isApiSilent && run.Pace == RunPace.Working,
         _ => false,
     };
 

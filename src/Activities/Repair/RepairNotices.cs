@@ -42,6 +42,13 @@ internal sealed class RepairNotices(ClusterPlan plan)
         };
     }
 
+    public Notice Paused(string run, IReadOnlyList<UnhealthyNode> workers)
+    {
+        var message = $"No worker is repaired until `masterplan runs resume {run}`.";
+        var notice = Unrepaired("paused", $"A repair of cluster '{Cluster}' is paused", workers, message);
+        return notice with { Remedies = [Remedy.Run(Remedy.Always, $"runs resume {run}")] };
+    }
+
     public Notice Silent()
     {
         var message = $"""

@@ -178,6 +178,12 @@ public sealed class RegressionTests
     public Task The_claims_of_a_users_workflow_last_as_long_as_its_run(int masters, string episodes, string situation) =>
         WithLateOperator(masters, episodes).ShouldReachAsync(situation);
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_paused_repair_silences_no_alert() =>
+        WithLateOperator(masters: 3, "worker-dies pause@1 portal-stop-master@1")
+            .ShouldReachAsync("is paused | is not Ready | repair has succeeded");
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };
