@@ -90,10 +90,20 @@ public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
             return CloudStep.Waiting($"Instance '{node.Name}' or the elastic IP does not exist yet");
         var current = await CloudResources.InstanceAsync(scope, instance);
         var id = Guid.Parse(ip.ResourceId);
-        return current.ElasticIps.Any(attached => attached.Id == id)
-            ? CloudStep.Settled
-            : await CloudStep.ChangeAsync(
-                scope, Change.Of(Verbs.Attach, Subjects.ElasticIp, Subjects.OfApi, node.Name),
-                () => scope.Cloud.ElasticIps.AttachAsync(id, current.Id, scope.CancellationToken));
+        if (current.ElasticIps.Any(attached => attached.Id == id))
+            return CloudStep.Settled;
+
+        // A new address needs new certificates on every master, so the masters come first.
+        if (scope.Preview is null && await scope.Cloud.ElasticIps.FindAsync(id, scope.CancellationToken) is null)
+        {
+            scope.Warn(
+                $"The elastic IP {ip.Address} was deleted. "
+                + $"For a new one, run: masterplan bootstrap {scope.Cluster}");
+            return CloudStep.Settled;
+        }
+
+        return await CloudStep.ChangeAsync(
+            scope, Change.Of(Verbs.Attach, Subjects.ElasticIp, Subjects.OfApi, node.Name),
+            () => scope.Cloud.ElasticIps.AttachAsync(id, current.Id, scope.CancellationToken));
     }
 }

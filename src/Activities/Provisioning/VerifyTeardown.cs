@@ -47,9 +47,18 @@ public sealed class VerifyTeardown : ClusterActivity, IUnplanned
             scope.Context.AddExecutionLogEntry("Warning",
                 $"The backups in bucket '{bucket}' stay. Delete them there when nobody needs them.");
         await UpgradeJournal.CancelSoakAsync(scope);
+        await CancelHaltedRunsAsync(scope);
         await scope.Registry.ForgetAsync(scope.Cluster, scope.CancellationToken);
         scope.Secrets.DeleteAll(scope.Cluster);
         return Progress.Done;
+    }
+
+    /// <summary>No status shows them any more, and they could continue on a later cluster of this name.</summary>
+    private static async Task CancelHaltedRunsAsync(ClusterScope scope)
+    {
+        var others = (await scope.ActiveRunsAsync()).Where(run => run.Id != scope.Run);
+        foreach (var run in others.Where(run => run is { IsUsers: true, Pace: RunPace.Halted }))
+            await scope.Service<IClusterRuns>().CancelAsync(run.Id, scope.CancellationToken);
     }
 
     /// <summary>

@@ -184,6 +184,23 @@ public sealed class RegressionTests
         WithLateOperator(masters: 3, "worker-dies pause@1 portal-stop-master@1")
             .ShouldReachAsync("is paused | is not Ready | repair has succeeded");
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_full_etcd_is_compacted_beside_a_suspended_recovery() =>
+        WithLateOperator(masters: 5, "backup; masters-lost#1 etcd-full@3")
+            .ShouldReachAsync("is suspended | compaction has succeeded | recovery has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_teardown_cancels_the_paused_run_of_a_user()
+    {
+        var script = WithLateOperator(masters: 1, "backup own-reboot@3 pause@3");
+        var teardown = script.Teardown with { Strikes = script.Episodes[0].Strikes };
+
+        return (script with { Episodes = [], Teardown = teardown })
+            .ShouldReachAsync("for the run of own-reboot | own-reboot was cancelled");
+    }
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

@@ -165,6 +165,32 @@ public sealed class RecoverTests
         await ShouldExistAsync(stage, "configmap/early");
     }
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("deleted well well")]
+    [InlineData("deleted deleted deleted")]
+    public async Task Masters_return_although_the_elastic_ip_was_deleted(string fates)
+    {
+        await using var stage = new Stage();
+        await WriteAroundBackupAsync(stage);
+        using var portal = new Portal(stage);
+        var address = (await portal.Cloud.ElasticIps.ListAsync()).Single();
+        foreach (var number in Enumerable.Range(1, 3))
+        {
+            var master = await portal.InstanceAsync($"demo-master-{number}");
+            await portal.FinishAsync(await portal.Cloud.ElasticIps.DetachAsync(address.Id, master.Id));
+        }
+
+        await portal.FinishAsync(await portal.Cloud.ElasticIps.DeleteAsync(address.Id));
+        await StrikeAsync(stage, fates);
+
+        var recovered = await stage.SucceedAsync("recover demo");
+
+        recovered.Summary["warnings"].ShouldContain($"{address.Ip} was deleted");
+        await stage.SucceedAsync("bootstrap demo");
+        await stage.ShouldHaveAllMembersAsync();
+    }
+
     private static async Task WriteAroundBackupAsync(Stage stage)
     {
         await stage.BootstrapAsync(masters: 3);

@@ -22,7 +22,7 @@ internal sealed class CompactionOperation : Operation
     public override string Label => "Compact etcd";
 
     /// <summary>A full etcd stops every other run, so its repair must not wait for them.</summary>
-    public override Footprint Footprint => Footprint.Harmless;
+    public override Footprint Footprint => Footprint.Harmless with { Needs = Parts.None };
 
     public override IReadOnlyList<string> Effects =>
         ["Both etcd clusters drop their history and return the space, one member at a time. Every object stays."];
