@@ -333,7 +333,7 @@ backup:
   # The address of the bucket's server, as in https://s3.example.org. Empty: Exoscale's object storage in the cluster's
   # zone.
   endpoint: ""
-  # The claims of whose volumes each backup takes snapshots. The first entry that matches a claim applies.
+  # The claims that get a snapshot with each backup. The first matching entry applies.
   volumes: []
 
 # The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.

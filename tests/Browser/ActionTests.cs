@@ -142,6 +142,8 @@ public sealed class PictureTests(Chromium chromium) : BrowserTests
         await TakeAsync(window, "cluster");
         await new Designer(window).OpenAsync("cluster-bootstrap");
         await TakeAsync(window, "designer");
+        await new Designer(window).CreateAsync("Drain on alert", template: "alert-drain");
+        await TakeAsync(window, "runbook");
     }
 
     private static async Task TakeAsync(Window window, string name)

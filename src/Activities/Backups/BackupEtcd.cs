@@ -28,15 +28,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if (scope.Context.GetProperty<string>(TakenProperty) is not { } taken)
-            return await SaveEtcdAsync(scope);
-
-        await VolumeBackup.FinishAsync(scope, taken);
-        return Progress.Done;
-    }
-
-    private async Task<Progress> SaveEtcdAsync(ClusterScope scope)
-    {
+        var taken = scope.Context.GetProperty<string>(TakenProperty);
         var runs = await scope.ActiveRunsAsync();
 
         // These do not wait for a scheduled backup, which may be retrying because the masters are lost.
@@ -44,11 +36,21 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
             run.Id != scope.Run && run.Footprint.Reach is Reach.Alone or Reach.Final);
         if (other is not null)
         {
-            var warning = $"No backup was taken, because run '{other.Id}' of '{other.Workflow}' began.";
+            var missed = taken is null ? "No backup was taken" : "The volumes were left out";
+            var warning = $"{missed}, because run '{other.Id}' of '{other.Workflow}' began.";
             scope.Context.AddExecutionLogEntry("Warning", warning);
             return Progress.Done;
         }
 
+        if (taken is null)
+            return await SaveEtcdAsync(scope, runs);
+
+        await VolumeBackup.FinishAsync(scope, taken);
+        return Progress.Done;
+    }
+
+    private async Task<Progress> SaveEtcdAsync(ClusterScope scope, IReadOnlyList<ActiveRun> runs)
+    {
         // Backups of different workflows run side by side. A fixed file for each leaves no pile of files after crashes.
         var own = runs.FirstOrDefault(run => run.Id == scope.Run && run.IsBackup);
         var suffix = own is null ? "" : $".{own.Workflow}";

@@ -81,7 +81,8 @@ internal sealed class ClaimUser(JsonObject pod)
         var volume = pod.Fields("spec.volumes")
             .First(one => one.String("persistentVolumeClaim.claimName") == claim.Name);
         return pod.Fields("spec.containers")
-            .OrderByDescending(one => one.Strings("volumeMounts|volumeDevices.name").Contains(volume.String("name")))
+            .OrderByDescending(one =>
+                one.Strings("volumeMounts|volumeDevices.name").Contains(volume.String("name")))
             .First()
             .String("name");
     }

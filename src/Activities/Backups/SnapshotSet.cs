@@ -107,7 +107,8 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
         try
         {
             await ChangeAsync(
-                VolumeBackup.Taking(claim), () => scope.Cloud.BlockStorage.CreateSnapshotAsync(volume, name, Token));
+                VolumeBackup.Taking(claim),
+                () => scope.Cloud.BlockStorage.CreateSnapshotAsync(volume, name, Token));
         }
         catch (ExoscaleException refusal)
         {

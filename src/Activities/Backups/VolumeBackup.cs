@@ -78,7 +78,7 @@ internal static class VolumeBackup
         await DescribeCostAsync(scope);
     }
 
-    /// <summary>Snapshots are incremental, so the real cost is usually much lower.</summary>
+    /// <summary>Snapshots are incremental. Their price is assumed to be that of a disk.</summary>
     public static async Task DescribeCostAsync(ClusterScope scope)
     {
         if (scope.Plan.Spec.Backup.Volumes.Count == 0 || await scope.FindApiServerAsync() is not { } api)

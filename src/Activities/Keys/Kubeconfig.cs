@@ -23,7 +23,8 @@ public static class Kubeconfig
     public static string RenderSignIn(string cluster, string server, string authority, OidcSpec oidc) =>
         RenderSignIn([(cluster, server)], authority, oidc);
 
-    internal static string RenderSignIn(List<(string Name, string Url)> servers, string authority, OidcSpec oidc) =>
+    internal static string RenderSignIn(
+        List<(string Name, string Url)> servers, string authority, OidcSpec oidc) =>
         Render(servers, authority, "oidc", $"""
             exec:
               apiVersion: client.authentication.k8s.io/v1

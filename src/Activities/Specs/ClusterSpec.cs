@@ -139,7 +139,7 @@ public sealed record BackupSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Endpoint { get; init; } = "";
 
-    [Description("The claims of whose volumes each backup takes snapshots. The first entry that matches a claim applies.")]
+    [Description("The claims that get a snapshot with each backup. The first matching entry applies.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public IReadOnlyList<VolumeBackupSpec> Volumes { get; init; } = [];
 }

@@ -185,7 +185,8 @@ public static class ClusterSpecRules
         foreach (var (path, text) in all.Except(all.DistinctBy(item => (item.Item1.Split('[')[0], item.Item2))))
             yield return new(path, $"'{text}' is listed twice.");
         if (!spec.Access.ApiElasticIp && !Overlap(spec.Access.ApiCidrs, spec.Access.OperatorCidrs))
-            yield return new("access.apiCidrs", "It admits none of access.operatorCidrs. Add Masterplan's own address.");
+            yield return new("access.apiCidrs",
+                "It admits none of access.operatorCidrs. Add Masterplan's own address.");
         if (!TryParse(spec.Network.PodCidr, out var pods) || !TryParse(spec.Kubernetes.ServiceCidr, out var services))
             yield break;
         if (pods.Contains(services.BaseAddress) || services.Contains(pods.BaseAddress))

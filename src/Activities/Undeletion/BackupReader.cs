@@ -98,7 +98,8 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
         SavedObjects? onlyNamespace = null;
         foreach (var backup in candidates)
         {
-            var selection = new Selection(request.Namespace, lacking) { Backup = backup.Id, Reverted = request.Reverted };
+            var selection =
+                new Selection(request.Namespace, lacking) { Backup = backup.Id, Reverted = request.Reverted };
             saved.NoteUnreadable(await VisitAsync(scope, backup, selection), backup);
 
             if (selection.Objects() is not { Count: > 0 } found)

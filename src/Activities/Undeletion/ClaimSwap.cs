@@ -55,7 +55,8 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
             await scope.ChangeAsync([change], () => api.PatchAsync(path, patch, token));
         }
 
-        scope.Preview?.Losses.Enqueue($"Claim {id} loses its newer changes. A copy stays on the volume '{Volume}'.");
+        scope.Preview?.Losses.Enqueue(
+            $"Claim {id} loses its newer changes. A copy stays on the volume '{Volume}'.");
         await DeleteAsync(Claim.Content, Claim.Resource.Kind, SavedObject.Claims);
         foreach (var pod in Pods)
         {

@@ -28,7 +28,8 @@ internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal C
         return
             from volume in released
             join held in listed on ClaimFate.CloudIdOf(volume) equals $"{held.Id}"
-            select new KeptVolume(held.Name, ClaimFate.HolderOf(volume), held.Size, ClusterCost.OfVolume(held.Size))
+            select new KeptVolume(
+                held.Name, ClaimFate.HolderOf(volume), held.Size, ClusterCost.OfVolume(held.Size))
             {
                 IsForBackups = VolumeRetention.IsMarked(volume),
                 IsReplaced = ClaimSwap.SuccessorOf(volume) is not null,

@@ -69,7 +69,8 @@ internal sealed class RestoredVolume(
             return;
 
         var volumes = await api.ItemsAsync(BoundClaim.Volumes, token);
-        await scope.ChangeAsync([Change.Of(Verbs.Reserve, Subjects.ClaimVolume, ClaimId, detail: "new")], async () =>
+        var change = Change.Of(Verbs.Reserve, Subjects.ClaimVolume, ClaimId, detail: "new");
+        await scope.ChangeAsync([change], async () =>
         {
             foreach (var rival in volumes.Where(IsRival))
             {

@@ -62,12 +62,14 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
     }
 
     /// <summary>No pod stops before every restored volume is ready.</summary>
-    private static async Task<Progress?> PrepareVolumesAsync(ClusterScope scope, KubernetesApi api, UndeletePlan plan)
+    private static async Task<Progress?> PrepareVolumesAsync(
+        ClusterScope scope, KubernetesApi api, UndeletePlan plan)
     {
         if (plan is { Terminating: { } terminating, Swaps: [] })
             return Progress.NotYet($"{terminating} is still being deleted");
 
-        var restoring = await CloudActivity.ConvergeAsync(scope, () => RestoredVolume.AdvanceAsync(scope, api, plan.Restored));
+        var restoring = await CloudActivity.ConvergeAsync(
+            scope, () => RestoredVolume.AdvanceAsync(scope, api, plan.Restored));
         if (!restoring.IsDone)
             return restoring;
         if (plan.Swaps is not [var first, ..])

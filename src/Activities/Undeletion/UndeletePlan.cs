@@ -125,7 +125,8 @@ internal sealed class UndeletePlan
 
     private async Task FindVolumesAsync(KubernetesApi api, SavedObjects saved)
     {
-        List<SavedObject> claims = [.. Missing.Where(one => one.Resource.Name == SavedObject.Claims), .. _outdated.Keys];
+        var claims = Missing.FindAll(one => one.Resource.Name == SavedObject.Claims);
+        claims.AddRange(_outdated.Keys);
         if (claims.Count == 0)
             return;
 
@@ -141,7 +142,7 @@ internal sealed class UndeletePlan
             if ((isReverted || !fate.CanReturn) && sources.SnapshotOf(volume) is { } snapshot)
                 await RestoreAsync(claim, volume!, snapshot);
             else if (isReverted)
-                Refuse($"Backup {claim.Backup} has no snapshot of claim '{claim.Name}'. backup.volumes chooses the claims.");
+                Refuse($"Backup {claim.Backup} has no snapshot of claim '{claim.Name}'. See backup.volumes.");
             else
                 BindAgain(fate, volume);
         }

@@ -31,7 +31,8 @@ internal sealed partial record UndeleteRequest(string Namespace, string Objects,
         if (RevertClaims.Length > 0 && (Reverted.Length == 0 || Namespace.Length == 0))
             yield return new("revertClaims", "Name a claim, and its namespace.");
         foreach (var claim in Reverted.Where(claim => claim.Contains('/')))
-            yield return new("revertClaims", $"'{claim}' is not a claim's name. Leave out its kind and namespace.");
+            yield return new("revertClaims",
+                $"'{claim}' is not a claim's name. Leave out its kind and namespace.");
     }
 
     private static string[] Split(string list) =>

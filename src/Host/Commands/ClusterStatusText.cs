@@ -73,7 +73,9 @@ internal static class ClusterStatusText
     private static void WriteAttention(ClusterStatus status)
     {
         // Backups, certificates and the like have lines of their own.
-        var described = CareConditions.Of(status).Select(condition => condition.Key).Except(["snapshots", "api-address"]);
+        var described = CareConditions.Of(status)
+            .Select(condition => condition.Key)
+            .Except(["snapshots", "api-address"]);
         foreach (var finding in status.Findings)
             Console.WriteLine(Printable.Line($"Attention: {finding.Text}"));
         foreach (var due in status.Conditions.Where(condition => condition.IsDue).ExceptBy(described, condition => condition.Key))

@@ -111,7 +111,8 @@ internal static class InitCommand
         Console.WriteLine($"Wrote {file}: a {spec.Preset} cluster in {spec.Zone}, whose nodes run Flatcar.");
         Console.WriteLine($"On Exoscale it costs about CHF {spec.CostPerMonth} a month, or {spec.CostPerMonth / 730:0.00} an hour.");
         Console.WriteLine($"SSH is open to {ssh}.");
-        Console.WriteLine($"The API is open to {(spec.ClosesApi ? ssh : "the internet")}. Clients need a certificate.");
+        var clients = spec.ClosesApi ? ssh : "the internet";
+        Console.WriteLine($"The API is open to {clients}. Clients need a certificate.");
         if (spec is { OperatorCidrs.Count: > 0, ClosesApi: false })
             Console.WriteLine("`init --closed-api` limits it to your networks.");
         if (spec.Preset == FirstSpec.Production)

@@ -17,7 +17,8 @@ public sealed class FaultPlan
 
     public bool IsOn(string name) => _names.Contains(name);
 
-    internal bool SnapshotsHoldTheirVolume => !IsOn(FaultNames.SnapshotsCascade) && !IsOn(FaultNames.SnapshotsSurvive);
+    internal bool SnapshotsHoldTheirVolume =>
+        !IsOn(FaultNames.SnapshotsCascade) && !IsOn(FaultNames.SnapshotsSurvive);
 
     public void Switch(IEnumerable<string> faults, int seed)
     {

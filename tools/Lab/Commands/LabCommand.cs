@@ -284,7 +284,8 @@ internal static class LabCommand
             arguments[file] = LabSpec.Adapt(target, arguments[file]);
 
         var code = Inside(name, ["env", $"MASTERPLAN_CALLED_AS=./lab\trun\t{name}", LabCloud.Program, .. arguments]);
-        var mayOutdate = arguments is ["rotate" or "runs" or "apply" or "bootstrap" or "recover" or "master-replace", ..];
+        var mayOutdate =
+            arguments is ["rotate" or "runs" or "apply" or "bootstrap" or "recover" or "master-replace", ..];
         if (mayOutdate && LabDescription.Find(name) is { } lab)
             File.Delete(lab.Kubeconfig);
         return code;

@@ -86,7 +86,8 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
         await running;
     }
 
-    public Task PauseAsync(bool isPaused) => IsOn ? Cgroup.PauseAsync(lab.Name, Group, isPaused) : Task.CompletedTask;
+    public Task PauseAsync(bool isPaused) =>
+        IsOn ? Cgroup.PauseAsync(lab.Name, Group, isPaused) : Task.CompletedTask;
 
     /// <summary>Pulls its network cable, or plugs it in.</summary>
     public Task PlugAsync(bool isIn) => Tool.RunAsync("ip", "link", "set", $"v{number}", isIn ? "up" : "down");

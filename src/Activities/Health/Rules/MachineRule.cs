@@ -122,7 +122,9 @@ internal sealed class MachineRule : IHealthRule
     private static Condition Moved(ClusterSnapshot snapshot, MovedMachine machine, List<MovedMachine> all)
     {
         // Without an API server, too few members are left for a replacement.
-        var members = snapshot.ApiServer is null ? 0 : snapshot.Members.Count(member => !snapshot.IsAbsent(member));
+        var members = snapshot.ApiServer is null
+            ? 0
+            : snapshot.Members.Count(member => !snapshot.IsAbsent(member));
         var (command, effect) = MovedMachines.RemedyOf(snapshot.Cluster, members, all);
         return Of(machine.Name)
             .Fails("A machine has another address", $"{machine}")

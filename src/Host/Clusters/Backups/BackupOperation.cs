@@ -24,7 +24,8 @@ internal sealed class BackupOperation : Operation
 
     public override Footprint Footprint => Footprint.Harmless with { Duties = Duties.SaveData };
 
-    public override IReadOnlyList<string> Effects => ["Both etcd clusters are saved, and the volumes that the spec chooses."];
+    public override IReadOnlyList<string> Effects =>
+        ["Both etcd clusters are saved, and the volumes that the spec chooses."];
 
     public override string BackupReason => "manual";
 

@@ -145,7 +145,8 @@ internal sealed class CareChecks(ClusterScope scope)
 
         var uncovered = string.Join(", ", claims.Where(claim => !claim.IsCovered));
         if (uncovered.Length > 0)
-            return Warning(check, $"No backup covers {uncovered}.", "Add claims on Exoscale's volumes to backup.volumes.");
+            return Warning(check, $"No backup covers {uncovered}.",
+                "Add claims on Exoscale's volumes to backup.volumes.");
 
         var saved = (await BackupSnapshot.ListAsync(scope)).Where(one => one.IsReady).Select(one => one.Volume);
         var unsaved = string.Join(", ", claims.ExceptBy(saved, claim => claim.CloudId!.Value));

@@ -31,7 +31,8 @@ internal static partial class KeyPolicy
         "delete-block-storage-snapshot",
     ];
 
-    private static readonly string[] ForSnapshots = ["create-block-storage-snapshot", "create-block-storage-volume"];
+    private static readonly string[] ForSnapshots =
+        ["create-block-storage-snapshot", "create-block-storage-volume"];
 
     private static readonly string[] ForVolumeKeys =
     [

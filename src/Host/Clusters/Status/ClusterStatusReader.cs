@@ -146,7 +146,9 @@ internal sealed class ClusterStatusReader(
         return Describe(plan, row.CreatedAt, newest) with
         {
             CopyFailure = hasBucket ? await copyFailures.FindAsync(row.Name, cancellationToken) : null,
-            VolumeGaps = plan.Spec.Backup.Volumes.Count > 0 ? await VolumeGapsAsync(row.Name, cancellationToken) : [],
+            VolumeGaps = plan.Spec.Backup.Volumes.Count > 0
+                ? await VolumeGapsAsync(row.Name, cancellationToken)
+                : [],
             Drills = DrillView.Of(await drills.ListAsync(row.Name, cancellationToken)),
         };
     }

@@ -44,7 +44,8 @@ internal sealed class DatabaseTeam(Scene scene)
     }
 
     /// <summary>Those of the claim's volume that backups have taken.</summary>
-    public List<string> Snapshots => Volume is { } id ? [.. scene.World.SnapshotsOf(id).Except([OwnSnapshot])] : [];
+    public List<string> Snapshots =>
+        Volume is { } id ? [.. scene.World.SnapshotsOf(id).Except([OwnSnapshot])] : [];
 
     public bool Install() => scene.Workloads.Try(objects =>
     {

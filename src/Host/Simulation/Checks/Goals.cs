@@ -145,7 +145,8 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         ["backup", _] when !scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery, WorkflowIds.Teardown) => NoSnapshot(),
         ["restore" or "recover", ..] when !scene.Injuries.HasFresh && nodes.All(node => node.ApiServer is null) =>
             "no API server runs",
-        ["undelete", _, _, DatabaseTeam.Space, ..] => scene.Database.MissingData(typed.Arguments.Contains("--revert-claim")),
+        ["undelete", _, _, DatabaseTeam.Space, ..] =>
+            scene.Database.MissingData(typed.Arguments.Contains("--revert-claim")),
         ["undelete", ..] => NotUndeleted(),
         ["rotate", _, "--complete" or "--leak", ..] => OldTrust(nodes),
         ["teardown", ..] => Differences.Billed(scene).FirstOrDefault(),

@@ -51,7 +51,8 @@ internal static class VolumeEvents
     private static async Task<string> DamageAsync(Scene scene, Random random)
     {
         var volume = scene.Database.Volume!.Value;
-        if (!await scene.Portal.TryAsync(api => api.BlockStorage.CreateSnapshotAsync(volume, DatabaseTeam.OwnSnapshot)))
+        if (!await scene.Portal.TryAsync(api =>
+            api.BlockStorage.CreateSnapshotAsync(volume, DatabaseTeam.OwnSnapshot)))
             return "";
 
         scene.Database.DamagedVolume = volume;

@@ -19,7 +19,8 @@ public sealed class WorkloadControllers(ApiCluster cluster)
         foreach (var scope in cluster.Objects.List("namespaces").ToList())
             Namespace(scope);
         foreach (var claim in cluster.Objects.List("persistentvolumeclaims").Where(IsUnused).ToList())
-            cluster.Objects.Remove(Catalogue.Of("persistentvolumeclaims"), claim.Namespace(), claim.Name(), claim.Uid());
+            cluster.Objects.Remove(
+                Catalogue.Of("persistentvolumeclaims"), claim.Namespace(), claim.Name(), claim.Uid());
         _replicas.Reconcile();
         _slices.Reconcile();
         new JobController(cluster).Reconcile();

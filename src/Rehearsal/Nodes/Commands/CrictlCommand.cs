@@ -24,7 +24,8 @@ public sealed class CrictlCommand(SimulatedMachine machine)
             case ["logs", "--tail", var count, var id]:
                 return Logs(id, int.Parse(count));
             case ["exec", "--sync", "--timeout", var seconds, var id, .. var argv]:
-                return await ExecuteAsync(id, JobScript.Of([.. argv]), int.Parse(seconds), invocation.Cancellation);
+                return await ExecuteAsync(
+                    id, JobScript.Of([.. argv]), int.Parse(seconds), invocation.Cancellation);
             case ["stopp", ..] when !machine.Units.IsActive("kubelet"):
                 // Only the kubelet removes what is left of a pod.
                 return Ok();
@@ -43,7 +44,8 @@ public sealed class CrictlCommand(SimulatedMachine machine)
         }
     }
 
-    private async Task<CommandResult> ExecuteAsync(string id, JobScript script, int seconds, CancellationToken token)
+    private async Task<CommandResult> ExecuteAsync(
+        string id, JobScript script, int seconds, CancellationToken token)
     {
         if (!machine.Containers.Pods.SelectMany(pod => pod.Containers).Any(container => container.Id == id))
             return Fail(1, $"FATA[0000] container \"{id}\": not found");
