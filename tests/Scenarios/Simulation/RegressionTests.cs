@@ -187,7 +187,7 @@ public sealed class RegressionTests
     [Fact]
     [Trait("Length", "long")]
     public Task A_full_etcd_is_compacted_beside_a_suspended_recovery() =>
-        WithLateOperator(masters: 5, "backup; masters-lost#1 etcd-full@3")
+        WithLateOperator(masters: 5, "backup; masters-lost etcd-full@3")
             .ShouldReachAsync("is suspended | compaction has succeeded | recovery has succeeded");
 
     [Fact]

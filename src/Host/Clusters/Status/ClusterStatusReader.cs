@@ -72,12 +72,11 @@ internal sealed class ClusterStatusReader(
         var row = (await registry.FindAsync(cluster, cancellationToken))!;
         var stored = row.ReadSpec();
         var (days, unreadable) = ReadCertificateDays(plan, cancellationToken);
-        var isReadable = unreadable is null;
         return new()
         {
             Cluster = cluster,
             Problem = unreadable?.Message ?? stored.Problem,
-            HasUnreadableSecret = !isReadable,
+            HasUnreadableSecret = unreadable is not null,
             Warnings = stored.Warnings(),
             NewerDefaults = stored.NewerDefaults(),
             Version = row.Version,
@@ -89,12 +88,12 @@ internal sealed class ClusterStatusReader(
             IngressAddress = held.FirstOrDefault(entry => entry.Name == plan.IngressIpDescription)?.Address,
             PinnedOperatingSystem = plan.Spec.OperatingSystem is { Pinned: true } system ? system.Version : null,
             Nodes = NodesOf(plan, held, snapshot),
-            UnappliedSettings = isReadable ? await UnappliedAsync(plan, cancellationToken) : null,
+            UnappliedSettings = unreadable is null ? await UnappliedAsync(plan, cancellationToken) : null,
             Leftovers = await leftovers.WarningsAsync(cluster, cancellationToken),
             Paths = snapshot.Traffic.Value?.Paths ?? [],
             Etcd = [.. EtcdOf(snapshot)],
             KeptVolumes = look.KeptVolumes,
-            Rotation = isReadable ? RotationView.Of(cluster, secrets.FindRotation(cluster), look.OldCredentials) : null,
+            Rotation = unreadable is null ? RotationView.Of(cluster, secrets.FindRotation(cluster), look.OldCredentials) : null,
             IsProtected = plan.Spec.Protected,
             UnknownMachines = UnknownMachines.Of(plan, snapshot.Held, snapshot.Instances.Value ?? []),
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
@@ -104,8 +103,8 @@ internal sealed class ClusterStatusReader(
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
             Runs = await runs.LinesAsync(cluster, cancellationToken),
             Approvals = await approvals.ListAsync(cluster, isOpenOnly: true, cancellationToken),
-            Patches = isReadable ? await PatchesAsync(cluster, plan, row.Version, cancellationToken) : null,
-            Upgrade = isReadable ? await UpgradeAsync(row, cancellationToken) : null,
+            Patches = unreadable is null ? await PatchesAsync(cluster, plan, row.Version, cancellationToken) : null,
+            Upgrade = unreadable is null ? await UpgradeAsync(row, cancellationToken) : null,
         };
     }
 
