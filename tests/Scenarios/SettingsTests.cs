@@ -113,7 +113,7 @@ public sealed class SettingsTests
         (await BootstrapAsync(stage, "controllerManager: {flags: {concurrent-service-syncs: 2}}", "kubelet: {maxPods: 50}")).ShouldSucceed();
 
         var findings = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1", "--check")).ShouldExitWith(2).Lines;
-        findings.ShouldHaveSingleItem()["finding"].ShouldBe(
+        findings.Where(line => line["warning"] == "").ShouldHaveSingleItem()["finding"].ShouldBe(
             "kubernetes.controllerManager: kube-controller-manager v1.37.1 says: Error: unknown flag: --concurrent-service-syncs");
         var upgrade = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldExitWith(3);
         upgrade.Incidents.ShouldContain(text => text.Contains("--concurrent-service-syncs"));

@@ -84,6 +84,10 @@ internal static class Arbiter
         if (run.Workflow == start.Workflow || run.Footprint.Reach == Reach.Final)
             return false;
 
+        // A restore replaces a full etcd, but a new member cannot join one.
+        if (start.Footprint.Reach == Reach.Harmless && NeedsNothing(start.Footprint))
+            return run.Pace == RunPace.Halted && run.Does(Duties.ReplaceLostMasters);
+
         if (NeedsNothing(start.Footprint))
             return run.Footprint.Reach == Reach.Alone ? run.Pace == RunPace.Halted : GivesWay(run);
 

@@ -173,8 +173,8 @@ public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed
     {
         var cluster = Nodes.Files.EtcdCluster.Parse(scope.Context.Get(EtcdCluster) ?? "");
         var except = scope.OptionalNode(Except) is { Length: > 0 } name ? name : null;
-        if (except is not null && await LostMasters.MayReplaceTogetherAsync(scope, cluster, except))
-            return Progress.Done;
+        if (except is not null && await LostMasters.JudgeReplacementAsync(scope, cluster, except) is { } verdict)
+            return verdict;
 
         var health = await EtcdObserver.ObserveAsync(scope, cluster, except: except);
         scope.Context.JournalData["Members"] = health.Summary;

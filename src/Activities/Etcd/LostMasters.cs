@@ -61,9 +61,9 @@ internal static class LostMasters
 
     /// <summary>
     /// A master that is away may be replaced beside others that are out of service, if all the rest are
-    /// healthy.
+    /// healthy. Null leaves the verdict to a check of all members, which needs all their addresses.
     /// </summary>
-    public static async Task<bool> MayReplaceTogetherAsync(
+    public static async Task<Progress?> JudgeReplacementAsync(
         ClusterScope scope, EtcdCluster cluster, string replaced)
     {
         var absent = await OutOfServiceAsync(scope);
@@ -71,7 +71,7 @@ internal static class LostMasters
         var serving = held.MasterAddresses(scope.Plan).Where(master => !absent.Contains(master.Key)).ToList();
         var hasAddress = held.MasterAddresses(scope.Plan).Any(master => master.Key == replaced);
         if ((hasAddress && absent.All(name => name == replaced)) || serving.Count == 0)
-            return false;
+            return null;
 
         var health = await EtcdObserver.ObserveAsync(
             cluster,
@@ -81,7 +81,11 @@ internal static class LostMasters
             except: null,
             scope.CancellationToken);
         var others = serving.Select(master => master.Key).Where(name => name != replaced);
-        return health.HasQuorum && !health.Healthy.Contains(replaced) && others.All(health.Healthy.Contains);
+        if (health.HasQuorum && !health.Healthy.Contains(replaced) && others.All(health.Healthy.Contains))
+            return Progress.Done;
+
+        var summary = health.Summary.Replace(" NAME`", $" {scope.Cluster}`", StringComparison.Ordinal);
+        return hasAddress ? null : Progress.NotYet($"{cluster.Id}-etcd: {summary}");
     }
 
     public static async Task<bool> HasDataAsync(ClusterScope scope, string master)

@@ -201,7 +201,7 @@ public sealed class UpgradeReview(
                 node => KubernetesVersion.Parse(node.KubeletVersion()),
                 StringComparer.Ordinal);
         report.VersionFaults.AddRange(UpgradeRules.Check(current, target, kubelets));
-        report.Warnings.AddRange(ContainerdSupport.Warnings(nodes, KubernetesVersion.Parse(target)));
+        report.Advice.AddRange(ContainerdSupport.Warnings(nodes, KubernetesVersion.Parse(target)));
 
         foreach (var (name, why) in nodes.Unready(plan.AllNodes.Select(node => node.Name)))
             report.Obstacles.Add($"Node '{name}' is not Ready ({why}).");
@@ -293,6 +293,9 @@ public sealed class UpgradeReport
 
     /// <summary>The upgrade starts, but these should be fixed first.</summary>
     public List<string> Warnings { get; } = [];
+
+    /// <summary>Recommendations, which do not fail `upgrade --check`.</summary>
+    internal List<string> Advice { get; } = [];
 
     /// <summary>What the drains destroy for good.</summary>
     public List<string> Losses { get; } = [];

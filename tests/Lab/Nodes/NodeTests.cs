@@ -42,7 +42,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
         await using var doors = await LabDoors.CreateAsync(Linux.LabFolder.Create().Path);
         await using var node = await doors.OpenAsync(lab.Target(Name) with { Masters = [master with { Address = "10.88.2.99" }, master] });
         (await node.RunAsync(new("hostname"), Token)).Output.Trim().ShouldBe(Name);
-        (await node.RunAsync(new("ss", "-tnH", "state", "established", "sport", "=", ":22"), Token)).Output.ShouldContain(master.Address + ":");
+        (await node.RunAsync(new("ss", "-tnH", "state", "established", "sport", "=", ":22"), Token)).Output.ShouldContain($":{master.Address}]:");
     }
 
     [LabFact]

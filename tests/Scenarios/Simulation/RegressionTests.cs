@@ -188,7 +188,7 @@ public sealed class RegressionTests
     [Trait("Length", "long")]
     public Task A_full_etcd_is_compacted_beside_a_suspended_recovery() =>
         WithLateOperator(masters: 5, "backup; masters-lost etcd-full@3")
-            .ShouldReachAsync("is suspended | compaction has succeeded | recovery has succeeded");
+            .ShouldReachAsync("is suspended | NOSPACE | compaction has succeeded | recovery has succeeded");
 
     [Fact]
     [Trait("Length", "long")]

@@ -29,7 +29,11 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             findings.Add($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}.");
 
-        return new(findings, report.Losses) { Workloads = report.Workloads, Warnings = [.. SpecWarnings.OfHelm(plan.Spec, version)] };
+        return new(findings, report.Losses)
+        {
+            Workloads = report.Workloads,
+            Warnings = [.. SpecWarnings.OfHelm(plan.Spec, version), .. report.Advice],
+        };
     }
 }
 

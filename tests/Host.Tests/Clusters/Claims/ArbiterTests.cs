@@ -32,6 +32,8 @@ public sealed class ArbiterTests
     [InlineData("cluster-bootstrap", "os-maintenance", RunPace.Halted, false)]
     [InlineData("etcd-compaction", "cluster-upgrade", RunPace.Working, true)]
     [InlineData("etcd-compaction", "cluster-restore", RunPace.Halted, false)]
+    [InlineData("etcd-compaction", "cluster-recovery", RunPace.Halted, true)]
+    [InlineData("etcd-compaction", "cluster-recovery", RunPace.Waiting, false)]
     [InlineData("master-replace", "etcd-compaction", RunPace.Halted, true)]
     [InlineData("cluster-restore", "cluster-patch", RunPace.Working, true)]
     [InlineData("worker-repair", "cluster-patch", RunPace.Working, true)]

@@ -38,7 +38,8 @@ public sealed class KeyPolicyTests
     {
         var text = File.ReadAllText(Repository.PathOf("docs/exoscale.md")).Split("```json")[1].Split("```")[0];
         var policy = JsonSerializer.Deserialize<IamPolicy>(text, ExoscaleJson.Options);
-        var needed = KeyPolicy.NeededBy(new(ClusterSpecReader.Read("{protected: true, network: {private: backend}}", "demo")));
+        const string Spec = "{protected: true, network: {private: backend}, backup: {volumes: [{namespace: shop}]}}";
+        var needed = KeyPolicy.NeededBy(new(ClusterSpecReader.Read(Spec, "demo")));
 
         needed.ShouldAllBe(one => KeyPolicy.Allows(policy, one.Service, one.Operation) == true);
         text.Split('\'').Where((_, index) => index % 2 == 1).Except(needed.Select(one => one.Operation))
