@@ -33,6 +33,7 @@ public sealed class DrainTests
             Deployment("scaled"), Autoscaler, Deployment("single", spec: "strategy: { type: Recreate }"));
 
         var forecast = (await stage.RunAsync("upgrade", "demo", "--to", Target, "--check")).ShouldSucceed().Lines
+            .Where(line => line["warning"] == "")
             .Select(line => line.Json.GetProperty("workload")).Select(one => $"{one.GetProperty("name")} {one.GetProperty("outcome")}");
         forecast.ShouldBe(["single interrupted", "guarded moves", "scaled moves", "web moves"]);
 

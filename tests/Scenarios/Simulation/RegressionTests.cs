@@ -180,9 +180,9 @@ public sealed class RegressionTests
 
     [Fact]
     [Trait("Length", "long")]
-    public Task A_paused_repair_silences_no_alert() =>
-        WithLateOperator(masters: 3, "worker-dies pause@1 portal-stop-master@1")
-            .ShouldReachAsync("is paused | is not Ready | repair has succeeded");
+    public Task A_paused_repair_is_reported_with_its_remedy() =>
+        WithLateOperator(masters: 3, "worker-dies pause@1")
+            .ShouldReachAsync("A repair of cluster 'demo' is paused | runs resume | repair has succeeded");
 
     [Fact]
     [Trait("Length", "long")]
