@@ -117,7 +117,7 @@ internal sealed class Life
         }
 
         await RestAsync(history.End);
-        await Takeover.CheckAsync(_scene, _pacer);
+        await Takeover.CheckAsync(_scene, _pacer, _plans);
         if (_scene.Plan.Spec.Protected)
         {
             await _scene.Terminal.TypeAsync($"unprotect {_scene.Name}");

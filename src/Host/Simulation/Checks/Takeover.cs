@@ -8,12 +8,15 @@ namespace Masterplan.Host.Simulation.Checks;
 /// </summary>
 internal static class Takeover
 {
-    public static async Task CheckAsync(Scene scene, Pacer pacer)
+    public static async Task CheckAsync(Scene scene, Pacer pacer, Plans plans)
     {
         if (scene.Internet.Bucket is not { } bucket)
             return;
         if (!await SucceedsAsync(scene, pacer, $"backup {scene.Name}"))
             return;
+
+        // The new host has no record of what earlier runs have changed.
+        await plans.CheckAsync();
         var machines = scene.World.Nodes().Select(node => node.Id).ToList();
         await scene.Host.MoveAsync();
         scene.Story.Add("takeover", "The host's machine is lost. A new one has only the key ring.");
