@@ -110,8 +110,12 @@ internal sealed class DrainPreview
 
         var present = await FutureCluster.PresentAsync(scope, api);
         var cutOff = _cutOff is null ? [] : (await _cutOff).Keys;
-        foreach (var (drain, worker) in _drains.SelectMany(_ => cutOff, (drain, worker) => (drain, worker)))
-            drain.Moment.Cordons[worker] = true;
+        foreach (var worker in cutOff)
+        {
+            // The reboot or replacement that follows its own drain may repair the worker.
+            foreach (var drain in _drains.TakeWhile(drain => drain.Node != worker))
+                drain.Moment.Cordons[worker] = true;
+        }
 
         var found = await Workload.ReadAllAsync(api, present, _drains[^1].Moment, scope.CancellationToken);
         var workloads = DrainForecast.Of(present, found, _drains, FutureCluster.Now(scope), AtOnce);

@@ -139,14 +139,15 @@ public sealed class RegressionTests
 
     [Fact]
     [Trait("Length", "long")]
-    public Task An_operation_is_not_blamed_for_the_drain_of_a_users_workflow()
-    {
-        var script = Script.Of(masters: 1, "rotate-key own-reboot@1", moreSpec: "");
-        var twoWorkers = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } };
-
-        return (script with { Spec = twoWorkers })
+    public Task An_operation_is_not_blamed_for_the_drain_of_a_users_workflow() =>
+        WithTwoWorkers("rotate-key own-reboot@1")
             .ShouldReachAsync("own-reboot has succeeded | rotation has succeeded");
-    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_plan_expects_a_worker_that_is_cut_off_back_after_its_reboot() =>
+        WithTwoWorkers("routes-lost#1 maintenance")
+            .ShouldReachAsync("'demo-worker-1' loses | maintenance has succeeded");
 
     [Fact]
     [Trait("Length", "long")]
@@ -199,6 +200,12 @@ public sealed class RegressionTests
 
         return (script with { Episodes = [], Teardown = teardown })
             .ShouldReachAsync("for the run of own-reboot | own-reboot was cancelled");
+    }
+
+    private static History WithTwoWorkers(string episodes)
+    {
+        var script = Script.Of(masters: 1, episodes, moreSpec: "");
+        return script with { Spec = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } } };
     }
 
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
