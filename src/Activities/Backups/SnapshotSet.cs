@@ -24,7 +24,7 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
     /// <summary>A snapshot counts only if the cloud has listed it as complete.</summary>
     public List<SavedVolume> Results(string? interruption) => claims.ConvertAll(claim =>
         SeenOf(claim).FirstOrDefault(snapshot => snapshot.IsReady) is { } ready
-            ? new SavedVolume($"{claim}", ready.InCloud.Id, _preparations.GetValueOrDefault(claim))
+            ? new SavedVolume($"{claim}", ready.InCloud.Id, ready.IsPrepared ? null : WhyUnprepared(claim))
             : new SavedVolume($"{claim}", null, _refusals.GetValueOrDefault(claim) ?? interruption));
 
     public async Task TakeAsync()
@@ -72,6 +72,9 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
             BoundClaim.CloudIdOf(volume) is var id && (needed.Contains(id) || others.Contains(id));
     }
 
+    private string WhyUnprepared(BoundClaim claim) =>
+        _preparations.GetValueOrDefault(claim) ?? "Its command or flush failed before the host restarted.";
+
     private IEnumerable<BackupSnapshot> SeenOf(BoundClaim claim) => _seen?[claim.CloudId!.Value] ?? [];
 
     /// <summary>Waits for the snapshots under way. The answer to their order may have been lost.</summary>
@@ -103,7 +106,8 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
     private async Task OrderAsync(BoundClaim claim)
     {
         var volume = claim.CloudId!.Value;
-        var name = BackupSnapshot.NameOf(scope.Plan, backup, volume);
+        var isPrepared = _preparations.GetValueOrDefault(claim) is null;
+        var name = BackupSnapshot.NameOf(scope.Plan, backup, volume, isPrepared);
         try
         {
             await ChangeAsync(

@@ -11,14 +11,22 @@ namespace Masterplan.Activities.Cloud;
 /// </summary>
 internal sealed partial record BackupSnapshot(VolumeSnapshot InCloud, string Backup, Guid Volume)
 {
+    private const string Unprepared = "-unprepared";
+
+    /// <summary>False if the command in the pod or the flush has failed.</summary>
+    public bool IsPrepared => !InCloud.Name.EndsWith(Unprepared, StringComparison.Ordinal);
+
     public bool IsReady => InCloud.State == "created";
 
     public bool IsLeaving => InCloud.State is "destroying" or "destroyed";
 
     public bool HasFailed => InCloud.State is "error" or "partially-destroyed";
 
-    public static string NameOf(ClusterPlan plan, string backup, Guid volume) =>
-        $"{PrefixOf(plan)}{backup}-{volume}";
+    public static string NameOf(ClusterPlan plan, string backup, Guid volume, bool isPrepared)
+    {
+        var name = $"{PrefixOf(plan)}{backup}-{volume}";
+        return isPrepared ? name : name + Unprepared;
+    }
 
     /// <summary>Null for the snapshot of a user, or of another cluster.</summary>
     public static BackupSnapshot? Parse(ClusterPlan plan, VolumeSnapshot snapshot)
@@ -44,6 +52,6 @@ internal sealed partial record BackupSnapshot(VolumeSnapshot InCloud, string Bac
     private static string PrefixOf(ClusterPlan plan) =>
         $"{plan.Name}-{plan.CreatedAt?.ToUnixTimeSeconds():x}-backup-";
 
-    [GeneratedRegex(@"\A(?<prefix>.*)(?<backup>\d{8}-\d{6}-\w{1,5})-(?<volume>.{36})\z")]
+    [GeneratedRegex(@"\A(?<prefix>.*)(?<backup>\d{8}-\d{6}-\w{1,5})-(?<volume>.{36})(" + Unprepared + @")?\z")]
     private static partial Regex Name();
 }

@@ -18,10 +18,12 @@ public sealed class BackupSnapshotTests
         {
             var backup = $"20270104-{random.Next(240000):d6}-{random.GetHexString(4, lowercase: true)}";
             var volume = Guid.Parse(random.GetHexString(32));
-            var name = BackupSnapshot.NameOf(Plan, backup, volume);
+            var name = BackupSnapshot.NameOf(Plan, backup, volume, isPrepared: true);
+            var unprepared = BackupSnapshot.NameOf(Plan, backup, volume, isPrepared: false);
             var extra = random.GetString("ab1-_ \n", random.Next(1, 9));
 
             BackupSnapshot.Parse(Plan, new(Name: name)).ShouldBe(new(new(Name: name), backup, volume));
+            BackupSnapshot.Parse(Plan, new(Name: unprepared)).ShouldNotBeNull().IsPrepared.ShouldBeFalse();
             BackupSnapshot.Parse(namesake, new(Name: name)).ShouldBeNull();
             foreach (var other in new[] { name + extra, extra + name, name[..random.Next(name.Length)] })
                 BackupSnapshot.Parse(Plan, new(Name: other)).ShouldBeNull(other);

@@ -197,6 +197,23 @@ public sealed class VolumeBackupTests
         (await SnapshotsAsync(stage)).Count.ShouldBe(2);
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_crash_does_not_hide_a_failed_command()
+    {
+        await using var stage = await WithDatabaseAsync();
+        await stage.KubectlSucceedsAsync($"label pvc {Claim} -n shop hook=fails");
+        using var running = stage.Start(["backup", "demo"]);
+        await stage.UntilAsync(async () => (await SnapshotsAsync(stage)).Count > 0);
+        (await running.KillAsync()).ShouldExitWith(137);
+
+        var backup = await stage.RunAsync("backup", "demo");
+
+        backup.ExitCode.ShouldNotBe(0);
+        backup.Summary["warnings"].ShouldContain($"unprepared snapshot of claim shop/{Claim}");
+        (await SnapshotsAsync(stage)).ShouldHaveSingleItem();
+    }
+
     private static async Task<Stage> WithDatabaseAsync()
     {
         var stage = new Stage();
