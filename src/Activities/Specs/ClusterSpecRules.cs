@@ -1,4 +1,3 @@
-using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Steps;
@@ -19,7 +18,6 @@ public static class ClusterSpecRules
         new(@"^(?=.{1,253}\z)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*\z");
     private static readonly Regex PartVersionPattern = new(@"^v[0-9]{1,4}\.[0-9]{1,4}\.[0-9]{1,4}(-[a-z0-9.]{1,20})?\z");
     private static readonly Regex OperatingSystemVersionPattern = new(@"^[0-9]{1,6}\.[0-9]{1,4}\.[0-9]{1,4}\z");
-    private static readonly Regex CidrPattern = new(@"^[0-9]{1,3}(\.[0-9]{1,3}){3}/[0-9]{1,2}\z");
     private static readonly Regex InstanceTypePattern = new(@"^([a-z0-9]+\.)?[a-z0-9-]+\z");
     private static readonly Regex RegistryPattern = new(@"^[a-z0-9.-]+(:[0-9]+)?\z");
     private static readonly Regex PoolNamePattern = new(@"^[a-z][a-z0-9]{0,19}\z");
@@ -40,7 +38,7 @@ public static class ClusterSpecRules
     }
 
     private static IEnumerable<ConfigurationFault> Values(ClusterSpec spec) =>
-        [.. Names(spec), .. Pools(spec), .. Versions(spec), .. PartVersions(spec), .. Networks(spec), .. Ports(spec), .. Texts(spec),
+        [.. Names(spec), .. Pools(spec), .. Versions(spec), .. PartVersions(spec), .. NetworkRules.Faults(spec), .. Texts(spec),
             .. Marks(spec), .. SignIn(spec), .. TokenIssuers.Faults(spec), .. Windows(spec), .. Backups(spec), .. Images(spec),
             .. ApplicationRules.Faults(spec),
             .. spec.Repair.Faults(),
@@ -48,8 +46,6 @@ public static class ClusterSpecRules
             .. HealthRules.Faults(spec),
             .. TriggerRules.Faults(spec.Triggers),
             .. FirewallRules.Faults(spec), .. SettingsRules.Faults(spec), .. spec.Kubernetes.PodSecurity.Faults()];
-
-    internal static bool IsNetwork(string text) => TryParse(text, out _);
 
     /// <summary>With the port, if it has one.</summary>
     public static bool IsRegistry(string host) => RegistryPattern.IsMatch(host);
@@ -90,7 +86,7 @@ public static class ClusterSpecRules
                 yield return new($"{path}.diskGib", "The image of workers without public addresses needs 13 GiB or more.");
         }
 
-        if (spec.PoolsOfWorkers().Sum(pool => Math.Clamp(LargestSize(pool.Pool), 0, 1000)) is > MostWorkers and var total)
+        if (spec.PoolsOfWorkers().Sum(pool => Math.Clamp(pool.Pool.LargestSize(), 0, 1000)) is > MostWorkers and var total)
             yield return new("workerPools", $"The pools have up to {total} workers together; a cluster may have {MostWorkers}.");
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (path, name, pool) in spec.Pools())
@@ -108,8 +104,6 @@ public static class ClusterSpecRules
                 yield return new($"{path}.instanceType", $"'{pool.InstanceType}' is not an instance type; one is standard.medium.");
         }
     }
-
-    private static long LargestSize(WorkersSpec pool) => Math.Max(pool.Count, pool.Autoscale.Max);
 
     private static IEnumerable<ConfigurationFault> Marks(ClusterSpec spec)
     {
@@ -171,62 +165,6 @@ public static class ClusterSpecRules
         from field in SpecField.AllOf(spec)
         where field.IsImage && !ImagePattern.IsMatch(field.Text)
         select new ConfigurationFault(field.Path, $"'{field.Text}' is not an image with its registry; one is {ImagesSpec.DefaultPause}.");
-
-    private static IEnumerable<ConfigurationFault> Networks(ClusterSpec spec)
-    {
-        var single = new[] { ("network.podCidr", spec.Network.PodCidr), ("kubernetes.serviceCidr", spec.Kubernetes.ServiceCidr) };
-        var all = single
-            .Concat(Listed("access.operatorCidrs", spec.Access.OperatorCidrs))
-            .Concat(Listed("access.apiCidrs", spec.Access.ApiCidrs))
-            .Concat(Listed("access.ingressCidrs", spec.Access.IngressCidrs))
-            .ToList();
-        foreach (var (path, text) in all.Where(item => !TryParse(item.Item2, out _)))
-            yield return new(path, $"'{text}' is not an IPv4 network; write its first address and prefix length, as in 10.244.0.0/16.");
-        foreach (var (path, text) in all.Except(all.DistinctBy(item => (item.Item1.Split('[')[0], item.Item2))))
-            yield return new(path, $"'{text}' is listed twice.");
-        if (!spec.Access.ApiElasticIp && !Overlap(spec.Access.ApiCidrs, spec.Access.OperatorCidrs))
-            yield return new("access.apiCidrs",
-                "It admits none of access.operatorCidrs. Add Masterplan's own address.");
-        if (!TryParse(spec.Network.PodCidr, out var pods) || !TryParse(spec.Kubernetes.ServiceCidr, out var services))
-            yield break;
-        if (pods.Contains(services.BaseAddress) || services.Contains(pods.BaseAddress))
-            yield return new("kubernetes.serviceCidr",
-                $"{services} overlaps the pods' network {pods} (network.podCidr); give them separate ranges.");
-        if (1L << Math.Max(0, 24 - pods.PrefixLength) < spec.Masters.Count + spec.PoolsOfWorkers().Sum(pool => LargestSize(pool.Pool)))
-            yield return new("network.podCidr", $"{pods} has fewer /24 networks than the cluster has nodes; take a shorter prefix.");
-        if (services.PrefixLength > 24)
-            yield return new("kubernetes.serviceCidr", $"{services} is too small; use a prefix of /24 or shorter.");
-
-        static IEnumerable<(string, string)> Listed(string path, IReadOnlyList<string> cidrs) =>
-            cidrs.Select((cidr, index) => ($"{path}[{index}]", cidr));
-    }
-
-    private static bool Overlap(IEnumerable<string> some, IEnumerable<string> others)
-    {
-        var overlaps =
-            from one in some.Where(IsNetwork).Select(IPNetwork.Parse)
-            from other in others.Where(IsNetwork).Select(IPNetwork.Parse)
-            select one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
-        return overlaps.Contains(true);
-    }
-
-    /// <summary>IPNetwork reads '10/8' as 0.0.0.10/8, so addresses must be complete.</summary>
-    private static bool TryParse(string text, out IPNetwork network)
-    {
-        network = default;
-        return CidrPattern.IsMatch(text) && IPNetwork.TryParse(text, out network) && network.ToString() == text;
-    }
-
-    /// <summary>sshd, etcd, Kubernetes and haproxy use the refused ports.</summary>
-    private static IEnumerable<ConfigurationFault> Ports(ClusterSpec spec)
-    {
-        if (spec.Kubernetes.ApiPort is < 1 or > 65535 or 22 or 80 or 443 or (>= 2379 and <= 2381) or 8471 or (>= 10248 and <= 10259)
-            or (>= 12379 and <= 12381) or (>= 30000 and <= 32767))
-            yield return new("kubernetes.apiPort",
-                $"{spec.Kubernetes.ApiPort} cannot be the API servers' port: it is not a port, or another part of a node has it.");
-        if (spec.Network.VxlanPort is < 1 or > 65535)
-            yield return new("network.vxlanPort", $"{spec.Network.VxlanPort} is not a port.");
-    }
 
     private static IEnumerable<ConfigurationFault> Texts(ClusterSpec spec)
     {

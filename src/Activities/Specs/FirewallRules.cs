@@ -88,7 +88,7 @@ internal static partial class FirewallRules
             yield return new($"{path}.ports", "Name a port or a range, as in 9100 or 30000-32767.");
         if (rule.Cidrs.Count == 0)
             yield return new($"{path}.cidrs", "Name the networks that may connect. 0.0.0.0/0 is everybody.");
-        foreach (var (index, cidr) in rule.Cidrs.Index().Where(item => !ClusterSpecRules.IsNetwork(item.Item)))
+        foreach (var (index, cidr) in rule.Cidrs.Index().Where(item => !NetworkRules.IsNetwork(item.Item)))
         {
             yield return new($"{path}.cidrs[{index}]",
                 $"'{cidr}' is not an IPv4 network; write its first address and prefix length, as in 203.0.113.0/24.");

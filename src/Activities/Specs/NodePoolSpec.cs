@@ -72,6 +72,8 @@ public record WorkersSpec : NodePoolSpec
 
     [Description("The limits within which cluster-autoscaler adds and removes workers. They need addOns.autoscaler.")]
     public AutoscaleSpec Autoscale { get; init; } = new();
+
+    internal long LargestSize() => Math.Max(Count, Autoscale.Max);
 }
 
 public sealed record AutoscaleSpec
