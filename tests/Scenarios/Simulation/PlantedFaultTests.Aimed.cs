@@ -93,6 +93,29 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "success")]
+    public Task Rollback_that_changes_no_version_is_found() => ShouldBreakAsync(
+        "instead of v1.36.5", Named("the rollback of a minor version"), program => (arguments, token) =>
+            program([.. arguments.Select(one => one == "rollback" ? "compact" : one)], token));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "calendar")]
+    public Task Reboots_outside_their_window_are_found_although_a_person_has_just_run_a_backup()
+    {
+        var exercise = Planted(async trial =>
+        {
+            await trial.SleepAsync(trial.Scene.Now.AddDays(1));
+            await trial.SleepAsync(trial.NextWindow().AddHours(-1));
+            await trial.TypeAsync("backup NAME");
+            await trial.HappenAsync("os-update");
+        });
+
+        return ShouldBreakAsync("outside the", exercise, Tolerant, RebootsWithoutWindows());
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     [Trait(Breaks, "rejection")]
     public Task Rejection_that_is_stored_as_an_approval_is_found()
     {

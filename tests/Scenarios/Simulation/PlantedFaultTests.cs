@@ -77,11 +77,22 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait(Breaks, "calendar")]
-    public Task Reboots_that_ignore_the_windows_are_found()
+    public Task Reboots_that_ignore_the_windows_are_found() =>
+        ShouldBreakAsync("outside the workers' window", Only("os-update"), RebootsWithoutWindows());
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "updates")]
+    public async Task Patch_that_is_postponed_without_an_obstacle_is_found()
     {
-        var maintenance = Simulating.Shipped("os-maintenance");
-        maintenance.Step("Next")["ignoreWindows"]!["expression"] = Literal(true);
-        return ShouldBreakAsync("outside the workers' window", Only("os-update"), maintenance);
+        var history = Script.Of(masters: 1, "patch-appears", "kubernetes: {autoUpgrade: patch}");
+        var patch = Simulating.Shipped("cluster-patch");
+        patch.Step("ConfirmAgain")["problem"]!["expression"] = Literal("It is Monday.");
+
+        var outcome = await Simulating.PlayAsync(history, patch);
+
+        outcome.Told().ShouldContain("is postponed");
+        ShouldBeBroken(outcome, "Nothing speaks against");
     }
 
     [Fact]
@@ -141,6 +152,13 @@ public sealed partial class PlantedFaultTests
             new JsonObject { ["id"] = "SpreadAddOns", ["type"] = "Elsa.Sequence", ["activities"] = new JsonArray([.. lateDrains]) });
 
         return ShouldBreakAsync("all pods of CoreDNS", history with { Spec = twoWorkers }, upgrade);
+    }
+
+    private static JsonNode RebootsWithoutWindows()
+    {
+        var maintenance = Simulating.Shipped("os-maintenance");
+        maintenance.Step("Next")["ignoreWindows"]!["expression"] = Literal(true);
+        return maintenance;
     }
 
     private static JsonObject Literal(JsonNode value) => new() { ["type"] = "Literal", ["value"] = value };
