@@ -204,9 +204,16 @@ internal sealed class Designer(Window window)
     /// <summary>Selects an activity and writes one of its inputs.</summary>
     public async Task WriteAsync(string node, string input, string value)
     {
+        var field = await FillAsync(node, input, value);
+        await field.PressAsync("Tab");
+    }
+
+    /// <summary>The field keeps the focus, so Studio has not taken its value yet.</summary>
+    public async Task<ILocator> FillAsync(string node, string input, string value)
+    {
         var field = (await InputAsync(node, input)).Locator("input, textarea").First;
         await field.FillAsync(value);
-        await field.PressAsync("Tab");
+        return field;
     }
 
     /// <summary>Selects an activity and chooses what one of its inputs offers.</summary>

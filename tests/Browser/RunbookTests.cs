@@ -95,6 +95,28 @@ public sealed class RunbookTests(Chromium chromium) : BrowserTests
     }
 
     [Fact]
+    public async Task A_field_is_kept_if_its_loop_is_left_before_the_next_save()
+    {
+        var literal = Loop.Replace("JavaScript\", \"value\": \"4711", "Literal\", \"value\": \"4711");
+        await Definitions.ImportAsync(literal, Token);
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin);
+        var (page, designer) = (window.Page, new Designer(window));
+        await designer.OpenAsync("loop");
+        await designer.EnterAsync("Each");
+        await page.RunAndWaitForRequestFinishedAsync(
+            () => designer.WriteAsync("Say", "Text", "saved"),
+            new() { Predicate = request => request.PostData?.Contains("\"saved\"") == true });
+
+        await designer.FillAsync("Say", "Text", "unsaved");
+        await designer.LeaveAsync("Each");
+        await designer.PublishAsync();
+
+        var step = Step((await PublishedAsync("loop"))["root"], "Say");
+        DefinitionNodes.Literal(step["text"]).ShouldBe("unsaved");
+        window.Errors.ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task One_changed_deadline_is_one_changed_line_of_the_export()
     {
         const string Workflow = "etcd-compaction";

@@ -181,12 +181,22 @@ const adopt = graph => {
   place(graph);
 };
 
+const announceEdits = interop => {
+  const raise = interop.raiseGraphUpdated.bind(interop);
+  interop.raiseGraphUpdated = () => {
+    const taken = raise();
+    dispatchEvent(new CustomEvent('drawing-edited', { detail: taken }));
+    return taken;
+  };
+};
+
 const adopted = new WeakSet();
 const adoptNew = () => {
-  for (const { graph } of Object.values(graphBindings)) {
+  for (const { graph, interop } of Object.values(graphBindings)) {
     if (!adopted.has(graph) && graph.container.isConnected) {
       adopted.add(graph);
       adopt(graph);
+      announceEdits(interop);
     }
   }
 };

@@ -167,7 +167,10 @@
         return new Response('', { status: 400, headers: { 'x-elsa-workflow-cannot-start': 'True' } });
       options = { ...options, body: JSON.stringify({ ...body, input: { ...body.input, ...input } }) };
     }
-    const response = await send(request, options);
+    const sending = send(request, options);
+    if (options.method === 'POST' && pathname === '/elsa/api/workflow-definitions')
+      delayLeaving(sending.then(answer => answer.clone().text()), 200);
+    const response = await sending;
     if (run && !response.ok)
       tell('The run was not started', await faults(response));
     if (options.method === 'POST' && pathname === '/elsa/api/workflow-definitions' && response.ok) {
@@ -292,6 +295,32 @@
   };
   for (const type of ['pointerdown', 'mousedown', 'pointerup', 'mouseup', 'click'])
     addEventListener(type, holdClick, { capture: true });
+
+  // Studio leaves the body of a loop with the draft that the server has sent last, and drops later edits.
+  // It saves 500 ms after an edit, so a click on the breadcrumbs waits until it has read the answer.
+  const breadcrumbs = 'elsa-workflow-definition-editor .mud-breadcrumbs a';
+  const idle = () => new Promise(done => requestIdleCallback(done, { timeout: 5000 }));
+  let saving = Promise.resolve();
+  let isLeaving = false;
+  const delayLeaving = (work, milliseconds) => {
+    const pause = () => new Promise(done => setTimeout(done, milliseconds));
+    saving = Promise.allSettled([saving, work.then(idle).then(pause)]);
+  };
+  addEventListener('drawing-edited', event => delayLeaving(event.detail, 700));
+  addEventListener('click', async event => {
+    const link = event.target.closest(breadcrumbs);
+    if (!link || isLeaving)
+      return;
+    event.stopImmediatePropagation();
+    event.preventDefault();
+    for (let awaited; awaited !== saving;) {
+      awaited = saving;
+      await awaited.then(idle);
+    }
+    isLeaving = true;
+    [...document.querySelectorAll(breadcrumbs)].find(shown => shown.text === link.text)?.click();
+    isLeaving = false;
+  }, { capture: true });
 
   document.addEventListener('click', event => {
     const link = event.target.closest('a[href]');
