@@ -1,4 +1,5 @@
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Meetings;
 
 namespace Masterplan.Scenarios;
 
@@ -36,8 +37,12 @@ public sealed class AdmissionWebhookTests
         (await PoliciesAsync(stage)).ShouldBe("narrow=Fail outside=Ignore policy=Ignore");
         await ApplyAsync(stage, Backend);
         (await stage.KubectlAsync("wait", "--for=condition=Ready", "pod/policy")).ShouldSucceed();
+        (await stage.RunPlainAsync("status", "demo")).Output
+            .ShouldMatch("(?s)degraded.*Ignore' on the webhook 'outside.example.org'");
+        (await stage.StatusAsync())["conditions"].ShouldContain("webhook/policy.example.org");
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("1");
         (await PoliciesAsync(stage)).ShouldBe("narrow=Fail outside=Ignore policy=Fail");
+        (await stage.StatusAsync())["conditions"].ShouldNotContain("webhook/policy.example.org");
 
         (await stage.RunAsync("backup", "demo")).ShouldSucceed();
         (await stage.RunAsync("restore", "demo")).ShouldSucceed();

@@ -47,8 +47,8 @@ internal static class ClusterObjects
         return workloads;
     }
 
-    public static Task<IReadOnlyList<(string Name, string Text)>> DeadWebhooksAsync(ClusterScope scope, KubernetesApi api) =>
-        WebhookConfiguration.FindUnservedAsync(api, scope.CancellationToken);
+    public static Task<IReadOnlyList<WebhookFault>> DeadWebhooksAsync(ClusterScope scope, KubernetesApi api) =>
+        WebhookConfiguration.FindFaultsAsync(api, scope.CancellationToken);
 
     public static async Task<IReadOnlyList<(string Name, string Text)>> DeadApiServicesAsync(
         ClusterScope scope, KubernetesApi api)

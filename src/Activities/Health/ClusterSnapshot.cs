@@ -3,6 +3,7 @@ using k8s.Models;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Reboots;
 using Masterplan.Activities.Records;
@@ -49,8 +50,8 @@ internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
 
     public Observed<IReadOnlyList<WorkloadPods>> Workloads { get; init; }
 
-    /// <summary>The admission webhooks that fail closed, and have no backend.</summary>
-    public Observed<IReadOnlyList<(string Name, string Text)>> DeadWebhooks { get; init; }
+    /// <summary>The admission webhooks that fail closed without a backend, or are still relaxed.</summary>
+    public Observed<IReadOnlyList<WebhookFault>> DeadWebhooks { get; init; }
 
     public Observed<IReadOnlyList<(string Name, string Text)>> DeadApiServices { get; init; }
 

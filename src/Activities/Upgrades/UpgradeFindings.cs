@@ -27,9 +27,10 @@ public static class UpgradeFindings
         foreach (var server in all)
             findings.AddRange(await RemovedApisAsync(server, minor, cancellationToken));
 
-        var webhooks = await WebhookConfiguration.FindUnservedAsync(api, cancellationToken);
+        var webhooks = await WebhookConfiguration.FindFaultsAsync(api, cancellationToken);
+        var refusing = webhooks.Where(webhook => !webhook.IsRelaxed).Select(webhook => webhook.Text);
         var budgets = await BudgetsAsync(api, solved, cancellationToken);
-        return [.. findings.Distinct(), .. webhooks.Select(webhook => webhook.Text), .. budgets];
+        return [.. findings.Distinct(), .. refusing, .. budgets];
     }
 
     private static async Task<IEnumerable<string>> RemovedApisAsync(

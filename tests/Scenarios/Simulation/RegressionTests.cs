@@ -193,6 +193,12 @@ public sealed class RegressionTests
 
     [Fact]
     [Trait("Length", "long")]
+    public Task A_webhook_that_a_recovery_leaves_open_is_reported() =>
+        WithLateOperator(masters: 1, "backup; webhook-down master-moves; os-update")
+            .ShouldReachAsync("recovery has succeeded | A webhook is not enforced");
+
+    [Fact]
+    [Trait("Length", "long")]
     public Task A_teardown_cancels_the_paused_run_of_a_user()
     {
         var script = WithLateOperator(masters: 1, "backup own-reboot@3 pause@3");

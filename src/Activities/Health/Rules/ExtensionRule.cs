@@ -1,6 +1,7 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Notifications;
 
 [assembly: HealthRule(typeof(ExtensionRule), rank: 55)]
@@ -21,11 +22,21 @@ internal sealed class ExtensionRule : IHealthRule
         if (snapshot.DeadWebhooks.Value is not { } dead)
             return [ApiServerRule.Unread(snapshot, new("webhooks", "webhook"), snapshot.DeadWebhooks.Reason)];
 
-        var remedy = Remedy.Work(Remedy.WebhookDown, "Repair or delete the webhook.");
-        return
-            from webhook in dead
-            select new Condition($"webhook/{webhook.Name}", "webhook") { Remedies = [remedy] }
-                .Fails("A webhook refuses requests", webhook.Text);
+        return dead.Select(webhook => OfWebhook(webhook, snapshot.Cluster));
+    }
+
+    private static Condition OfWebhook(WebhookFault webhook, string cluster)
+    {
+        var repair = Remedy.Work(Remedy.WebhookDown, "Repair or delete the webhook.");
+        var condition = new Condition($"webhook/{webhook.Name}", "webhook") { Remedies = [repair] };
+        if (!webhook.IsRelaxed)
+            return condition.Fails("A webhook refuses requests", webhook.Text);
+
+        // A resource stops no gate, and a restore has to pass one before it enforces its webhooks.
+        var advice = $"Once the backend is ready, `masterplan bootstrap {cluster}` sets 'Fail' again.";
+        return (condition with { Kind = ConditionKind.Resource })
+            .Fails("A webhook is not enforced", webhook.Text)
+            .Advise(advice, repair, Remedy.Run(Remedy.FilesDiffer, $"bootstrap {cluster}"));
     }
 
     private static IEnumerable<Condition> OfApiServices(ClusterSnapshot snapshot)

@@ -62,13 +62,16 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
             () => api.PatchAsync($"{Group}/{Plural}/{Name}", patch, scope.CancellationToken));
     }
 
-    /// <summary>The webhooks that fail closed, and whose service has no endpoint.</summary>
-    public static async Task<IReadOnlyList<(string Name, string Text)>> FindUnservedAsync(
+    /// <summary>The webhooks that fail closed without an endpoint, or that a restore has relaxed.</summary>
+    public static async Task<IReadOnlyList<WebhookFault>> FindFaultsAsync(
         KubernetesApi api, CancellationToken cancellationToken)
     {
-        var findings = new List<(string, string)>();
+        var findings = new List<WebhookFault>();
         foreach (var configuration in await ListAsync(api, cancellationToken))
+        {
             findings.AddRange(await configuration.UnservedAsync(api, cancellationToken));
+            findings.AddRange(configuration.StillRelaxed());
+        }
 
         return findings;
     }
@@ -85,10 +88,16 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
             .Any(endpoint => endpoint?["conditions"]?["ready"]?.GetValue<bool>() != false);
     }
 
-    private async Task<List<(string Name, string Text)>> UnservedAsync(
+    private IEnumerable<WebhookFault> StillRelaxed() =>
+        from name in Webhooks.Where(webhook => !FailsClosed(webhook)).Select(NameOf).Intersect(Relaxed)
+        let text = $"A restore has set 'failurePolicy: Ignore' on the webhook '{name}'. "
+            + $"If its backend is down, repair it, or delete {ObjectFields.Described(Plural, Live)}."
+        select new WebhookFault(name, text, IsRelaxed: true);
+
+    private async Task<List<WebhookFault>> UnservedAsync(
         KubernetesApi api, CancellationToken cancellationToken)
     {
-        var findings = new List<(string, string)>();
+        var findings = new List<WebhookFault>();
         foreach (var webhook in Webhooks.Where(FailsClosed))
         {
             if (webhook["clientConfig"]?["service"] is not { } target)
@@ -103,9 +112,11 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
             var cause = $"its service '{space}/{service}' has no endpoint";
             var text = $"The webhook '{name}' refuses every request that it should check, because {cause}. "
                 + $"Repair the service, or delete {ObjectFields.Described(Plural, Live)}.";
-            findings.Add((name, text));
+            findings.Add(new(name, text, IsRelaxed: false));
         }
 
         return findings;
     }
 }
+
+internal sealed record WebhookFault(string Name, string Text, bool IsRelaxed);
