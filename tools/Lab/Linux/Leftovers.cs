@@ -21,15 +21,17 @@ internal static class Leftovers
         }
     }
 
-    /// <summary>
-    /// Whether a lab's process runs. One that was killed and not yet collected has no command line, nor has its number's next owner this
-    /// one.
-    /// </summary>
+    /// <summary>Whether a lab's process runs, and not another one that has got its number.</summary>
     public static bool IsAlive(int pid)
     {
         try
         {
-            return File.ReadAllText($"/proc/{pid}/cmdline").Contains("Masterplan.Lab", StringComparison.Ordinal);
+            if (File.ReadAllText($"/proc/{pid}/cmdline") is { Length: > 0 } command)
+                return command.Contains("Masterplan.Lab", StringComparison.Ordinal);
+
+            // A lab has no command line during an exec. Zombies and the kernel's threads never have one.
+            var status = File.ReadAllLines($"/proc/{pid}/status");
+            return !status.Contains("State:\tZ (zombie)") && !status.Contains("PPid:\t2");
         }
         catch (IOException)
         {
