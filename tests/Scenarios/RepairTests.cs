@@ -1,7 +1,5 @@
 using System.IO.Compression;
-using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Rehearsals.Harness;
-using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios;
 
@@ -32,23 +30,6 @@ public sealed class RepairTests
         (await stage.RunAsync("support-bundle", "demo", "--output", bundle)).ShouldSucceed();
         await using var zip = await ZipFile.OpenReadAsync(bundle, Token);
         zip.Entries.ShouldContain(entry => entry.FullName.StartsWith("repairs/") && entry.FullName.EndsWith($"{Worker}/system.log") && entry.Length > 0);
-    }
-
-    [Fact]
-    [Trait("Length", "long")]
-    public async Task A_worker_that_is_started_keeps_the_cordon_of_its_drain()
-    {
-        await using var stage = new Stage();
-        using var drill = await BeginAsync(stage, workers: 2);
-        await stage.KubectlSucceedsAsync($"cordon {Worker}");
-        await stage.KubectlSucceedsAsync($"annotate node {Worker} {Cordon.Annotation}=another-run");
-        await drill.PowerOffAsync(Worker);
-        await drill.UntilAsync(Worker, "Unknown");
-
-        (await drill.CheckTwiceAsync()).ShouldSucceed();
-
-        (await drill.ExpectAsync("event", Repaired)).ShouldContain("was started");
-        (await Applications.ReadAsync(stage, $"node {Worker}", "spec.unschedulable")).ShouldBe("true");
     }
 
     [Theory]

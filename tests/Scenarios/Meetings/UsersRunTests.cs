@@ -54,6 +54,24 @@ public sealed class UsersRunTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
+    public async Task A_worker_that_a_repair_starts_keeps_the_cordon_of_a_suspended_drain()
+    {
+        await using var stage = await StageAsync(Drain, Uncordon);
+        await stage.GuardAsync("demo-worker-1");
+        (await stage.RunAsync(Swap("demo-worker-1"))).ShouldExitWith(3);
+        using var drill = new RepairDrill(stage);
+        await drill.ListenAsync();
+        await drill.PowerOffAsync("demo-worker-1");
+        await drill.UntilAsync("demo-worker-1", "Unknown");
+
+        (await drill.CheckTwiceAsync()).ShouldSucceed();
+
+        await drill.ExpectAsync("event", "Worker 'demo-worker-1' is back in service");
+        (await Applications.ReadAsync(stage, "node demo-worker-1", "spec.unschedulable")).ShouldBe("true");
+    }
+
+    [Fact]
     public async Task A_waiting_run_keeps_its_lock_and_a_failed_master_is_still_reported()
     {
         await using var stage = await StageAsync(masters: 3, Lock, Pause);
