@@ -52,6 +52,9 @@ public sealed partial class ServiceTests(LabCluster lab) : IClassFixture<LabClus
     private async Task InstallAsync()
     {
         (await lab.RunAsync(Name, "true")).Succeeded.ShouldBeTrue();
+
+        // Here the node stands for an ordinary server, and not for Flatcar.
+        await RunAsync("mount -o remount,bind,rw /usr");
         await RunAsync("mkdir -p /etc/dotnet; echo /opt/dotnet >/etc/dotnet/install_location");
         var folder = $"{lab.Node(Name).Root}/opt/masterplan";
         await Tool.RunAsync("cp", "-rT", Path.GetDirectoryName(LabCloud.Program)!, folder);

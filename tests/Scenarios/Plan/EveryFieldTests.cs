@@ -45,7 +45,7 @@ public sealed class EveryFieldTests
           "files": [{"path": "/etc/own", "content": "a"}], "sysctls": {"vm.swappiness": "1"}, "kernelModules": ["iscsi_tcp"],
           "autoUpgrade": "patch", "health.http": [{"name": "shop", "url": "https://shop.example.org"}],
           "health.prometheus": [{"name": "up", "url": "https://prometheus.example.org", "query": "up", "min": "1"}],
-          "health.jobs": [{"name": "smoke", "image": "busybox"}],
+          "health.jobs": [{"name": "smoke", "image": "busybox"}], "backup.volumes": [{"namespace": "shop"}],
           "triggers": [{"name": "nightly", "workflow": "cluster-backup", "cron": "0 3 * * *"}],
           "firewallRules": [{"ports": ["9100"], "cidrs": ["203.0.113.0/24"]}], "level": "restricted", "exemptNamespaces": ["monitoring"]
         }
@@ -86,6 +86,7 @@ public sealed class EveryFieldTests
         ChangeEffect.Fixed or ChangeEffect.FixedForExistingNodes or ChangeEffect.NeedsUpgrade => false,
         ChangeEffect.NextUse => plan.Steps().Count == 0,
         ChangeEffect.ReplacesNodes => plan.Texts("losses").Count > 0,
+        _ when path == "access.apiElasticIp" => plan.Steps().Count > 0 && plan.Texts("losses").Count == 1,
         _ => plan.Texts("losses").Count == 0 && (plan.Steps().Count > 0 || Unused.Contains(path)),
     };
 
