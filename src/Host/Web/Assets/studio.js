@@ -299,7 +299,8 @@
   // Studio leaves the body of a loop with the draft that the server has sent last, and drops later edits.
   // It saves 500 ms after an edit, so a click on the breadcrumbs waits until it has read the answer.
   const breadcrumbs = 'elsa-workflow-definition-editor .mud-breadcrumbs a';
-  const idle = () => new Promise(done => requestIdleCallback(done, { timeout: 5000 }));
+  // Safari has no requestIdleCallback.
+  const idle = () => new Promise(done => window.requestIdleCallback?.(done, { timeout: 5000 }) ?? setTimeout(done));
   let saving = Promise.resolve();
   let isLeaving = false;
   const delayLeaving = (work, milliseconds) => {
