@@ -15,7 +15,7 @@ public sealed class LeftoversTests
             answers.Add(Leftovers.IsAlive(process.Id));
         while (ProgramOf(process.Id) != "bash");
         process.Kill();
-        await process.WaitForExitAsync();
+        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
 
         answers.ShouldBe([true]);
         Leftovers.IsAlive(process.Id).ShouldBeFalse();
