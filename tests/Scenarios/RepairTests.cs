@@ -101,6 +101,31 @@ public sealed class RepairTests
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task A_failed_master_is_reported_beside_a_paused_repair()
+    {
+        await using var stage = new Stage();
+        using var drill = await BeginAsync(stage, workers: 2, masters: 3);
+        await drill.CutPathAsync(Worker);
+        (await drill.CheckAsync()).ShouldSucceed();
+        drill.Pass(minutes: 6);
+        using var check = stage.Start("schedules", "run", "repair-check");
+        await stage.UntilAsync(async () => await RepairAsync() is not null);
+        (await stage.RunAsync("runs", "pause", (await RepairAsync())!["id"])).ShouldExitWith(3);
+        await check.EndAsync();
+        await drill.PowerOffAsync("demo-master-3");
+        await drill.UntilAsync("demo-master-3", "Unknown");
+
+        (await drill.CheckTwiceAsync()).ShouldSucceed();
+
+        await drill.ExpectAsync("problem", "A repair of cluster 'demo' is paused");
+        await drill.ExpectAsync("problem", "Master 'demo-master-3' is not Ready");
+
+        async Task<Line?> RepairAsync() => (await stage.RunAsync("runs", "--cluster", "demo")).Lines
+            .FirstOrDefault(run => run["definition"] == "worker-repair");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task A_restart_of_the_kubelet_comes_first_and_the_daily_limit_holds()
     {
         const string Limit = "Cluster 'demo' has reached its limit of repairs";

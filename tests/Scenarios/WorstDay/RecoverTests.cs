@@ -191,6 +191,30 @@ public sealed class RecoverTests
         await stage.ShouldHaveAllMembersAsync();
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_compaction_does_not_harm_a_recovery_that_is_suspended_before_its_swap()
+    {
+        await using var stage = new Stage();
+        await WriteAroundBackupAsync(stage);
+        await using var third = await stage.DoorAsync("demo-master-3");
+        await StrikeAsync(stage, "deleted deleted well");
+        await KubeletAsync("stop");
+        var recovery = (await stage.RunAsync("recover", "demo")).ShouldExitWith(3);
+        recovery.Lines.Last(line => line.Event == "Started")["activity"].ShouldBe("Restore");
+        var compaction = (await stage.RunAsync("compact", "demo")).ShouldExitWith(3);
+        await KubeletAsync("start");
+
+        await stage.SucceedAsync($"runs retry {recovery.Run}");
+
+        await stage.SucceedAsync($"runs retry {compaction.Run}");
+        await ShouldExistAsync(stage, "configmap/early", "configmap/late");
+        await stage.ShouldHaveAllMembersAsync();
+
+        async Task KubeletAsync(string verb) =>
+            (await third.RunAsync(new("systemctl", verb, "kubelet.service"))).Succeeded.ShouldBeTrue();
+    }
+
     private static async Task WriteAroundBackupAsync(Stage stage)
     {
         await stage.BootstrapAsync(masters: 3);
