@@ -30,7 +30,7 @@ public sealed class OsMaintenanceTests(BuiltCluster lab, ITestOutputHelper outpu
         var night = ServingHost.ShiftTo(saturday.AddDays(1) + new TimeSpan(3, 59, 50));
         await using (var killed = Serve(night))
         {
-            await LabCluster.UntilAsync("'lab-master-2' is down", () => Task.FromResult(IsDown("lab-master-2")), seconds: 150);
+            await UntilDownAsync("lab-master-2");
             await killed.KillAsync();
         }
 
@@ -40,7 +40,7 @@ public sealed class OsMaintenanceTests(BuiltCluster lab, ITestOutputHelper outpu
 
         await using (Serve(saturday.AddDays(1) + new TimeSpan(4, 59, 40)))
         {
-            await LabCluster.UntilAsync("'lab-worker-2' is down", () => Task.FromResult(IsDown("lab-worker-2")), seconds: 150);
+            await UntilDownAsync("lab-worker-2");
             await CutPowerAsync(lab.Node("lab-worker-2"));
             await UntilRebootedAsync(BuiltCluster.Plan.AllNodes);
             await LabCluster.UntilAsync("the schedule's runs have ended", HaveEndedAsync);
@@ -85,7 +85,13 @@ public sealed class OsMaintenanceTests(BuiltCluster lab, ITestOutputHelper outpu
         return listed.Code == 0 ? [.. listed.Lines.Where(run => run.GetProperty("definition").GetString() == "os-maintenance")] : [];
     }
 
-    private bool IsDown(string node) => File.ReadAllLines(lab.Node(node).Root + Record)[^1].StartsWith("down", StringComparison.Ordinal);
+    private Task UntilDownAsync(string node) => LabCluster.UntilAsync(
+        $"'{node}' is down",
+        async () => (await File.ReadAllLinesAsync(lab.Node(node).Root + Record))[^1]
+            .StartsWith("down", StringComparison.Ordinal),
+        async () => $"Rebooted: {string.Join(", ", await RebootedAsync())}. Runs:\n"
+            + string.Join('\n', (await lab.Cloud.RunAsync("runs", "--all")).Lines),
+        seconds: 150);
 
     /// <summary>Waits until these have been rebooted, and the reboot lock was released.</summary>
     private Task UntilRebootedAsync(IEnumerable<PlannedNode> nodes)
