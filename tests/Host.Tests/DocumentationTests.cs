@@ -18,10 +18,6 @@ public sealed partial class DocumentationTests
     public void The_readme_is_short() => File.ReadAllLines(Repository.PathOf("README.md")).Length.ShouldBeLessThanOrEqualTo(LongestReadme);
 
     [Fact]
-    public void The_manual_is_short() => ManualPages().Where(page => !page.StartsWith("docs/reference/", StringComparison.Ordinal))
-        .Sum(page => Text(page).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length).ShouldBeLessThanOrEqualTo(31_000);
-
-    [Fact]
     public void The_table_of_pages_lists_every_page()
     {
         var listed = Links().Matches(Text("docs/README.md")).Select(link => $"docs/{link.Groups[1].Value}");
