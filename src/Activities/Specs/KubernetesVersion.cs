@@ -42,8 +42,12 @@ public static class SupportedVersions
     public const string FlannelCniPlugin = "v1.9.1-flannel3";
     public const string Helm = "v4.2.4";
 
-    /// <summary>New specs name it. A spec without a version keeps the default above.</summary>
-    internal const string NewestPatch = "v1.36.8";
+    /// <summary>
+    /// New specs name it. A spec without a version keeps the default above.
+    /// Raise it only to a release that two independent sources confirm, because no node boots without its kubelet.
+    /// These are k3s v1.36.6+k3s1, and kubeadm's pulls of registry.k8s.io/kube-apiserver:v1.36.6 in public logs.
+    /// </summary>
+    internal const string NewestPatch = "v1.36.6";
 
     /// <summary>Installed with every Kubernetes version, although F5 tested it only up to 1.36.</summary>
     public const string NginxIngress = "5.5.4";

@@ -23,6 +23,12 @@ public sealed class FirstSpecTests
         }
     }
 
+    [Theory]
+    [InlineData(FirstSpec.Trial)]
+    [InlineData(FirstSpec.Production)]
+    public void The_version_is_a_confirmed_release(string preset) =>
+        new FirstSpec("no") { Preset = preset }.Check().Kubernetes.Version.ShouldBe("v1.36.6");
+
     [Fact]
     public void A_closed_API_admits_only_the_operator()
     {
