@@ -78,6 +78,7 @@ public sealed class LabCloud : IAsyncDisposable
         ["EXOSCALE_API_ENDPOINT"] = api.Description.Endpoint,
         ["MASTERPLAN_KEYS"] = Path.Combine(folder, "keys"),
         ["MASTERPLAN_DATA"] = Path.Combine(folder, "data"),
+        [OldestKubernetes.Setting] = System.Environment.GetEnvironmentVariable(OldestKubernetes.Setting) ?? "",
     };
 
     /// <summary>The program.</summary>

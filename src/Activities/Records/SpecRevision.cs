@@ -49,9 +49,10 @@ public static class SpecRevision
 
     private static void CheckNew(ClusterSpec spec)
     {
-        if (KubernetesVersion.Parse(spec.Kubernetes.Version).Minor < SupportedVersions.OldestNewMinor)
+        var oldest = OldestKubernetes.Lower(SupportedVersions.OldestNewMinor);
+        if (KubernetesVersion.Parse(spec.Kubernetes.Version).Minor < oldest)
             throw new ConfigurationException($"The spec of cluster '{spec.Name}'", "kubernetes.version", $"New clusters start with "
-                + $"v1.{SupportedVersions.OldestNewMinor} or later, because {spec.Kubernetes.Version} gets no more security fixes soon.");
+                + $"v1.{oldest} or later, because {spec.Kubernetes.Version} gets no more security fixes soon.");
     }
 
     /// <summary>Whether taints would keep an add-on from starting once these workers have left.</summary>

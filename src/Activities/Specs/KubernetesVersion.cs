@@ -61,13 +61,19 @@ public static class SupportedVersions
     /// <summary>By minor version of Kubernetes.</summary>
     private static readonly SortedDictionary<int, int[]> EtcdMinors = new() { [35] = [6], [36] = [6], [37] = [6, 7], [38] = [6, 7] };
 
-    public static string Range { get; } = $"v1.{EtcdMinors.Keys.Min()}.x to v1.{EtcdMinors.Keys.Max()}.x";
+    public static string Range => $"v1.{OldestMinor}.x to v1.{NewestMinor}.x";
 
-    public static bool Has(KubernetesVersion version) => version.Major == 1 && EtcdMinors.ContainsKey(version.Minor);
+    private static int OldestMinor => OldestKubernetes.Lower(EtcdMinors.Keys.First());
+
+    private static int NewestMinor => EtcdMinors.Keys.Last();
+
+    public static bool Has(KubernetesVersion version) => version.Major == 1 && version.Minor >= OldestMinor && version.Minor <= NewestMinor;
 
     /// <summary>Older than every supported version. Clusters that still run it keep working.</summary>
-    public static bool HasDropped(KubernetesVersion version) => version.Major == 1 && version.Minor < EtcdMinors.Keys.First();
+    public static bool HasDropped(KubernetesVersion version) => version.Major == 1 && version.Minor < OldestMinor;
 
     public static IReadOnlyList<int> EtcdFor(KubernetesVersion version) =>
-        Has(version) ? EtcdMinors[version.Minor] : [.. EtcdMinors.Values.SelectMany(minors => minors).Distinct()];
+        Has(version)
+            ? EtcdMinors[Math.Max(version.Minor, EtcdMinors.Keys.First())]
+            : [.. EtcdMinors.Values.SelectMany(minors => minors).Distinct()];
 }

@@ -28,6 +28,9 @@ internal sealed class LabProcess : IAsyncDisposable
     public static LabProcess Start(string name, int masters, int workers) =>
         new(name, Start([Lab, "up", name, $"{masters}", $"{workers}", "--stand-ins"]));
 
+    /// <summary>Starts to build the cluster of a spec file.</summary>
+    public static LabProcess Start(string name, string spec) => new(name, Start([Lab, "up", name, spec, "--stand-ins"]));
+
     /// <summary>Starts a test, which has a lab of its own.</summary>
     public static LabProcess StartTest(string name, string method) => new(name, Start([.. Switch.OwnProgram, "-method", method, "-noColor"]));
 

@@ -92,7 +92,7 @@ internal static class LabCommand
             ? $"kubernetes: {{ version: {version} }}"
             : SpecOf(versionOrSpec);
         var name = YamlObjects.Parse(text ?? throw new LabException(Usage)) is [var spec, ..] ? spec["name"]?.ToString() : null;
-        return WithAutoscaler(ClusterSpecReader.Read(text, name ?? "lab"));
+        return WithAutoscaler(LabSpec.Read(text, name ?? "lab"));
     }
 
     private static ClusterPlan WithAutoscaler(ClusterSpec spec) => new(spec with { AddOns = spec.AddOns with { Autoscaler = Autoscaler } });
@@ -109,7 +109,7 @@ internal static class LabCommand
     {
         if (SpecOf(size) is not { } text)
             return Say(Usage, 2);
-        var plan = new ClusterPlan(ClusterSpecReader.Read(text, name));
+        var plan = new ClusterPlan(LabSpec.Read(text, name));
         if (artifacts == Downloaded)
             await FetchAsync(artifacts, WithAutoscaler(plan.Spec));
         if (!Switch.IsInside)

@@ -6,6 +6,16 @@ namespace Masterplan.Lab.Commands;
 /// <summary>Adapts a spec for Exoscale to the lab.</summary>
 internal static class LabSpec
 {
+    /// <summary>Reads the spec of a lab. An older Kubernetes is admitted for this process, and for the programs that it starts.</summary>
+    public static ClusterSpec Read(string text, string name)
+    {
+        var written = ClusterSpecReader.Bind(text, name, isStored: false).Spec.Kubernetes.Version;
+        if (KubernetesVersion.TryParse(written, out var version) && version.Minor < OldestKubernetes.Lower(SupportedVersions.OldestNewMinor))
+            Environment.SetEnvironmentVariable(OldestKubernetes.Setting, $"1.{version.Minor}");
+
+        return ClusterSpecReader.Read(text, name);
+    }
+
     public static ClusterSpec Of(ClusterSpec spec, bool isReal, ArtifactsSpec mirror) => spec with
     {
         Access = FromSwitch(spec.Access),
@@ -27,7 +37,7 @@ internal static class LabSpec
             return path;
 
         var folder = Path.GetDirectoryName(lab.Kubeconfig)!;
-        var first = ClusterSpecReader.Read(File.ReadAllText($"{folder}/spec.yaml"), lab.Name);
+        var first = Read(File.ReadAllText($"{folder}/spec.yaml"), lab.Name);
         var spec = Of(draft.Spec, lab.Artifacts is not null, first.Artifacts) with
         {
             Name = draft.Spec.Name.Length > 0 ? draft.Spec.Name : lab.Name,
