@@ -20,6 +20,7 @@ public sealed class ArtifactsTests : IDisposable
         var missing = new Artifacts(folder).Missing(Plan);
         missing.ShouldBe([.. Artifacts.Binaries(Plan), .. Artifacts.Images(Plan)]);
         missing.ShouldContain("https://dl.k8s.io/v1.36.6/bin/linux/amd64/kubelet");
+        missing.ShouldContain(url => url.EndsWith("/crictl-v1.33.0-linux-amd64.tar.gz", StringComparison.Ordinal));
         missing.ShouldContain("registry.k8s.io/kube-apiserver:v1.36.6");
         missing.ShouldContain(image => image.StartsWith("registry.k8s.io/coredns/coredns:v", StringComparison.Ordinal));
     }

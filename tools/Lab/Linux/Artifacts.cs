@@ -16,6 +16,10 @@ internal sealed class Artifacts(string folder)
     private const string FlatcarContainerd = "2.2.5";
     private const string ContainerdReleases = "https://github.com/containerd/containerd/releases/download";
 
+    /// <summary>The version in Flatcar 4757.</summary>
+    private const string Crictl = "https://github.com/kubernetes-sigs/cri-tools/releases/download/v1.33.0/crictl-v1.33.0-linux-amd64.tar.gz";
+    private const string Runc = "https://github.com/opencontainers/runc/releases/download/v1.3.6/runc.amd64";
+
     /// <summary>Its path; relative ones count from where <c>./lab</c> was called.</summary>
     public string Folder { get; } = Path.GetFullPath(
         folder, Environment.GetEnvironmentVariable("LAB_FOLDER") ?? Environment.CurrentDirectory);
@@ -24,12 +28,7 @@ internal sealed class Artifacts(string folder)
     public string Conformance => $"{Folder}/conformance";
 
     /// <summary>What Flatcar brings, and Debian has only older.</summary>
-    private static readonly IReadOnlyList<string> OfSystem =
-    [
-        ContainerdUrl(FlatcarContainerd),
-        "https://github.com/kubernetes-sigs/cri-tools/releases/download/v1.36.0/crictl-v1.36.0-linux-amd64.tar.gz",
-        "https://github.com/opencontainers/runc/releases/download/v1.3.6/runc.amd64",
-    ];
+    private static readonly IReadOnlyList<string> OfSystem = [ContainerdUrl(FlatcarContainerd), Crictl, Runc];
 
     /// <summary>The upstream addresses of the binaries that a cluster needs.</summary>
     public static IReadOnlyList<string> Binaries(ClusterPlan plan) => [.. Of(plan).Binaries, .. OfSystem];
@@ -78,11 +77,9 @@ internal sealed class Artifacts(string folder)
             .Where(file => file.DirectoryName != Conformance).OrderBy(file => file.FullName, StringComparer.Ordinal);
         var key = string.Concat(files.Select(
             file => string.Create(CultureInfo.InvariantCulture, $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}\n")));
-        return new(
-            $"{Folder}/binaries",
-            [],
-            await BaseImage.BuildOnceAsync(
-                "Real", key, [Folder, containerd, .. Images(plan).Where(image => image.Contains('@', StringComparison.Ordinal))]));
+        string[] programs = [PathOf(ContainerdUrl(containerd)), PathOf(Crictl), PathOf(Runc)];
+        var pinned = Images(plan).Where(image => image.Contains('@', StringComparison.Ordinal));
+        return new($"{Folder}/binaries", [], await BaseImage.BuildOnceAsync("Real", key, [$"{Folder}/images", .. programs, .. pinned]));
     }
 
     private static string ContainerdUrl(string version) =>
