@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsals.Harness;
 
@@ -42,9 +43,52 @@ public sealed class TrafficTests
         (await FindingsAsync(stage)).ShouldContain("traffic/pod-network/demo-worker-1");
     }
 
-    private static async Task<List<string>> FindingsAsync(Stage stage)
+    [Fact]
+    public async Task A_missing_program_is_named_and_nothing_else_is_blamed()
     {
-        var status = (await stage.RunAsync("status", "demo")).Summary.Json;
-        return [.. status.GetProperty("findings").EnumerateArray().Select(finding => $"{finding.GetProperty("key")}")];
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await stage.UntilAsync(async () => !(await stage.RunAsync("status", "demo")).Output.Contains("not tested"));
+        string[] ofAllNodes = ["socat", "dig", "ping", "curl", "nsenter", "ip", "grep", "bash", "timeout", "sudo", "crictl", "systemctl", "find", "cat"];
+        var cases = ofAllNodes.Select(program => ("demo-worker-1", program)).Concat([("demo-master-1", "df"), ("demo-master-1", "date")]);
+
+        foreach (var (node, program) in cases)
+        {
+            var programs = (await stage.MachineAsync(node)).Programs;
+            programs.Remove(program);
+
+            var status = await stage.RunAsync("status", "demo");
+
+            status.Output.ShouldContain($"The program {program} is missing");
+            KeysOf(status.Summary.Json, "findings").ShouldBe([$"program/{program}/{node}"]);
+            status.Summary.Json.GetProperty("conditions").EnumerateArray()
+                .Where(condition => $"{condition.GetProperty("kind")}" != "care")
+                .ShouldAllBe(condition => $"{condition.GetProperty("state")}" != "false");
+            programs.Restore(program);
+        }
+
+        (await stage.MachineAsync("demo-master-1")).Programs.Remove("etcdctl");
+        var withoutEtcdctl = (await stage.RunPlainAsync("status", "demo")).Output;
+        withoutEtcdctl.ShouldContain("etcdctl is missing on 'demo-master-1'");
+        withoutEtcdctl.ShouldNotContain("does not answer");
     }
+
+    [Fact]
+    public async Task A_path_that_cannot_be_tested_stops_a_gate_although_it_is_older_than_the_run()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunPlainAsync("ssh", "demo", "demo-worker-1", "--", "mount --bind /dev/null /usr/bin/dig")).ShouldSucceed();
+
+        var stopped = await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(more: "addOns: {metricsServer: true, ingress: none, volumes: false, networkPolicies: false}"));
+
+        stopped.Incidents.ShouldHaveSingleItem().ShouldMatch("did not pass the gate.*The program dig is missing on 'demo-worker-1'");
+        (await stage.RunAsync("runs", "skip", stopped.Run)).ShouldSucceed();
+    }
+
+    private static List<string> KeysOf(JsonElement status, string list) =>
+        [.. status.GetProperty(list).EnumerateArray().Select(condition => $"{condition.GetProperty("key")}")];
+
+    private static async Task<List<string>> FindingsAsync(Stage stage) =>
+        KeysOf((await stage.RunAsync("status", "demo")).Summary.Json, "findings");
 }

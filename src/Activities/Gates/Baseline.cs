@@ -17,13 +17,19 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
     /// <summary>The workers that the run has cordoned because they are cut off.</summary>
     public IReadOnlyList<string> Cordoned { get; init; } = [];
 
-    public static Task<Baseline?> FindAsync(ClusterScope scope) =>
-        scope.Databases.FindDocumentAsync<Baseline>(DocumentOf(scope.Run, scope.Cluster), scope.CancellationToken);
+    /// <summary>False if release 0.4.0 took it, whose probe had no controls.</summary>
+    public bool HasControls { get; init; }
+
+    public static async Task<Baseline?> FindAsync(ClusterScope scope)
+    {
+        var stored = await scope.Databases.FindDocumentAsync<Baseline>(DocumentOf(scope.Run, scope.Cluster), scope.CancellationToken);
+        return stored?.WithoutDoubtfulProblems();
+    }
 
     public static Task ChangeAsync(ClusterScope scope, Func<Baseline, Baseline> change) =>
         scope.Databases.ChangeDocumentAsync<Baseline>(
             DocumentOf(scope.Run, scope.Cluster),
-            stored => change(stored ?? new(scope.Cluster, []) { IsBlind = true }),
+            stored => change((stored ?? new(scope.Cluster, []) { IsBlind = true }).WithoutDoubtfulProblems()),
             scope.CancellationToken);
 
     public static async Task AcceptAsync(ClusterScope scope, IReadOnlyList<Condition> problems)
@@ -37,9 +43,9 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
 
     public static Baseline Of(ClusterSnapshot snapshot)
     {
-        var problems = Conditions.Of(snapshot).Where(condition => condition.HarmsHealth);
+        var problems = Conditions.Of(snapshot).Where(condition => condition is { HarmsHealth: true, IsUntestable: false });
         var hasSsh = snapshot.Machines.Values.Any(machine => machine.Value is not null);
-        return new(snapshot.Cluster, [.. problems]) { IsBlind = snapshot.Nodes.Value is null || !hasSsh };
+        return new(snapshot.Cluster, [.. problems]) { IsBlind = snapshot.Nodes.Value is null || !hasSsh, HasControls = true };
     }
 
     /// <summary>The user's checks have never passed in it.</summary>
@@ -47,7 +53,7 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
     {
         var checks = HealthRules.Checks(plan.Spec.Health)
             .Select(item => new Condition(CheckVerdict.KeyOf(item.Check), "check"));
-        return new(plan.Name, [.. checks]);
+        return new(plan.Name, [.. checks]) { HasControls = true };
     }
 
     public static bool CutsOff(Condition condition) =>
@@ -72,6 +78,12 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
             .Where(condition => condition.IsTrue && IsOfTraffic(condition))
             .Where(condition => condition.Part is TrafficParts.PodNetwork or TrafficParts.KubeProxy);
         return [.. nodes.Except(proofs.Select(proof => proof.Node ?? ""))];
+    }
+
+    public Baseline WithoutDoubtfulProblems()
+    {
+        var proven = Problems.Where(problem => HasControls || !TrafficParts.IsDoubtfulWithoutControls(problem.Key));
+        return this with { Problems = [.. proven], HasControls = true };
     }
 
     /// <summary>A part that could not be read before the change is no proof that the change did no harm.</summary>

@@ -149,8 +149,9 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
     private async Task<GateVerdict> ObjectAsync(List<Condition> problems)
     {
         // A node that is away, or a part that cannot be read, proves nothing. The step's deadline ends that wait.
+        // A test that does not work stops the change as a fault does, because waiting would not repair it.
         var isEvidence = !problems.Exists(problem => problem.IsOfFailedNode)
-            && problems.Exists(problem => problem.IsFalse || problem.Kind == ConditionKind.Check);
+            && problems.Exists(problem => problem.IsFalse || problem.IsUntestable || problem.Kind == ConditionKind.Check);
         var now = DurableActivity.Spent(scope.Context);
         var state = _state with
         {

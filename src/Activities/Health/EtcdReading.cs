@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 
@@ -50,7 +51,11 @@ internal sealed record EtcdReading(IReadOnlyList<EtcdMember> Members, EtcdHealth
             var seen = await Observed.ReadAsync(scope, subject, Patience, async own =>
             {
                 await using var node = await own.OpenAsync(master);
-                return Of(own.Plan, await new EtcdCtl(node, cluster, endpoints).ObserveAsync(own.CancellationToken));
+                var observation = await new EtcdCtl(node, cluster, endpoints).ObserveAsync(own.CancellationToken);
+                if (observation.Members.All(member => member.Status is null))
+                    await ProgramTrial.RequireAsync(node, own.CancellationToken, NodePrograms.Etcdctl);
+
+                return Of(own.Plan, observation);
             });
             if (seen.Value is { Health.HasQuorum: true } reading)
             {

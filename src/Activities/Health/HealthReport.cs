@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Health;
@@ -20,6 +21,9 @@ internal sealed record HealthReport(IReadOnlyList<HealthProblem> Problems, IRead
 {
     private const int MostNamed = 10;
 
+    /// <summary>False if release 0.4.0 wrote it, whose probe had no controls.</summary>
+    public bool HasControls { get; init; }
+
     /// <summary>A part that is unknown because of a known fault adds nothing to that fault.</summary>
     public static HealthReport Of(ClusterSnapshot snapshot)
     {
@@ -33,7 +37,7 @@ internal sealed record HealthReport(IReadOnlyList<HealthProblem> Problems, IRead
                 Available = condition.Available,
             };
         var workloads = snapshot.Workloads.Value?.ToDictionary(pods => pods.Title, pods => pods.Available);
-        return new([.. problems], workloads);
+        return new([.. problems], workloads) { HasControls = true };
     }
 
     /// <summary>Null for an empty string.</summary>
@@ -69,6 +73,7 @@ internal sealed record HealthReport(IReadOnlyList<HealthProblem> Problems, IRead
     private bool Explains(HealthProblem later) => later switch
     {
         { IsMissingData: true } => false,
+        _ when !HasControls && TrafficParts.IsDoubtfulWithoutControls(later.Key) => false,
         { Available: { } available } => Workloads is not null && available >= Workloads.GetValueOrDefault(later.Key),
         _ => Problems.Any(earlier => earlier.Key == later.Key && !earlier.IsMissingData),
     };

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -35,11 +36,25 @@ internal sealed record MachineFacts
     /// <summary>The last errors of the first unit that is not active, or else of the kubelet of a NotReady node.</summary>
     public string Errors { get; init; } = "";
 
+    /// <summary>The readings that mean nothing, because one of their programs does not work.</summary>
+    public IReadOnlyDictionary<MachineReading, ProgramFault> Unread { get; init; } =
+        ImmutableDictionary<MachineReading, ProgramFault>.Empty;
+
     public string? FirstInactiveUnit => Units.FirstOrDefault(unit => unit.State != "active").Name;
 
     public bool IsStopped(string name) => Units.Any(unit => unit.Name == name && unit.State is "inactive" or "failed");
 
     public static string ManifestOf(string pod) => $"{NodePaths.Manifests}/{pod}.yaml";
+}
+
+internal enum MachineReading
+{
+    Units,
+    Sandboxes,
+    Files,
+    Sysctls,
+    Disk,
+    Clock,
 }
 
 internal sealed class MachineReader(ClusterScope scope, PlannedNode planned, INode node)
@@ -56,6 +71,7 @@ internal sealed class MachineReader(ClusterScope scope, PlannedNode planned, INo
 
     private readonly CancellationToken _token = scope.CancellationToken;
     private readonly bool _isFlannel = scope.Plan.Spec.Network.IsFlannel();
+    private readonly Dictionary<MachineReading, ProgramFault> _unread = [];
 
     public static async Task<ImmutableDictionary<string, Observed<MachineFacts>>> ReadAllAsync(
         ClusterScope scope, ClusterSnapshot snapshot)
@@ -92,16 +108,44 @@ internal sealed class MachineReader(ClusterScope scope, PlannedNode planned, INo
     private async Task<MachineFacts> FactsAsync()
     {
         var isMaster = planned.Role == NodeRole.Master;
-        return new()
+        var facts = new MachineFacts
         {
             Units = await UnitsAsync(),
             // crictl gives up after 2 s, which a busy machine may exceed once.
             Sandboxes = await SandboxesAsync() ?? await SandboxesAsync(),
             MissingFiles = await MissingFilesAsync(),
-            Sysctls = await LiveSysctls.DriftAsync(node, _token),
+            Sysctls = await SysctlsAsync(),
             FreeBytes = isMaster ? await NumberAsync("df", "--block-size=1", "--output=avail", "/var/lib") : null,
             ClockOffset = isMaster ? await ClockOffsetAsync() : null,
         };
+
+        if (facts.Sandboxes is null)
+            await ProveAsync(MachineReading.Sandboxes, "crictl");
+        if (isMaster && facts.FreeBytes is null)
+            await ProveAsync(MachineReading.Disk, "df");
+        if (isMaster && facts.ClockOffset is null)
+            await ProveAsync(MachineReading.Clock, "date");
+
+        return facts with { Unread = _unread };
+    }
+
+    /// <summary>A reading that looks bad counts only if its programs pass their controls.</summary>
+    private async Task<bool> ProveAsync(MachineReading reading, params string[] programs)
+    {
+        if (await ProgramTrial.FindFaultAsync(node, _token, programs) is not { } fault)
+            return true;
+
+        _unread[reading] = fault;
+        return false;
+    }
+
+    private async Task<IReadOnlyList<SysctlDrift>> SysctlsAsync()
+    {
+        var drift = await LiveSysctls.DriftAsync(node, _token);
+        if (drift is null)
+            await ProveAsync(MachineReading.Sysctls, "cat", "find", "grep");
+
+        return drift ?? [];
     }
 
     private async Task<MachineFacts> ExamineAsync(MachineFacts facts)
@@ -129,10 +173,12 @@ internal sealed class MachineReader(ClusterScope scope, PlannedNode planned, INo
 
         var result = await node.RunAsync(new(["systemctl", "is-active", .. units]), _token);
         var states = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        if (states.Length != units.Count)
+        if (states.Length == units.Count)
+            return [.. units.Zip(states)];
+        if (await ProveAsync(MachineReading.Units, "systemctl"))
             throw new NodeException($"systemd does not answer: {result.Error.Trim()}", isTransient: true);
 
-        return [.. units.Zip(states)];
+        return [];
     }
 
     private async Task<Dictionary<string, string>?> SandboxesAsync()
@@ -145,7 +191,7 @@ internal sealed class MachineReader(ClusterScope scope, PlannedNode planned, INo
                 .GroupBy(pod => $"{pod!["metadata"]!["name"]}", pod => $"{pod!["id"]}")
                 .ToDictionary(ids => ids.Key, ids => ids.First());
         }
-        catch (NodeException)
+        catch (Exception exception) when (exception is NodeException or JsonException)
         {
             // If the connection is the cause, the next command fails too.
             return null;
@@ -164,7 +210,8 @@ internal sealed class MachineReader(ClusterScope scope, PlannedNode planned, INo
 
         var folders = needed.Select(path => Path.GetDirectoryName(path)!).Distinct();
         var listing = await node.RunAsync(new(["find", "-H", .. folders, "-maxdepth", "1"]), _token);
-        return [.. needed.Except(listing.Output.Split('\n'))];
+        var missing = needed.Except(listing.Output.Split('\n')).ToList();
+        return missing.Count > 0 && await ProveAsync(MachineReading.Files, "find") ? missing : [];
     }
 
     private async Task<TimeSpan?> ClockOffsetAsync()

@@ -17,13 +17,17 @@ internal static class LiveSysctls
     private static readonly string[] PodForwarding =
         [$"{Interfaces}.cni0.forwarding", $"{Interfaces}.flannel/1.forwarding"];
 
-    /// <summary>Compares with the files that the node has, even if they are not those of the spec.</summary>
-    public static async Task<IReadOnlyList<SysctlDrift>> DriftAsync(
+    /// <summary>Compares with the files that the node has, even if they are not those of the spec. Null if nothing was read.</summary>
+    public static async Task<IReadOnlyList<SysctlDrift>?> DriftAsync(
         INode node, CancellationToken cancellationToken)
     {
         var files = await node.RunAsync(
             new("cat", SettingsFiles.BaseSysctls, SettingsFiles.Sysctls), cancellationToken);
-        return await CompareAsync(node, Parse(files.Output), cancellationToken);
+        var wanted = Parse(files.Output);
+        var live = await ReadAsync(node, wanted.Keys.Union(PodForwarding), cancellationToken);
+        var isRead = wanted.Count > 0 && live.Count > 0;
+        var drift = Compare(wanted, live);
+        return isRead || drift.Count > 0 ? drift : null;
     }
 
     /// <summary>Sets the values that differ, which needs no restart.</summary>
@@ -32,7 +36,7 @@ internal static class LiveSysctls
     {
         var own = desired.Settings.Sysctls;
         var wanted = Parse(SettingsFiles.BaseSysctlsText).Concat(own).ToDictionary();
-        var drift = await CompareAsync(node, wanted, scope.CancellationToken);
+        var drift = Compare(wanted, await ReadAsync(node, wanted.Keys.Union(PodForwarding), scope.CancellationToken));
 
         // A changed unit sets the user's values itself, after the inventory has recorded the earlier ones.
         var isUnitChanging = changes.Units.Any(unit => unit.Name == SettingsFiles.Unit);
@@ -120,11 +124,8 @@ internal static class LiveSysctls
         }
     }
 
-    private static async Task<IReadOnlyList<SysctlDrift>> CompareAsync(
-        INode node, Dictionary<string, string> wanted, CancellationToken cancellationToken)
+    private static List<SysctlDrift> Compare(Dictionary<string, string> wanted, Dictionary<string, string> live)
     {
-        var live = await ReadAsync(node, wanted.Keys.Union(PodForwarding), cancellationToken);
-
         // ip_forward sets the forwarding of every interface, but each can be switched off afterwards.
         if (live.GetValueOrDefault(Forwarding) == "1"
             && !wanted.ContainsKey($"{Interfaces}.default.forwarding"))
@@ -153,7 +154,7 @@ internal static class LiveSysctls
         var values = new Dictionary<string, string>();
         foreach (var line in found.Output.Split('\n'))
         {
-            if (line.Split(':', 2) is [var path, var value])
+            if (line.Split(':', 2) is [var path, var value] && path.StartsWith(Root, StringComparison.Ordinal))
                 values.TryAdd(SwapSeparators(path[Root.Length..]), value);
         }
 

@@ -27,6 +27,7 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     internal const string UpdateIsSound = "update-is-sound";
     internal const string StillFails = "still-fails";
     internal const string AddressChanged = "address-changed";
+    internal const string ProgramMissing = "program-missing";
 
     public static Remedy StartMachine { get; } = Work(MachineStopped, "Start the instance in Exoscale's portal.");
 

@@ -32,6 +32,7 @@ public sealed class SimulatedMachine : IDisposable
         Artifacts = new Artifacts(Disk);
         Ports = new PortTable(world.Network.Changed);
         Network = new NetworkStack(this);
+        Programs = new InstalledPrograms(this);
         Units = new UnitManager(this);
         Containers = new ContainerRuntime(this);
         Commands = new CommandTable(this);
@@ -63,6 +64,8 @@ public sealed class SimulatedMachine : IDisposable
     public PortTable Ports { get; }
 
     public NetworkStack Network { get; }
+
+    public InstalledPrograms Programs { get; }
 
     public UnitManager Units { get; }
 

@@ -1,6 +1,9 @@
+using System.Text.Json;
 using Masterplan.Activities.Gates;
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
+using Masterplan.Activities.Tests.Health;
 
 namespace Masterplan.Activities.Tests.Gates;
 
@@ -27,6 +30,36 @@ public sealed class BaselineTests
         var unproven = Baseline.Unproven(["a"], [TrafficParts.Subject("kube-proxy", working).Holds()]);
 
         new Baseline("demo", [Traffic(earlier)]).Excuses(Traffic("?pod-network a"), unproven).ShouldBe(passes);
+    }
+
+    [Fact]
+    public void A_test_that_does_not_work_is_no_excuse()
+    {
+        var path = new TrafficPath(Snapshots.Worker, "", PathKinds.Dns, TrafficPath.Works);
+        var paths = new[] { path.Lacking(new("dig")), (path with { Kind = PathKinds.Pod }).Untestable("Out of memory.") };
+        var snapshot = Snapshots.Sound with { Traffic = new(new(paths)) };
+
+        snapshot.Keys().ShouldBe($"program/dig/{Snapshots.Worker} traffic/pod-network/{Snapshots.Worker}");
+        Baseline.Of(snapshot).Problems.ShouldBeEmpty();
+        HealthReport.Of(snapshot).WorseThan(HealthReport.Of(snapshot)).Count.ShouldBe(2);
+    }
+
+    [Theory]
+    [InlineData("pod-network", false)]
+    [InlineData("kube-proxy", false)]
+    [InlineData("dns", true)]
+    public void A_baseline_of_a_probe_without_controls_excuses_no_fault_that_it_may_have_invented(string part, bool isExcused)
+    {
+        var fault = Traffic($"{part} a");
+        var ofGate = $$"""{"cluster": "demo", "problems": [{"key": "{{fault.Key}}", "part": "{{part}}", "node": "a", "state": "false"}]}""";
+        var ofCheck = HealthReport.Parse($$"""{"problems": [{"key": "{{fault.Key}}", "text": ""}]}""", "baseline")!;
+
+        var stored = JsonSerializer.Deserialize<Baseline>(ofGate, JsonSerializerOptions.Web)!;
+
+        stored.WithoutDoubtfulProblems().Explains(fault).ShouldBe(isExcused);
+        (stored with { HasControls = true }).WithoutDoubtfulProblems().Explains(fault).ShouldBeTrue();
+        ofCheck.WorseThan(ofCheck).Count.ShouldBe(isExcused ? 0 : 1);
+        ofCheck.WorseThan(ofCheck with { HasControls = true }).ShouldBeEmpty();
     }
 
     private static Condition Traffic(string text)

@@ -9,6 +9,13 @@ public sealed class TrafficEventsTests
         "routes-lost; vxlan-dropped; small-mtu; service-rules-lost; dns-typo; dns-stopped",
         "restart flanneld", "iptables -t raw -D", "mtu 1500", "-x kube-proxy", "masterplan bootstrap");
 
+    [Fact]
+    public Task A_missing_program_is_named_and_restored() => PlayAsync("program-lost; program-lost", "Restore the program");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task An_upgrade_waits_at_a_node_that_cannot_be_tested() => PlayAsync("program-lost#1 upgrade", "Restore the program", "runs retry");
+
     [Theory]
     [Trait("Length", "long")]
     [InlineData("bad-sysctl", "corrected.yaml")]

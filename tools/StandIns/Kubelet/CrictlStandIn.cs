@@ -11,6 +11,9 @@ internal static class CrictlStandIn
     {
         switch (arguments)
         {
+            case ["--version"]:
+                Console.WriteLine("crictl version stand-in");
+                return;
             case ["pull", var image] when image.Contains('/') && image.Contains(':'):
                 Console.WriteLine($"Image is up to date for {image}");
                 return;

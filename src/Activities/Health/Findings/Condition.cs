@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Health.Findings;
@@ -41,6 +42,10 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     [JsonIgnore]
     public bool IsOfFailedNode { get; init; }
 
+    /// <summary>The part is unknown because its test does not work. No baseline excuses that.</summary>
+    [JsonIgnore]
+    public bool IsUntestable { get; init; }
+
     /// <summary>The nodes that the cause names.</summary>
     [JsonIgnore]
     public IReadOnlyList<string> Nodes { get => field ?? (Node is null ? [] : [Node]); init; }
@@ -75,6 +80,8 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     [JsonIgnore]
     public bool IsDue => IsFalse && Kind == ConditionKind.Care;
 
+    public static string KeyOfProgram(string program, string node) => $"program/{program}/{node}";
+
     public Condition Holds() => this with { State = ConditionState.True };
 
     public Condition Fails(string title, string cause) =>
@@ -82,6 +89,10 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
 
     public Condition Unknown(string reason) =>
         this with { State = ConditionState.Unknown, Title = "A part could not be read", Cause = reason };
+
+    /// <summary>For an unknown part of a node, whose test needs this program.</summary>
+    public Condition Lacks(ProgramFault fault) =>
+        this with { IsUntestable = true, ExplainedBy = KeyOfProgram(fault.Program, Node!) };
 
     public Condition Advise(string advice, params IReadOnlyList<Remedy> remedies) =>
         this with { Advice = advice, Remedies = remedies };

@@ -89,6 +89,10 @@ internal sealed class NodeRule : IHealthRule
 
         private Condition Part(string key, string part) => new(key, part, _node) { Kind = ConditionKind.Component };
 
+        /// <summary>Null if the programs of the reading work.</summary>
+        private Condition? Untested(Condition part, MachineReading reading) =>
+            facts.Unread.GetValueOrDefault(reading) is { } fault ? part.Unknown(fault.Describe(_node)).Lacks(fault) : null;
+
         private Condition OfUnit(string unit, string state)
         {
             var name = Path.GetFileNameWithoutExtension(unit);
@@ -96,6 +100,8 @@ internal sealed class NodeRule : IHealthRule
             var hangs = unit == NodeUnits.Containerd && facts.Sandboxes is null;
             if (state == "active" && !hangs)
                 return condition.Holds();
+            if (state == "active" && Untested(condition, MachineReading.Sandboxes) is { } untested)
+                return untested;
 
             var symptom = state == "active" ? "does not answer" : $"is not running ({state})";
             return AdviseRestart(condition.Fails("A unit is down", $"{name} on '{_node}' {symptom}."), unit);
@@ -113,6 +119,8 @@ internal sealed class NodeRule : IHealthRule
                     .AdviseCommand(_bootstrap, "restores it", Remedy.FilesDiffer);
             }
 
+            if (Untested(pod, MachineReading.Sandboxes) is { } untested)
+                return untested;
             if (facts.Sandboxes is null)
                 return pod.Unknown("containerd does not answer.") with { ExplainedBy = $"unit/containerd/{_node}" };
 
@@ -136,7 +144,7 @@ internal sealed class NodeRule : IHealthRule
             var plugins = Part($"cni/{_node}", "cni");
             var missing = facts.MissingFiles.FirstOrDefault(path => Path.GetDirectoryName(path) != NodePaths.Manifests);
             if (missing is null)
-                return plugins.Holds();
+                return Untested(plugins, MachineReading.Files) ?? plugins.Holds();
 
             return plugins
                 .Fails("New pods get no network", $"{missing} is missing on '{_node}', so no new pod starts there.")
@@ -147,7 +155,7 @@ internal sealed class NodeRule : IHealthRule
         {
             var sysctls = Part($"sysctl/{_node}", "sysctl");
             if (facts.Sysctls.Count == 0)
-                return sysctls.Holds();
+                return Untested(sysctls, MachineReading.Sysctls) ?? sysctls.Holds();
 
             var drifts = facts.Sysctls.Select(drift => $"{drift.Key} is {drift.Actual} instead of {drift.Wanted}");
             var values = string.Join(", ", drifts);

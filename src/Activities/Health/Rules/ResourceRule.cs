@@ -39,7 +39,7 @@ internal sealed class ResourceRule : IHealthRule
     {
         var disk = new Condition($"disk/{master}", "disk", master) { Kind = ConditionKind.Resource };
         if (facts?.FreeBytes is not { } free)
-            return Unread(disk, facts);
+            return Unread(disk, facts, MachineReading.Disk);
         if (free >= LeastFree)
             return disk.Holds();
 
@@ -53,7 +53,7 @@ internal sealed class ResourceRule : IHealthRule
     {
         var clock = new Condition($"clock/{master}", "clock", master) { Kind = ConditionKind.Resource };
         if (facts?.ClockOffset is not { } offset)
-            return Unread(clock, facts);
+            return Unread(clock, facts, MachineReading.Clock);
         if (offset.Duration() <= MostOffset)
             return clock.Holds();
 
@@ -64,9 +64,12 @@ internal sealed class ResourceRule : IHealthRule
             .Advise("Leases and certificates need the right time. Check `timedatectl` on both.");
     }
 
-    private static Condition Unread(Condition condition, MachineFacts? facts)
+    private static Condition Unread(Condition condition, MachineFacts? facts, MachineReading reading)
     {
         var unread = condition.Unknown($"The {condition.Part} of '{condition.Node}' could not be read.");
+        if (facts?.Unread.GetValueOrDefault(reading) is { } fault)
+            return unread.Lacks(fault);
+
         return facts is null ? unread with { ExplainedBy = MachineRule.KeyOf(condition.Node!) } : unread;
     }
 

@@ -23,7 +23,8 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)
         _faults.AddRange(Failing(Cni).Select(_describe.NoSandbox));
         _faults.AddRange(Failing(Admission).Select(TrafficFaults.NoAdmission));
 
-        var seen = Unknowns().Concat(Holding()).Where(one => reading.Focus is null || one.Node == reading.Focus);
+        var seen = Unknowns().Concat(Lacking()).Concat(Holding())
+            .Where(one => reading.Focus is null || one.Node == reading.Focus);
         return [.. _faults.Concat(seen).DistinctBy(condition => condition.Key)];
     }
 
@@ -119,14 +120,24 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)
     /// <summary>One reason gives one finding, however many parts of the node it leaves untested.</summary>
     private IEnumerable<Condition> Unknowns() =>
         from path in reading.Paths
-        where path.IsUnknown
-        group SubjectOf(path) by ReasonOf(path) into alike
+        where path is { IsUnknown: true, Fault: null }
+        group SubjectOf(path) with { IsUntestable = path.IsUntestable } by ReasonOf(path) into alike
         let first = alike.First().Key
         from subject in alike
         select subject.Unknown(alike.Key) with { ExplainedBy = subject.Key == first ? null : first };
 
-    private static string ReasonOf(TrafficPath path) =>
-        path.From.Length == 0 ? path.Detail : $"Traffic from '{path.From}' was not tested. {path.Detail}";
+    /// <summary>The finding is that of the program.</summary>
+    private IEnumerable<Condition> Lacking() =>
+        from path in reading.Paths
+        where path.Fault is not null
+        select SubjectOf(path).Unknown(ReasonOf(path)).Lacks(path.Fault!);
+
+    private static string ReasonOf(TrafficPath path) => path switch
+    {
+        { From: "" } => path.Detail,
+        { IsUntestable: true } => $"Traffic from '{path.From}' could not be tested. {path.Detail}",
+        _ => $"Traffic from '{path.From}' was not tested. {path.Detail}",
+    };
 
     private IEnumerable<Condition> Holding()
     {
@@ -164,6 +175,9 @@ internal static class TrafficParts
         PathKinds.NewPod => Cni,
         _ => Admission,
     };
+
+    /// <summary>Release 0.4.0 found a fault in these parts on every node, because Flatcar's bash has no /dev/tcp.</summary>
+    public static bool IsDoubtfulWithoutControls(string key) => key.Split('/') is ["traffic", PodNetwork or KubeProxy, ..];
 
     public static Condition Subject(string part, string? node) =>
         new(node is null ? $"traffic/{part}" : $"traffic/{part}/{node}", part, node);

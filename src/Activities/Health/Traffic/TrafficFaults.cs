@@ -44,7 +44,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
             return Firewall(fault, facts.DroppingRules);
         if (fault.Part == PodNetwork && plan.Spec.Network.IsFlannel() && facts.Routes < Math.Max(1, _usualRoutes))
             return Try(Because(fault, "The node lacks routes of flanneld."), RestartNetwork(node));
-        if (facts.Mtu >= _usualMtu || !paths.Exists(path => path.Kind == PathKinds.FullSize && IsOnlyOfSize(path)))
+        if (!(facts.Mtu < _usualMtu) || !paths.Exists(path => path.Kind == PathKinds.FullSize && IsOnlyOfSize(path)))
             return null;
 
         var small = Between(node, paths.FindAll(path => path.Kind == PathKinds.FullSize));
@@ -133,9 +133,9 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
     }
 
     /// <summary>The median.</summary>
-    private static int Usual(TrafficReading reading, Func<NodeNetwork, int> value)
+    private static int Usual(TrafficReading reading, Func<NodeNetwork, int?> value)
     {
-        var values = reading.Nodes.Values.Where(node => !node.IsSilent).Select(value).Order().ToList();
+        var values = reading.Nodes.Values.Select(value).OfType<int>().Order().ToList();
         return values.ElementAtOrDefault(values.Count / 2);
     }
 

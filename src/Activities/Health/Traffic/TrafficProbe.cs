@@ -17,9 +17,9 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
     /// <summary>Failing tests take four seconds, and much longer on an overloaded node.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
 
-    private static readonly string Script = ReadScript();
+    private readonly ConcurrentDictionary<string, ProbeAnswer> _answers = new(StringComparer.Ordinal);
 
-    private readonly ConcurrentDictionary<string, Answer> _answers = new(StringComparer.Ordinal);
+    public static string Script { get; } = ReadScript();
 
     private bool HasFailures => _answers.Values.Any(answer => answer.Paths.Any(one => one.Path.Result == TrafficPath.Fails));
 
@@ -91,7 +91,7 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         }));
     }
 
-    private async Task<Answer> AskAsync(string name, List<TrafficTest> tests)
+    private async Task<ProbeAnswer> AskAsync(string name, List<TrafficTest> tests)
     {
         var pod = targets.PodOn(name);
         string[] command =
@@ -105,13 +105,12 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         try
         {
             await using var node = await scope.Until(either.Token).OpenAsync(name);
-            var result = await node.RunAsync(new(command, Script), either.Token);
-            return new(tests, result.Output);
+            return new(tests, await node.RunAsync(new(command, Script), either.Token));
         }
         catch (Exception exception) when (exception is MasterplanException or OperationCanceledException)
         {
             scope.CancellationToken.ThrowIfCancellationRequested();
-            return new(tests, output: null);
+            return new(tests, result: null);
         }
     }
 
@@ -119,7 +118,7 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
     private async Task<IEnumerable<TrafficPath>> PathsAsync(IReadOnlyList<V1Node> nodes)
     {
         var results = _answers.OrderBy(answer => answer.Key, StringComparer.Ordinal).SelectMany(answer => answer.Value.Paths);
-        if (!HasFailures)
+        if (!HasFailures && !results.Any(result => result.Path.IsUntestable))
             return results.Select(result => result.Path);
 
         var remaining = (await TrafficTargets.ReadAsync(scope, api, nodes)).Pods.Select(pod => pod.Uid()).ToHashSet();
@@ -128,10 +127,11 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
 
         TrafficPath Excuse(TrafficPath path, List<V1Pod> pods)
         {
+            var hasError = path is { Result: TrafficPath.Fails } or { IsUntestable: true, Fault: null };
+            if (hasError && pods.Find(pod => !remaining.Contains(pod.Uid())) is { } ended)
+                return path.Skipped($"The pod '{ended.Name()}' ended during the test.");
             if (path.Result != TrafficPath.Fails)
                 return path;
-            if (pods.Find(pod => !remaining.Contains(pod.Uid())) is { } ended)
-                return path.Skipped($"The pod '{ended.Name()}' ended during the test.");
             if (path.Kind is PathKinds.Dns or PathKinds.Ingress && targets.HasAbsentBackend)
                 return path.Skipped("A backend is on a node that does not answer.");
 
@@ -164,35 +164,5 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         return guarded;
 
         async Task<bool> ExistsAsync(string kind) => (await api.ItemsAsync($"/apis/cilium.io/v2/{kind}?limit=1", token)).Count > 0;
-    }
-
-    /// <summary>The output is null if the node did not answer.</summary>
-    private sealed class Answer(List<TrafficTest> tests, string? output)
-    {
-        private readonly ILookup<string, string> _lines = (output ?? "").Split('\n')
-            .Select(line => line.Trim().Split(' ', 2))
-            .ToLookup(words => words[0], words => words[^1]);
-
-        public NodeNetwork Network => NodeNetwork.Of(_lines) with { IsSilent = output is null };
-
-        public IEnumerable<(TrafficTest Test, TrafficPath Path)> Paths => tests.Select(test => (test, PathOf(test)));
-
-        private TrafficPath PathOf(TrafficTest test)
-        {
-            var path = new TrafficPath(test.From, test.To, test.Kind, TrafficPath.Works);
-            if (output is null)
-                return path.Unknown("The node did not answer over SSH in time.");
-            if (test.Kind == PathKinds.Api && !_lines.Contains("pod"))
-                return path.Unknown("The pod that should send it does not run.");
-
-            return _lines[test.Argument].FirstOrDefault()?.Split(' ', 2) switch
-            {
-                null => path.Unknown("The test gave no result."),
-                ["0", ..] => path,
-                ["127", var error] => path.Unknown($"The node lacks a program: {error}."),
-                [_, var error] => path.Failed(error.Split(": ")[^1]),
-                _ => path.Failed("no answer"),
-            };
-        }
     }
 }

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using Masterplan.Activities.Nodes.Programs;
 
 namespace Masterplan.Activities.Health.Traffic;
 
@@ -26,11 +28,23 @@ internal sealed record TrafficPath(string From, string To, string Kind, string R
     /// <summary>The path was not tested, although nothing excuses that.</summary>
     public bool IsUnknown { get; init; }
 
+    /// <summary>The test itself did not work, so it proves nothing about the path.</summary>
+    [JsonIgnore]
+    public bool IsUntestable { get; private init; }
+
+    /// <summary>The program whose control has failed.</summary>
+    [JsonIgnore]
+    public ProgramFault? Fault { get; private init; }
+
     public bool Touches(string node) => From == node || To == node;
 
-    public TrafficPath Skipped(string reason) => this with { Result = NotTested, Detail = reason };
+    public TrafficPath Skipped(string reason) => new(From, To, Kind, NotTested, reason);
 
     public TrafficPath Unknown(string reason) => Skipped(reason) with { IsUnknown = true };
+
+    public TrafficPath Untestable(string cause) => Unknown(cause) with { IsUntestable = true };
+
+    public TrafficPath Lacking(ProgramFault fault) => Untestable(fault.Describe(From)) with { Fault = fault };
 
     public TrafficPath Failed(string error) => this with { Result = Fails, Detail = error };
 }
@@ -62,10 +76,11 @@ internal sealed record NodeNetwork
     /// <summary>The interface that leads to the other nodes.</summary>
     public string Link { get; init; } = "";
 
-    public int Mtu { get; init; }
+    /// <summary>Null if it could not be read.</summary>
+    public int? Mtu { get; init; }
 
-    /// <summary>The number of flannel's routes to other nodes.</summary>
-    public int Routes { get; init; }
+    /// <summary>The number of flannel's routes to other nodes. Null if they could not be read.</summary>
+    public int? Routes { get; init; }
 
     /// <summary>The CNI plugin host-local has reserved every address of the node's subnet.</summary>
     public bool LacksPodAddresses { get; init; }
@@ -90,14 +105,14 @@ internal sealed record NodeNetwork
             Mtu = Number("mtu"),
             Routes = Number("routes"),
             LacksPodAddresses = Number("addresses") >= AddressesPerNode,
-            Connections = Number("connections"),
-            MostConnections = Number("most-connections"),
+            Connections = Number("connections") ?? 0,
+            MostConnections = Number("most-connections") ?? 0,
             LacksKubeProxy = lines.Contains("kube-proxy"),
             NotForwarding = [.. lines["no-forwarding"]],
             DroppingRules = [.. lines["drops"]],
         };
 
-        int Number(string key) => int.TryParse(lines[key].FirstOrDefault(), out var number) ? number : 0;
+        int? Number(string key) => int.TryParse(lines[key].FirstOrDefault(), out var number) ? number : null;
     }
 
     public bool IsConntrackFull() => MostConnections > 0 && Connections >= 0.95 * MostConnections;

@@ -1,17 +1,93 @@
 #!/bin/bash
 # Sends test traffic from one node, and changes nothing.
 # Arguments: traffic-probe NODE_ADDRESS POD_UID POD_ADDRESS DNS_NAME KIND,ADDRESS,TARGET...
-# Output: lines of a key and a value. The key of a test is its argument, and the value is its exit code and error.
+# Output: lines of a key and a value. The key of a test is its argument, and the value is a result and its cause:
+# 0 works, 1 fails in the network, 2 has another error, 3 needs the program that a line "broken PROGRAM CODE ERROR" names.
 export LC_ALL=C
 shopt -s nullglob
 node_address=$2 pod_uid=$3 pod_address=$4 dns_name=$5
 shift 5
 in_pod=()
+pod_programs=()
 seconds=1
+declare -A broken
+network_error='refused|timed out|unreachable|no route to host|is down|reset by peer|not permitted|no buffer space|too long|t connect'
+
+# The start of a program may take this long on an overloaded node.
+slack=4
+
+# Takes the exit code and the output that a sound program gives, and a command.
+gives() {
+    local output code
+    output=$(timeout "$slack" "${@:3}" 2>&1)
+    code=$?
+    [[ $code == "$1" && ${output,,} =~ $2 ]] && return
+    echo "$code ${output##*$'\n'}"
+    return 1
+}
+
+# A control uses a program as the tests do, but stays on the loopback interface, where nothing listens at port 9.
+control() {
+    case $1 in
+        timeout) gives 0 '^works$' "$BASH" -c 'echo works' ;;
+        grep) gives 0 '^/proc/self/status$' grep -ls '^Na[m_]e' /proc/self/status ;;
+        ip) gives 0 'lo: .* mtu [0-9]' ip -o link show lo ;;
+        nsenter) gives 0 '^works$' nsenter --net=/proc/self/ns/net "$BASH" -c 'echo works' ;;
+        socat) gives 1 refused "${@:2}" socat -u /dev/null TCP4:127.0.0.1:9 ;;
+        ping) gives 0 ' 1 received' "${@:2}" ping -n -q -c 1 -W 2 -s 1400 127.0.0.1 ;;
+        curl) gives 7 'to connect' "${@:2}" curl --silent --show-error --insecure --noproxy '*' --max-time 2 https://127.0.0.1:9 ;;
+        dig) gives 9 'refused|no servers' "${@:2}" dig +tries=1 +time=2 -p 9 @127.0.0.1 "$dns_name" ;;
+    esac
+}
+
+# The node's firewall may cover its loopback interface, but not that of a pod.
+try_control() {
+    local error
+    if ! type -P "$1" >/dev/null; then
+        echo "$1 missing"
+    elif ! error=$(control "$1"); then
+        ((${#in_pod[@]})) && control "$1" "${in_pod[@]}" >/dev/null || echo "$1 $error"
+    fi
+}
+
+prove() {
+    local program cause
+    [[ ${broken[timeout]} ]] && return
+    while read -r program cause; do
+        broken[$program]=$cause
+        echo "broken $program $cause"
+    done < <(for program; do try_control "$program" & done)
+}
+
+needs() {
+    local program
+    for program in timeout "$@"; do
+        [[ ${broken[$program]} ]] && echo "$program" && return 3
+    done
+    return 0
+}
+
+# Takes a program, its exit codes for "no answer", and the command that runs it. Sets output and code.
+send() {
+    local line
+    needs "$1" || return
+    output=$(timeout "${limit:-$((seconds + slack))}" "${@:3}" 2>&1)
+    code=$?
+    ((code)) || return 0
+
+    while read -r line; do
+        [[ $line != nsenter:* && ${line,,} =~ $network_error ]] && echo "$line" && return 1
+    done <<<"$output"
+    [[ $code =~ ^($2)$ && $output != nsenter:* ]] && return 1
+    echo "$1 $code ${output##*$'\n'}"
+    return 2
+}
 
 # The control group names the pod. Unlike crictl, this works while containerd hangs.
 find_pod() {
     local file
+    pod_programs=(grep nsenter ip)
+    needs "${pod_programs[@]}" >/dev/null || return
     while read -r file; do
         in_pod=(nsenter "--net=${file%cgroup}ns/net")
         if [[ $("${in_pod[@]}" ip -4 -o address show to "$pod_address") ]]; then
@@ -24,45 +100,59 @@ find_pod() {
 
 # The functions up to run_test take an address, a port if they need one, and the command that enters a pod.
 connects() {
-    "${@:3}" timeout "$seconds" bash -c ": </dev/tcp/$1/$2"
+    limit=$seconds send socat 124 "${@:3}" socat -u /dev/null "TCP4:$1:$2"
 }
 
 # A refusal proves both directions too.
 reaches() {
-    local error
-    error=$(connects "$@" 2>&1) || [[ $error == *refused* ]]
+    local error result
+    error=$(connects "$@")
+    result=$?
+    [[ $result == 1 && $error == *refused* ]] && return
+    echo "$error"
+    return "$result"
 }
 
 pings() {
-    "${@:2}" ping -n -q -c 1 -W "$seconds" -s "${payload:-56}" "$1" >/dev/null
+    send ping 1 "${@:2}" ping -n -q -c 1 -W "$seconds" -s "${payload:-56}" "$1"
 }
 
 # Cilium sets the MTU on the route, flannel on the interface.
 pings_at_full_size() {
-    local way
-    way=$("${@:2}" ip -o route get "$1")
-    [[ $way != *mtu* && $way =~ dev\ ([^ ]+) ]] && way=$("${@:2}" ip -o link show "${BASH_REMATCH[1]}")
-    [[ $way =~ mtu\ ([0-9]+) ]] && payload=$((BASH_REMATCH[1] - 28)) pings "$@"
+    send ip none "${@:2}" ip -o route get "$1" || return
+    if [[ $output != *mtu* && $output =~ dev\ ([^ ]+) ]]; then
+        send ip none "${@:2}" ip -o link show "${BASH_REMATCH[1]}" || return
+    fi
+    [[ $output =~ mtu\ ([0-9]+) ]] || { echo "ip 0 it shows no MTU" && return 2; }
+    payload=$((BASH_REMATCH[1] - 28)) pings "$@"
 }
 
 answers() {
-    "${@:2}" curl --silent --show-error --insecure --noproxy '*' --max-time "$seconds" --output /dev/null "$1"
+    send curl '7|28|35|52|55|56' "${@:2}" curl --silent --show-error --insecure --noproxy '*' --max-time "$seconds" --output /dev/null "$1"
 }
 
 resolves() {
-    local answer
-    answer=$("${@:2}" dig +tries=1 "+time=$seconds" "@$1" "$dns_name") || return
-    [[ $answer == *"status: NOERROR"* && $answer == *"ANSWER SECTION"* ]] && return
-    [[ $answer =~ status:\ ([A-Z]+) ]] && echo "no address, status ${BASH_REMATCH[1]}"
+    send dig 9 "${@:2}" dig +tries=1 "+time=$seconds" "@$1" "$dns_name" || return
+    [[ $output == *"status: NOERROR"* && $output == *"ANSWER SECTION"* ]] && return
+    [[ $output =~ status:\ ([A-Z]+) ]] || { echo "dig 0 it shows no status" && return 2; }
+    echo "no address, status ${BASH_REMATCH[1]}"
     return 1
 }
 
 run_test() {
-    local address=${1#*,}
+    local address=${1#*,} output code result
     address=${address%,*}
     case ${1%%,*} in
+        pod | full-size | api | dns) needs "${pod_programs[@]}" || return ;;
+    esac
+    case ${1%%,*} in
         # The kubelet logs an error for each connection without a TLS handshake.
-        node) answers "https://$address:10250/healthz" || { (($? != 28)) && reaches "$address" 10250; } ;;
+        node)
+            answers "https://$address:10250/healthz"
+            result=$?
+            ((result == 0 || result == 3 || code == 28)) && return "$result"
+            reaches "$address" 10250
+            ;;
         pod) pings "$address" "${in_pod[@]}" && reaches "$address" 9 "${in_pod[@]}" ;;
         full-size) pings_at_full_size "$address" "${in_pod[@]}" ;;
         webhook | new-endpoint) reaches "$address" 9 ;;
@@ -76,15 +166,18 @@ run_test() {
 
 # Several attempts, because a Service may choose a backend that is just stopping.
 retry() {
-    local results delay error
+    local results delay error best=9 result
     results=$(for delay in 0 0.2 0.4 0.6; do
         {
             sleep "$delay"
             error=$(seconds=2 run_test "$1" 2>&1)
             echo "$? ${error##*$'\n'}"
         } &
-    done | sort -n)
-    echo "$1 ${results%%$'\n'*}"
+    done)
+    while read -r result; do
+        ((${result%% *} < ${best%% *})) && best=$result
+    done <<<"$results"
+    echo "$1 $best"
 }
 
 # Each line has the rule's counters, its table and the rule. Those of the cluster's own programs are left out.
@@ -95,13 +188,15 @@ dropping_rules() {
 
 describe_network() {
     local link name routes settings=/proc/sys/net addresses=(/var/lib/cni/networks/cbr0/[0-9]*)
-    read -r _ link _ < <(ip -4 -o address show to "$node_address")
-    echo "link $link"
-    echo "mtu $(<"/sys/class/net/$link/mtu")"
+    if needs ip >/dev/null; then
+        read -r _ link _ < <(ip -4 -o address show to "$node_address")
+        echo "link $link"
+        echo "mtu $(<"/sys/class/net/$link/mtu")"
+        mapfile -t routes < <(ip -4 route show dev flannel.1)
+        echo "routes ${#routes[@]}"
+    fi
     echo "connections $(<$settings/netfilter/nf_conntrack_count)"
     echo "most-connections $(<$settings/netfilter/nf_conntrack_max)"
-    mapfile -t routes < <(ip -4 route show dev flannel.1)
-    echo "routes ${#routes[@]}"
     echo "addresses ${#addresses[@]}"
 
     # The bridge is created with the node's first pod, and takes the default then.
@@ -114,7 +209,10 @@ describe_network() {
 main() {
     local test rules failed=()
     local -A started
+    prove timeout
+    prove grep ip nsenter
     [[ $pod_uid ]] && find_pod
+    prove socat ping curl dig
     for test; do
         run_test "$test" >/dev/null &
         started[$test]=$!
@@ -131,7 +229,7 @@ main() {
     done
     wait
     dropping_rules | grep -vxF "$rules" | sed 's/^[^ ]*/drops/'
-    connects 127.0.0.1 10256 || echo "kube-proxy stopped"
+    [[ $(connects 127.0.0.1 10256) != *refused* ]] || echo "kube-proxy stopped"
 }
 
 main "$@" </dev/null 2>/dev/null

@@ -62,6 +62,7 @@ internal sealed class Knowledge(Terminal terminal)
         Remedy.FilesDiffer =>
             Faults.Any(fault => fault.IsFinding && Offers(fault, remedy.When) && IsOld(fault)),
         Remedy.DiskFull or Remedy.AddressChanged => Faults.Any(fault => Offers(fault, remedy.When)),
+        Remedy.ProgramMissing => MissingPrograms().Any(),
         Remedy.WorkerLost => Lost("worker").Count > 0,
         Remedy.MasterLost => Lost("master").Count > 0 && !HasLostMostMasters(),
         Remedy.TwoMastersLost => Lost("master").Count > 1 && !HasLostMostMasters(),
@@ -98,6 +99,11 @@ internal sealed class Knowledge(Terminal terminal)
         let unit = UnitOf(fault)
         where unit is not null && fault.Remedies.Count > 0
         select (node.Name, unit);
+
+    public IEnumerable<(string Node, string Program)> MissingPrograms() =>
+        from condition in Conditions
+        where Offers(condition, Remedy.ProgramMissing)
+        select (condition.Node!, condition.Key.Split('/')[1]);
 
     private static string? UnitOf(Condition fault) => fault.Key.Split('/') switch
     {

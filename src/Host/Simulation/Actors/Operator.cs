@@ -147,6 +147,10 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                 foreach (var node in Named(full.Select(fault => fault.Node)))
                     node.Machine.IsDiskFull = false;
                 break;
+            case Remedy.ProgramMissing:
+                foreach (var (name, program) in _known.MissingPrograms())
+                    Named(name).FirstOrDefault()?.Machine.Programs.Restore(program);
+                break;
             case Remedy.BudgetBlocks:
                 DeleteMentioned("poddisruptionbudgets", message);
                 break;

@@ -27,6 +27,7 @@ internal sealed class Attention(Scene scene)
         CheckFailedNodes();
         await CheckStatusAsync();
         await Traffic.CheckCauseAsync(scene);
+        await Instruments.CheckAsync(scene);
     }
 
     private void CheckFailedNodes()

@@ -60,7 +60,8 @@ internal sealed class Traffic
         if (keys != fault.Key && IsCalm() && Faults(scene).Contains(fault))
             scene.Break(Promise.Cause, $"`masterplan status {scene.Name}` names {keys}, although {fault.Text}.");
 
-        bool IsCalm() => !scene.Runs.IsAnyWorking
+        // Without its programs, a node cannot test all of its paths.
+        bool IsCalm() => !scene.Runs.IsAnyWorking && !Instruments.Missing(scene).Any()
             && scene.World.Nodes() is { Count: > 2 } nodes && nodes.All(scene.IsWell);
     }
 

@@ -13,6 +13,9 @@ internal static class TrafficEvents
 
     private static readonly string[] Rollouts = ["upgrade", "maintenance", WorkflowIds.WorkerAdd, "host-killed"];
 
+    /// <summary>Only tests use these on a worker, so no operation fails without them.</summary>
+    private static readonly string[] Instruments = ["socat", "dig", "ping", "nsenter"];
+
     public static IReadOnlyList<EventKind> All { get; } =
     [
         OfWorker("routes-lost", NetworkFault.LostRoutes, "loses the routes of its pods"),
@@ -21,6 +24,7 @@ internal static class TrafficEvents
         OfWorker("service-rules-lost", NetworkFault.LostServiceRules, "loses the rules of kube-proxy"),
         OfCoreDns("dns-typo", "configmaps", Mistype, "A person mistypes the domain in the Corefile."),
         OfCoreDns("dns-stopped", "deployments", dns => dns.Make("spec")["replicas"] = 0, "A person scales CoreDNS to 0."),
+        new("program-lost", LoseProgram) { Steps = 1, Related = Rollouts },
         Change("bad-sysctl", SetSysctlsAsync),
         Change("cutting-upgrade", UpgradeAsync),
         Change("cutting-os-update", RebootAsync),
@@ -39,6 +43,16 @@ internal static class TrafficEvents
             node.Machine.Network.Set(fault);
             return $"'{node.Name}' {happens}.";
         }
+    }
+
+    private static string? LoseProgram(Scene scene, Random random)
+    {
+        if (!scene.Plan.Spec.AddOns.TrafficProbe || MachineEvents.Victim(scene, random, NodeRole.Worker) is not { } node)
+            return null;
+
+        var program = Instruments[random.Next(Instruments.Length)];
+        node.Machine.Programs.Remove(program);
+        return $"'{node.Name}' loses the program {program}.";
     }
 
     private static EventKind OfCoreDns(string name, string plural, Action<JsonObject> change, string text)

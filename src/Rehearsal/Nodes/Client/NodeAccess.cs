@@ -111,7 +111,8 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
     }
 
     private static async Task<object> Run(SimulatedMachine machine, NodeAccessMessages.Run request, CancellationToken cancellationToken) =>
-        await machine.Commands.RunAsync([.. request.Argv], request.Stdin, cancellationToken);
+        machine.Programs.Refuse(request.Argv.ElementAtOrDefault(0) ?? "")
+        ?? await machine.Commands.RunAsync([.. request.Argv], request.Stdin, cancellationToken);
 
     private static Dictionary<string, FileFact> Inspect(SimulatedMachine machine, string[] paths)
     {

@@ -69,7 +69,7 @@ public sealed class CommandTable
                 return Ok(name == "kubelet" ? $"Kubernetes v{version}\n" : $"{name} version {version}\n");
             if (name.StartsWith("kubelet", StringComparison.Ordinal) && _machine.Artifacts.VersionOf(argv[0]) is { } ofKubelet)
                 _ = new KubeletOptions(StartOf("kubelet", argv[1..], ofKubelet));
-            if (await RunWholeLineAsync(argv) is { } answer)
+            if (await RunWholeLineAsync(argv, input) is { } answer)
                 return answer;
             if (_programs.TryGetValue(name, out var program))
                 return await program(new Invocation(argv[1..], input, cancellationToken));
@@ -92,14 +92,16 @@ public sealed class CommandTable
     }
 
     /// <summary>Null unless the command is one that is known only with exactly these arguments.</summary>
-    private async Task<CommandResult?> RunWholeLineAsync(string[] argv)
+    private async Task<CommandResult?> RunWholeLineAsync(string[] argv, string? input)
     {
         if (argv is ["cp", var source, var target] && source.EndsWith(SnapshotFiles.Database, StringComparison.Ordinal))
             return SnapshotFiles.Copy(_machine, source, target);
         if (argv is ["bash", "-s", "traffic-probe", _, var sandbox, _, var dnsName, .. var tests])
-            return new ProbeCommand(_machine, sandbox, dnsName).Run(tests);
+            return new ProbeCommand(_machine, sandbox, dnsName).Run(tests, input ?? "");
         if (argv is ["bash", "-s", "masterplan-command", .. var request])
             return _ofUsers.Run(request);
+        if (_machine.Programs.Run(argv) is { } ofPrograms)
+            return ofPrograms;
         if (_machine.Network.Run(argv) is { } ofNetwork)
             return ofNetwork;
         if (argv is ["pkill", "-KILL", "-x", var killed])
@@ -109,7 +111,7 @@ public sealed class CommandTable
         if (argv is ["sh", "-c", _, "pod-logs", var pod, var since, var count])
             return Ok(string.Concat(LogOfPod(pod, DateTimeOffset.Parse($"{since}Z")).TakeLast(int.Parse(count))));
         if (argv is ["find", .. var sysctls, "-type", "f", "-writable", "-exec", "grep", "-H", "^", "{}", "+"])
-            return new KernelCommands(_machine).Grep(sysctls);
+            return _machine.Programs.Refuse("grep") ?? new KernelCommands(_machine).Grep(sysctls);
         if (argv is ["cat", "/proc/meminfo"])
             return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
 

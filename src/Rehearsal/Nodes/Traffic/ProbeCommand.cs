@@ -2,6 +2,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Commands;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Traffic;
@@ -9,32 +10,67 @@ namespace Masterplan.Rehearsal.Nodes.Traffic;
 /// <summary>Answers the script of the traffic probe. A Service fails if any of its backends does.</summary>
 internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, string dnsName)
 {
+    private static readonly string[] ToEnterPod = ["grep", "nsenter", "ip"];
+
     private NetworkStack Stack => machine.Network;
 
     private Registry? Objects => Stack.Cluster?.Objects;
 
-    private bool IsInPod => machine.Containers.Find(podUid) is not null;
+    private bool IsInPod => machine.Containers.Find(podUid) is not null && !ToEnterPod.Any(machine.Programs.Lacks);
 
     private bool CanSend => !IsInPod || !Stack.NotForwarding.Any();
 
     private JsonObject? DnsSettings => Objects?.Find("configmaps", "kube-system", "coredns");
 
-    public CommandResult Run(IEnumerable<string> tests)
+    public CommandResult Run(IEnumerable<string> tests, string script)
     {
+        // Flatcar builds bash without network redirections.
+        if (script.Contains("/dev/tcp/", StringComparison.Ordinal) || script.Contains("/dev/udp/", StringComparison.Ordinal))
+            return Fail(1, "bash: /dev/tcp: No such file or directory");
+
         Strike();
-        var results = tests.Select(test => Passes(test.Split(',')) ? $"{test} 0" : $"{test} 1");
+        var results = tests.Select(test => $"{test} {ResultOf(test.Split(','))}");
         return Ok(string.Join('\n', Facts().Concat(results)));
+    }
+
+    private string ResultOf(string[] test)
+    {
+        if (ProgramsOf(test[0]).FirstOrDefault(machine.Programs.Lacks) is { } missing)
+            return $"3 {missing}";
+
+        return Passes(test) ? "0" : "1";
+    }
+
+    private string[] ProgramsOf(string kind)
+    {
+        var toEnter = podUid.Length > 0 ? ToEnterPod : [];
+        return kind switch
+        {
+            "node" or "ingress" => ["curl"],
+            "pod" => [.. toEnter, "ping", "socat"],
+            "full-size" => [.. toEnter, "ip", "ping"],
+            "api" => [.. toEnter, "curl"],
+            "dns" => [.. toEnter, "dig"],
+            "dns-server" => ["dig"],
+            _ => ["socat"],
+        };
     }
 
     private IEnumerable<string> Facts()
     {
-        yield return "link eth0";
-        yield return Stack.Has(NetworkFault.SmallMtu) ? "mtu 1300" : $"mtu {NetworkStack.UsualMtu}";
-        yield return Stack.HasRoutes ? "routes 1" : "routes 0";
+        foreach (var program in machine.Programs.Missing)
+            yield return InstalledPrograms.LineOf(program);
+        if (!machine.Programs.Lacks("ip"))
+        {
+            yield return "link eth0";
+            yield return Stack.Has(NetworkFault.SmallMtu) ? "mtu 1300" : $"mtu {NetworkStack.UsualMtu}";
+            yield return Stack.HasRoutes ? "routes 1" : "routes 0";
+        }
+
         yield return "connections 500\nmost-connections 131072";
         if (IsInPod)
             yield return $"pod {podUid}";
-        if (!Stack.Runs("kube-proxy"))
+        if (!Stack.Runs("kube-proxy") && !machine.Programs.Lacks("socat"))
             yield return "kube-proxy stopped";
         if (Stack.Has(NetworkFault.DroppedVxlan))
             yield return $"drops raw PREROUTING -p udp -m udp --dport {Stack.VxlanPort} -j DROP";
