@@ -11,7 +11,7 @@ public sealed class FaultTests(ITestOutputHelper output)
     /// <summary>Faults of nodes and API servers; an upgrade asks little else.</summary>
     private static readonly string[] OfNodes = [FaultNames.ConnectionReset, FaultNames.EtcdPortBusy, FaultNames.SlowApiServer, FaultNames.PdbBlocks];
 
-    public static TheoryData<string, int> Alone => [.. FaultNames.All.Except([FaultNames.Quota, FaultNames.EtcdFull, FaultNames.NarrowPolicy, FaultNames.ClockSkew, FaultNames.WrongAddress, FaultNames.LostRoutes, FaultNames.DnsTypo, FaultNames.OtherFingerprint, FaultNames.StorageQuota, FaultNames.SnapshotsCascade, FaultNames.SnapshotsSurvive, .. FirstBootTests.Faults]).Select((name, index) => (name, 11 + index))];
+    public static TheoryData<string, int> Alone => [.. FaultNames.All.Except([FaultNames.MissingProgram, FaultNames.Quota, FaultNames.EtcdFull, FaultNames.NarrowPolicy, FaultNames.ClockSkew, FaultNames.WrongAddress, FaultNames.LostRoutes, FaultNames.DnsTypo, FaultNames.OtherFingerprint, FaultNames.StorageQuota, FaultNames.SnapshotsCascade, FaultNames.SnapshotsSurvive, .. FirstBootTests.Faults]).Select((name, index) => (name, 11 + index))];
 
     public static TheoryData<string, int> Pairs =>
     [

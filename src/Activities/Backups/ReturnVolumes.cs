@@ -91,7 +91,7 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
 
         // findmnt exits with 1 if nothing matches.
         var disk = VolumePaths.Disk(volume.Id);
-        var result = await node.RunAsync(new("findmnt", "--source", disk), scope.CancellationToken);
+        var result = await node.AskAsync(new("findmnt", "--source", disk), scope.CancellationToken);
         return result is not { ExitCode: 1 };
     }
 

@@ -91,7 +91,7 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
         var (database, token) = ($"{etcd.DataFolder}/member/snap/db", scope.CancellationToken);
         var address = await scope.AddressAsync(master);
         await using var node = await MovedMachines.OpenAsync(scope, master);
-        if (await node.RunAsync(new("test", "-e", database), token) is { Succeeded: false })
+        if (await node.AskAsync(new("test", "-e", database), token) is { Succeeded: false })
             return null;
 
         // A member that does not answer accepts no writes either, so its file is at rest.

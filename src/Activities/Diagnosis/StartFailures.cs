@@ -95,7 +95,7 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
     private static async Task<IReadOnlyList<string>> UnitsAsync(
         ClusterScope scope, INode node, IReadOnlyList<string> units)
     {
-        var result = await node.RunAsync(new(["systemctl", "is-active", .. units]), scope.CancellationToken);
+        var result = await node.AskAsync(new(["systemctl", "is-active", .. units]), scope.CancellationToken);
         var states = result.Output.Split('\n');
 
         var found = new List<string>();

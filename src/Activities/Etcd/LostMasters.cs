@@ -92,7 +92,7 @@ internal static class LostMasters
     {
         await using var node = await MovedMachines.OpenAsync(scope, master);
         var test = new NodeCommand("test", "-e", EtcdCluster.Infra.DataFolder);
-        var result = await node.RunAsync(test, scope.CancellationToken);
+        var result = await node.AskAsync(test, scope.CancellationToken);
         return result.Succeeded;
     }
 

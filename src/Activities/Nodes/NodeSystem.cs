@@ -1,5 +1,6 @@
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.Programs;
 
 namespace Masterplan.Activities.Nodes;
 
@@ -16,6 +17,15 @@ internal static class NodeSystem
             ? result.Output
             : throw new NodeException($"On node '{node.Name}', '{command}' ended with exit "
                 + $"code {result.ExitCode}: {(result.Error.Length > 0 ? result.Error : result.Output).Trim()}", isTransient: true);
+    }
+
+    /// <summary>For a command whose exit code is an answer. A program that does not start gives none, so that is a fault.</summary>
+    public static async Task<CommandResult> AskAsync(this INode node, NodeCommand command, CancellationToken cancellationToken)
+    {
+        var result = await node.RunAsync(command, cancellationToken);
+        return ProgramFault.HasNotStarted(result)
+            ? throw new NodeException(ProgramFault.OfLaunch(command.Argv[0], result).Describe(node.Name), isTransient: true)
+            : result;
     }
 
     /// <summary>`crictl pull` always asks the registry, which may be down.</summary>
@@ -38,7 +48,7 @@ internal static class NodeSystem
     private static async Task<IReadOnlyList<string>> UnitsOutsideAsync(
         this INode node, string[] accepted, IReadOnlyList<string> units, CancellationToken cancellationToken)
     {
-        var answer = await node.RunAsync(new(["systemctl", "is-active", .. units]), cancellationToken);
+        var answer = await node.AskAsync(new(["systemctl", "is-active", .. units]), cancellationToken);
         var states = answer.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return [.. units.Where((_, index) => index >= states.Length || !accepted.Contains(states[index]))];
     }

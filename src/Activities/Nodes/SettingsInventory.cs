@@ -85,7 +85,7 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
         var inventory = await ReadAsync(node, cancellationToken);
         foreach (var path in settings.AllFiles().Select(file => file.Path).Except(inventory.Files))
         {
-            var test = await node.RunAsync(new("test", "-e", path), cancellationToken);
+            var test = await node.AskAsync(new("test", "-e", path), cancellationToken);
             if (test.Succeeded)
                 taken.Add(path);
         }

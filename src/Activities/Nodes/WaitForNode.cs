@@ -12,6 +12,12 @@ namespace Masterplan.Activities.Nodes;
     + "binaries. The output shows whether a new machine answered, so that a silent one can be replaced.", DisplayName = "Wait for node")]
 public sealed class WaitForNode : NodeActivity, IPreviewed
 {
+    private const string TriedProperty = "ProgramsTried";
+
+    [Input(DisplayName = "Try programs", DefaultValue = false,
+        Description = "Tries the programs that Masterplan needs. In a new cluster, the step fails if a vital one does not work.")]
+    public Input<bool> TryPrograms { get; set; } = new(false);
+
     [Output(DisplayName = "Answered", Description = "False if a new machine did not answer before the deadline.")]
     public Output<bool> Answered { get; set; } = default!;
 
@@ -69,6 +75,13 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
 
     private async Task<Progress> CheckAsync(ClusterScope scope, INode node, string state)
     {
+        // A missing program may be the reason why the binaries are not unpacked.
+        if (scope.Context.Get(TryPrograms) && !scope.Context.GetProperty<bool>(TriedProperty))
+        {
+            await ImagePrograms.TryAsync(scope, node);
+            scope.Context.SetProperty(TriedProperty, true);
+        }
+
         if (await LacksBinariesAsync(scope, node, state))
             state = await DownloadAsync(scope, node);
         if (state is not ("active" or "inactive"))

@@ -57,7 +57,7 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
         if (entry is { SshAddress: not null }
             && instance.Template is { } old
             && await TemplateTrial.IsGivenUpAsync(scope, node, old.Id))
-            return await ReplaceAsync(scope, node, entry, instance, "which never answered");
+            return await ReplaceAsync(scope, node, entry, instance, "which never worked");
         return await AdoptAsync(scope, node, entry, instance);
     }
 

@@ -84,6 +84,7 @@ public sealed class RunCommand : NodeActivity, IPreviewed
         scope.Context.Set(ExitCode, 0);
         scope.Context.Set(Output, "");
         scope.Warn(ProgramResult.Assumption);
+        WarnOfGaps(scope, NodeOf(scope));
         FutureCluster.Of(scope)!.NoteUnknown();
         return scope.ListAsync(ChangeOf(scope, NodeOf(scope)));
     }
@@ -113,12 +114,23 @@ public sealed class RunCommand : NodeActivity, IPreviewed
         context.Set(Output, result.Output);
         context.JournalData[ProgramResult.OutputKey] = result.Output;
         if (state.IsRehearsed)
+        {
             scope.Warn("This is a rehearsal, so no command was executed. A few are simulated.");
+            WarnOfGaps(scope, name);
+        }
+
         if (result.FailureOf($"The command on '{name}'", context.Get(AcceptAnyExitCode)) is not { } failure)
             return Progress.Done;
 
         await unit.StopAsync();
         throw failure;
+    }
+
+    private void WarnOfGaps(ClusterScope scope, string name)
+    {
+        var files = scope.Plan.FindNode(name)?.Pool.Files.Select(file => file.Path) ?? [];
+        foreach (var warning in FlatcarGaps.WarningsFor(scope.Context.Get(Command)!, files))
+            scope.Warn(warning);
     }
 
     private string ScriptOf(ClusterScope scope, string name)

@@ -20,7 +20,7 @@ internal sealed class NodeHealth(ClusterScope scope, INode node)
             .Select(unit => unit.Name)
             .Intersect([SettingsFiles.Unit, NodeUnits.Kubelet])
             .ToList();
-        var result = await node.RunAsync(new(["systemctl", "is-active", .. units]), scope.CancellationToken);
+        var result = await node.AskAsync(new(["systemctl", "is-active", .. units]), scope.CancellationToken);
         var states = result.Output.Split('\n');
 
         foreach (var (unit, state) in units.Zip(states).Where(unit => unit.Second != "active"))

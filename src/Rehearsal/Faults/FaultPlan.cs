@@ -84,11 +84,12 @@ public static class FaultNames
     public const string StorageQuota = "storage-quota";
     public const string SnapshotsCascade = "snapshots-cascade";
     public const string SnapshotsSurvive = "snapshots-survive";
+    public const string MissingProgram = "missing-program";
 
     public static IReadOnlyList<string> All { get; } =
     [
         Api5xx, Api429, LostResponse, OperationFailure, SlowBoot, DeadNode, ConnectionReset, EtcdPortBusy, SlowApiServer, PdbBlocks,
         Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot, EtcdFull, NarrowPolicy, ClockSkew, WrongAddress,
-        LostRoutes, DnsTypo, OtherFingerprint, StorageQuota, SnapshotsCascade, SnapshotsSurvive,
+        LostRoutes, DnsTypo, OtherFingerprint, StorageQuota, SnapshotsCascade, SnapshotsSurvive, MissingProgram,
     ];
 }

@@ -243,6 +243,8 @@ public sealed class SimulatedMachine : IDisposable
         Disk.WriteText("/etc/resolv.conf", "nameserver 127.0.0.53\n");
         // Flatcar's baselayout has this folder, but not /opt/cni/bin.
         Disk.MakeFolder("/opt/bin");
+        if (World.Faults.IsOn(FaultNames.MissingProgram))
+            Programs.Remove("socat");
         _keyMergedAt = World.Now + World.Pace.ToReal(TimeSpan.FromMinutes(1));
         new IgnitionRunner(Disk, Artifacts).Apply(_machine.UserData);
         State.Change(s => s.IgnitionDone = true);

@@ -50,6 +50,47 @@ public sealed class FirstContactTests
     }
 
     [Fact]
+    public async Task A_missing_program_is_named_before_a_second_machine_is_ordered_also_by_a_second_run()
+    {
+        await using var stage = new Stage();
+        string[] bootstrap = ["bootstrap", "demo", "--spec", stage.Spec(3, 1), "--faults", "missing-program"];
+
+        var first = (await stage.RunAsync(bootstrap)).ShouldExitWith(3);
+        await stage.SucceedAsync($"runs cancel {first.Run}");
+        var second = (await stage.RunAsync(bootstrap)).ShouldExitWith(3);
+
+        const string Cause = "The program socat is missing on 'demo-master-1'. Without it, TCP connections cannot be tested.";
+        first.Incidents.Concat(second.Incidents).ShouldAllBe(incident => incident.Contains(Cause));
+        (await stage.MutationsAsync()).ByKind["instance"].ShouldBe(1);
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Another_version_replaces_the_first_master_of_an_unfit_image()
+    {
+        await using var stage = new Stage();
+        var suspended = (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1), "--faults", "missing-program")).ShouldExitWith(3);
+
+        await stage.SucceedAsync($"runs cancel {suspended.Run}");
+
+        var other = stage.Spec(1, 1, ApplyTests.Bare + "operatingSystem: {version: 4800.2.0}");
+        await stage.SucceedAsync($"apply demo --yes --spec {other} --faults none");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_skipped_first_contact_builds_the_cluster_up_to_its_last_gate()
+    {
+        await using var stage = new Stage();
+        var suspended = (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1), "--faults", "missing-program")).ShouldExitWith(3);
+
+        var atGate = (await stage.RunAsync("runs", "skip", suspended.Run)).ShouldExitWith(3);
+
+        atGate.Incidents.ShouldHaveSingleItem().ShouldMatch("did not pass the gate.*socat is missing");
+        await stage.SucceedAsync($"runs skip {suspended.Run}");
+    }
+
+    [Fact]
     [Trait("Length", "long")]
     public async Task A_new_image_of_an_existing_cluster_gets_one_instance_until_that_answers()
     {

@@ -28,6 +28,23 @@ public sealed class RunCommandTests
     }
 
     [Fact]
+    public async Task A_rehearsal_and_its_plan_warn_of_what_flatcar_lacks()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(stage, Step("RunCommand", new { node = "worker-1", command = ": </dev/tcp/db/5432\nsudo apt update | jq ." }));
+
+        foreach (var arguments in new[] { [.. Run, "--dry-run"], Run })
+        {
+            var output = (await stage.RunPlainAsync(arguments)).Output;
+
+            output.ShouldContain("needs /dev/tcp, which Flatcar's bash lacks");
+            output.ShouldContain("needs apt, which Flatcar lacks");
+            output.ShouldNotContain("needs jq");
+        }
+    }
+
+    [Fact]
     [Trait("Length", "long")]
     public async Task A_cancel_stops_the_command()
     {

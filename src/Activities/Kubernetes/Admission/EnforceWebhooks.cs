@@ -65,6 +65,6 @@ public sealed class EnforceWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
         await using var master = await scope.OpenAsync(scope.Plan.Masters[0].Name);
         var request = new NodeCommand(
             "curl", "--silent", "--insecure", "--globoff", "--proto", "=https", "--max-time", "5", "--output", "/dev/null", "--url", url);
-        return (await master.RunAsync(request, scope.CancellationToken)).Succeeded;
+        return (await master.AskAsync(request, scope.CancellationToken)).Succeeded;
     }
 }

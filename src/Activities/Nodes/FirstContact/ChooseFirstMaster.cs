@@ -18,8 +18,11 @@ public sealed class ChooseFirstMaster : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var first = scope.Plan.Masters[0];
-        var isDue = await TemplateTrial.IsOpenAsync(scope, first)
-            && !await TemplateTrial.HasAnyNodeAnsweredAsync(scope);
+
+        // An earlier run may have reached the first master, and found its image unfit.
+        var hasOtherProof = (await scope.NodesAsync())
+            .Any(row => row.WasConfigured() || (row.HostKey is not null && row.Name != first.Name));
+        var isDue = !hasOtherProof && await TemplateTrial.IsOpenAsync(scope, first);
         scope.Context.Set(Master, isDue ? first.Name : "");
         return Progress.Done;
     }

@@ -33,11 +33,11 @@ internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string
         (await scope.NodesAsync()).Any(row => row.HostKey is not null || row.WasConfigured());
 
     /// <summary>
-    /// True for a silent instance that was kept, after the spec has named another image or boot mode.
+    /// True for a silent or unfit instance that was kept, after the spec has named another image or boot mode.
     /// </summary>
     public static async Task<bool> IsGivenUpAsync(ClusterScope scope, PlannedNode node, Guid template) =>
         $"{template}" != await TemplateAsync(scope, node)
-        && await scope.NodeAsync(node.Name) is { HostKey: null, ConfiguredAt: null }
+        && await scope.NodeAsync(node.Name) is { ConfiguredAt: null }
         && await IsOpenAsync(scope, $"{template}");
 
     /// <summary>Null if the node may be ordered.</summary>

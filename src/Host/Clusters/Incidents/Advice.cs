@@ -169,6 +169,11 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             Remedy.DeleteMachine(Remedy.MasterLost),
             Remedy.DeleteMachine(Remedy.WorkerLost),
             Remedy.Run(Remedy.SpecIsWrong, Cancel, $"apply {Name} --spec FILE")),
+        [nameof(UnfitImageException)] = new(
+            "Set another operatingSystem.version in the spec, use `runs cancel` instead of a retry, "
+            + $"then `masterplan apply {Name} --spec FILE`. "
+            + "`runs skip` continues with this image.",
+            Remedy.Run(Remedy.SpecIsWrong, Cancel, $"apply {Name} --spec FILE")),
         [nameof(Activities.Drills.DrillException)] = "Change or delete the objects that the message names, "
             + "or remove its other cause.",
         [nameof(ExoscaleException)] = Cloud,

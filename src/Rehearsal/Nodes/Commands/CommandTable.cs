@@ -1,4 +1,5 @@
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Rehearsal.Kubernetes.Access;
 using Masterplan.Rehearsal.Nodes.Pods;
 using Masterplan.Rehearsal.Nodes.Processes;
@@ -6,11 +7,14 @@ using Masterplan.Rehearsal.Nodes.Traffic;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
-/// <summary>The commands that activities run, without a shell. All others are unknown to a simulated node.</summary>
+/// <summary>The commands that activities run, without a shell. A simulated node has no program that <see cref="NodePrograms"/> lacks.</summary>
 public sealed class CommandTable
 {
     /// <summary>By the system and the control plane of a small cluster.</summary>
     private const long UsedMemory = 1L << 30;
+
+    /// <summary>Flatcar has these too. People type them, and Masterplan does not.</summary>
+    private static readonly string[] OnlyOfPeople = ["hostname", "nft", "mount", "umount"];
 
     private readonly SimulatedMachine _machine;
     private readonly UserCommands _ofUsers;
@@ -69,11 +73,13 @@ public sealed class CommandTable
                 return Ok(name == "kubelet" ? $"Kubernetes v{version}\n" : $"{name} version {version}\n");
             if (name.StartsWith("kubelet", StringComparison.Ordinal) && _machine.Artifacts.VersionOf(argv[0]) is { } ofKubelet)
                 _ = new KubeletOptions(StartOf("kubelet", argv[1..], ofKubelet));
+            if (NodePrograms.Find(name) is null && !OnlyOfPeople.Contains(name))
+                return RunUnknown(argv[0]);
             if (await RunWholeLineAsync(argv, input) is { } answer)
                 return answer;
             if (_programs.TryGetValue(name, out var program))
                 return await program(new Invocation(argv[1..], input, cancellationToken));
-            return argv[0].StartsWith('/') && _machine.Disk.IsFile(argv[0]) ? Ok() : Fail(127, $"{argv[0]}: command not found");
+            return RunUnknown(argv[0]);
         }
         catch (RefusalException e) when (e.ExitCode == Binaries.CannotExecute)
         {
@@ -90,6 +96,9 @@ public sealed class CommandTable
             return Fail(1, $"{name}: {e.Message}");
         }
     }
+
+    private CommandResult RunUnknown(string program) =>
+        program.StartsWith('/') && _machine.Disk.IsFile(program) ? Ok() : Fail(127, $"{program}: command not found");
 
     /// <summary>Null unless the command is one that is known only with exactly these arguments.</summary>
     private async Task<CommandResult?> RunWholeLineAsync(string[] argv, string? input)

@@ -1,0 +1,69 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes.Programs;
+
+namespace Masterplan.Activities.Runbooks;
+
+/// <summary>
+/// The usual things of other distributions that Flatcar's image lacks.
+/// No list of its files is published, so a program that is not named here is assumed to exist.
+/// Source: coreos-base/coreos and the profiles in flatcar/scripts, branch flatcar-4757.
+/// </summary>
+internal static partial class FlatcarGaps
+{
+    private const string UseJob = "Use 'Run Job' with an image that has it.";
+
+    private static readonly (string Names, string Advice)[] Gaps =
+    [
+        ("python pip pipx perl cpan ruby gem node nodejs npm npx php java lua go gcc cc g++ make", UseJob),
+        ("apt apt-get apt-cache apt-key aptitude add-apt-repository dpkg snap yum dnf microdnf rpm zypper apk pacman emerge",
+            "It has no package manager. Use 'Run Job' with an image that has the software."),
+        ("zsh fish dash ksh", "Use bash."),
+        ("crontab at", "Use a schedule of your workflow, or a timer of systemd."),
+        ("service chkconfig update-rc.d", "Use systemctl."),
+        ("ufw firewall-cmd", "Use the spec's firewall rules, iptables or nft."),
+        ("netplan nmcli", "Use networkctl."),
+        ("killall pstree fuser", "Use pkill, ps or lsof."),
+        ("telnet nmap", "Use socat or nc."),
+        ("kubectl helm kubeadm", "Use the steps for Kubernetes objects, or 'Run Job'."),
+        ("ansible ansible-playbook aws s3cmd exo yq psql pg_dump mysql mysqldump redis-cli sqlite mail sendmail", UseJob),
+        ("htop iotop iostat sar mtr tree tmux screen nano emacs man", UseJob),
+    ];
+
+    private static readonly Dictionary<string, string> AdviceByName = Gaps
+        .SelectMany(gap => gap.Names.Split(' ').Select(name => KeyValuePair.Create(name, gap.Advice)))
+        .ToDictionary(StringComparer.Ordinal);
+
+    private static readonly string[] Devices = ["/dev/tcp", "/dev/udp"];
+
+    /// <summary>One warning for each thing that the command needs. The files are those that the spec writes to the node.</summary>
+    public static List<string> WarningsFor(string command, IEnumerable<string> files)
+    {
+        var calls = ShellCalls.Of(command.ReplaceLineEndings("\n"));
+        var devices =
+            from device in Devices
+            where calls.Files.Exists(file => file.StartsWith($"{device}/", StringComparison.Ordinal))
+            select $"The command needs {device}, which Flatcar's bash lacks. Use socat, nc or curl.";
+
+        // /opt/bin is in the command's PATH. A command that checks for a program has another way.
+        var installed = files.Concat(OwnProgram().Matches(command).Select(path => path.Value));
+        var provided = installed.Where(path => OwnProgram().IsMatch(path)).Concat(calls.Sought).Select(Path.GetFileName);
+        var programs =
+            from program in calls.Programs.Except(provided)
+            let name = SystemFolder().Replace(program, "")
+            let advice = AdviceByName.GetValueOrDefault(Version().Replace(name, ""))
+            where advice is not null
+            select $"The command needs {name}, which Flatcar lacks. {advice}";
+
+        return [.. devices.Concat(programs).Distinct()];
+    }
+
+    [GeneratedRegex(@"/opt/bin/[\w.+-]+")]
+    private static partial Regex OwnProgram();
+
+    [GeneratedRegex(@"\A(/usr(/local)?)?/s?bin/")]
+    private static partial Regex SystemFolder();
+
+    /// <summary>As in python3.12.</summary>
+    [GeneratedRegex(@"(?<=\A(python|pip|perl|ruby|php|lua|sqlite))[0-9.]+\z")]
+    private static partial Regex Version();
+}
