@@ -17,14 +17,16 @@ public static class ClusterVolumes
     public static async Task<IReadOnlyList<ClusterVolume>> FindAsync(
         IExoscaleApi cloud, ClusterPlan plan, CancellationToken cancellationToken)
     {
-        var volumes = (await cloud.BlockStorage.ListAsync(cancellationToken)).Where(one => IsOf(plan, one.Name, one.CreatedAt)).ToList();
+        var all = await cloud.BlockStorage.ListAsync(cancellationToken);
+        var volumes = all.Where(one => IsOf(plan, one.Name, one.CreatedAt)).ToList();
         return
         [
             .. from volume in volumes select new ClusterVolume(ResourceKinds.Volume, volume.Id, volume.Name, volume.Size),
             .. from snapshot in await cloud.BlockStorage.ListSnapshotsAsync(cancellationToken)
                where IsOf(plan, snapshot.Name, snapshot.CreatedAt) || volumes.Exists(volume => volume.Id == snapshot.BlockStorageVolume?.Id)
                    || BackupSnapshot.Parse(plan, snapshot) is not null
-               select new ClusterVolume(ResourceKinds.VolumeSnapshot, snapshot.Id, snapshot.Name, snapshot.VolumeSize),
+               let source = all.FirstOrDefault(volume => volume.Id == snapshot.BlockStorageVolume?.Id)
+               select new ClusterVolume(ResourceKinds.VolumeSnapshot, snapshot.Id, snapshot.Name, source?.Size ?? snapshot.VolumeSize),
         ];
     }
 
@@ -48,8 +50,8 @@ public static class ClusterVolumes
         && name.StartsWith($"{plan.Name}-", StringComparison.Ordinal) && Guid.TryParseExact(name[(plan.Name.Length + 1)..], "D", out _);
 }
 
-/// <summary>Size is in GiB.</summary>
+/// <summary>Size is in GiB. A snapshot has the size of its volume, or 0 if that is unknown.</summary>
 public sealed record ClusterVolume(string Kind, Guid Id, string Name, long Size)
 {
-    public override string ToString() => $"{Kind} {Name} ({Size} GiB)";
+    public override string ToString() => Size > 0 ? $"{Kind} {Name} ({Size} GiB)" : $"{Kind} {Name}";
 }

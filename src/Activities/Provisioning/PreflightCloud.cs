@@ -125,22 +125,33 @@ public static class CloudPreflight
     }
 
     private static IEnumerable<ConfigurationFault> Quotas(
-        ClusterPlan plan, IReadOnlyList<Quota> quotas, int instancesHeld, int elasticIpsHeld)
+        ClusterPlan plan, IReadOnlyList<Quota> quotas, int instancesHeld, int elasticIpsHeld) =>
+    [
+        .. Shortage(quotas, "workers.count", "instance", plan.AllNodes.Count() - instancesHeld),
+        .. Shortage(quotas, "", "elastic-ip", plan.ElasticIps.Count - elasticIpsHeld),
+    ];
+
+    /// <summary>The names of the resources that exist are looked up by their kind.</summary>
+    internal static IEnumerable<ConfigurationFault> TemplateAndKeyQuotas(
+        ClusterPlan plan, IReadOnlyList<Quota> quotas, ILookup<string, string> made)
     {
-        foreach (var (path, resource, needed) in new[]
-        {
-            ("workers.count", "instance", plan.AllNodes.Count() - instancesHeld),
-            ("", "elastic-ip", plan.ElasticIps.Count - elasticIpsHeld),
-        })
-        {
-            if (quotas.FirstOrDefault(quota => quota.Resource == resource) is { } quota
-                && quota.Free < needed)
-                yield return new(
-                    path,
-                    $"The quota of '{resource}' is {quota.Limit} with {quota.Usage} in use, "
-                        + $"and {needed} more are needed. "
-                        + "Have it raised, or plan less.");
-        }
+        var missing = plan.Resources.Where(one => !made[one.Kind].Contains(one.Name)).ToLookup(one => one.Kind);
+        return
+        [
+            .. Shortage(quotas, "", "template", missing[ResourceKinds.Template].Count()),
+            .. Shortage(quotas, "", "iam-key", missing[ResourceKinds.ApiKey].Count()),
+        ];
+    }
+
+    private static IEnumerable<ConfigurationFault> Shortage(
+        IReadOnlyList<Quota> quotas, string path, string resource, int needed)
+    {
+        if (quotas.FirstOrDefault(quota => quota.Resource == resource) is { } quota && quota.Free < needed)
+            yield return new(
+                path,
+                $"The quota of '{resource}' is {quota.Limit} with {quota.Usage} in use, "
+                    + $"and {needed} more are needed. "
+                    + "Have it raised, or plan less.");
     }
 
     private static string FamilyOf(string wanted, IEnumerable<InstanceType> types)
@@ -162,13 +173,15 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
         var cloud = clouds.Zone(zones.Any(zone => zone.Name == plan.Spec.Zone) ? plan.Spec.Zone : known);
         var held = await ledger.ListAsync(plan.Name, cancellationToken);
         var made = held.Where(entry => entry.IsMade).ToLookup(entry => entry.Kind, entry => entry.Name);
+        var quotas = await cloud.Quotas.ListAsync(cancellationToken);
         var faults = CloudPreflight.Check(
             plan,
             zones,
             await cloud.InstanceTypes.ListAsync(cancellationToken),
-            await cloud.Quotas.ListAsync(cancellationToken),
+            quotas,
             made[ResourceKinds.Instance].Count(name => plan.SpareCalled(name) is null),
             made[ResourceKinds.ElasticIp].Count(name => plan.ElasticIps.Contains(name))).ToList();
+        faults.AddRange(CloudPreflight.TemplateAndKeyQuotas(plan, quotas, made));
         if (plan.Spec.Network.Private.Length > 0
             || plan.Spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0))
             faults.AddRange(await NetworksAsync(plan, cloud, cancellationToken));

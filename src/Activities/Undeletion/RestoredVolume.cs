@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes;
@@ -9,13 +10,28 @@ namespace Masterplan.Activities.Undeletion;
 
 /// <summary>A new volume for a claim, filled from a snapshot of the backup's PersistentVolume.</summary>
 internal sealed class RestoredVolume(
-    ClusterScope scope, SavedObject claim, SavedObject original, BackupSnapshot snapshot)
+    ClusterScope scope, SavedObject claim, SavedObject original, BackupSnapshot snapshot, List<Volume> inCloud)
 {
     public string Name { get; } = NameFor(scope, claim);
+
+    /// <summary>
+    /// Only the new volume shows the size of its snapshot. Until it exists, the backup's capacity is the upper bound,
+    /// because volumes never shrink.
+    /// </summary>
+    public long Gib => inCloud.Find(one => one.Name == Name && HasSize(one))?.Size ?? SavedGib;
 
     public SavedObject Claim => claim.BoundTo(PersistentVolume(Guid.Empty));
 
     private string ClaimId => $"{claim.Namespace}/{claim.Name}";
+
+    private long SavedGib
+    {
+        get
+        {
+            var bytes = new ResourceQuantity(original.Content.String("spec.capacity.storage")).ToDecimal();
+            return (long)Math.Ceiling(bytes / (1L << 30));
+        }
+    }
 
     /// <summary>Each attempt of a step finds the same name. It has the form of the driver's names.</summary>
     public static string NameFor(ClusterScope scope, SavedObject claim)
@@ -48,7 +64,10 @@ internal sealed class RestoredVolume(
         foreach (var volume in volumes)
         {
             var found = byName[volume.Name].FirstOrDefault();
-            if (found?.State == VolumeState.Creating)
+
+            // The claim was planned with an earlier list. The next attempt plans it with the real size.
+            var hasOtherSize = found is not null && HasSize(found) && found.Size != volume.Gib;
+            if (found?.State == VolumeState.Creating || hasOtherSize)
                 return CloudStep.Waiting($"The volume of claim {volume.ClaimId} is being filled");
 
             await volume.ReserveAsync(api, found?.Id ?? Guid.Empty);
@@ -57,10 +76,13 @@ internal sealed class RestoredVolume(
         return CloudStep.Settled;
     }
 
+    private static bool HasSize(Volume volume) =>
+        volume is { Size: > 0, State: not (VolumeState.Error or VolumeState.Deleting) };
+
     private Change Order => Change.Of(Verbs.Restore, Subjects.ClaimVolume, ClaimId, detail: snapshot.Backup);
 
-    private Task<Exoscale.Operations.Operation> OrderAsync() => scope.Cloud.BlockStorage.CreateAsync(
-        Name, (int)snapshot.InCloud.VolumeSize, snapshot.InCloud.Id, scope.CancellationToken);
+    private Task<Exoscale.Operations.Operation> OrderAsync() =>
+        scope.Cloud.BlockStorage.CreateFromSnapshotAsync(Name, snapshot.InCloud.Id, scope.CancellationToken);
 
     private async Task ReserveAsync(KubernetesApi api, Guid id)
     {
@@ -96,7 +118,7 @@ internal sealed class RestoredVolume(
         metadata["name"] = Name;
         metadata.Remove("finalizers");
         metadata.Remove("managedFields");
-        volume["spec"]!["capacity"]!["storage"] = $"{snapshot.InCloud.VolumeSize}Gi";
+        volume["spec"]!["capacity"]!["storage"] = $"{Gib}Gi";
         volume["spec"]!["csi"]!["volumeHandle"] = $"{scope.Plan.Spec.Zone}/{id}";
         return volume;
     }

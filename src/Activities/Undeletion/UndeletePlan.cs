@@ -140,7 +140,7 @@ internal sealed class UndeletePlan
             Missing.Remove(claim);
 
             if ((isReverted || !fate.CanReturn) && sources.SnapshotOf(volume) is { } snapshot)
-                await RestoreAsync(claim, volume!, snapshot);
+                await RestoreAsync(claim, volume!, snapshot, sources);
             else if (isReverted)
                 Refuse($"Backup {claim.Backup} has no snapshot of claim '{claim.Name}'. See backup.volumes.");
             else
@@ -162,9 +162,9 @@ internal sealed class UndeletePlan
             Warnings.Add($"{fate}");
     }
 
-    private async Task RestoreAsync(SavedObject claim, SavedObject volume, BackupSnapshot snapshot)
+    private async Task RestoreAsync(SavedObject claim, SavedObject volume, BackupSnapshot snapshot, VolumeSources sources)
     {
-        var restored = new RestoredVolume(_scope, claim, volume, snapshot);
+        var restored = new RestoredVolume(_scope, claim, volume, snapshot, sources.InCloud);
         Restored.Add(restored);
         if (!_outdated.TryGetValue(claim, out var live) || HasVolume(live))
             Missing.Add(restored.Claim);

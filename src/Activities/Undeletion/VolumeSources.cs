@@ -51,14 +51,22 @@ internal sealed record VolumeSources(
     /// <summary>Null if the account has room for these volumes.</summary>
     public async Task<string?> ShortageAsync(ClusterScope scope, List<RestoredVolume> restored)
     {
-        var needed = restored.Select(one => one.Name).Except(InCloud.Select(one => one.Name)).Count();
-        var quotas = needed == 0 ? [] : await scope.Cloud.Quotas.ListAsync(scope.CancellationToken);
-        var quota = quotas.FirstOrDefault(one => one.Resource == "block-storage-volume");
-        if (quota is not { Limit: >= 0 } || quota.Usage + needed <= quota.Limit)
+        var missing = restored.ExceptBy(InCloud.Select(one => one.Name), one => one.Name).ToList();
+        if (missing.Count == 0)
             return null;
 
-        return $"The quota of '{quota.Resource}' is {quota.Limit} with {quota.Usage} in use, "
-            + $"and this needs {needed} more. Have it raised, or delete other volumes.";
+        var quotas = await scope.Cloud.Quotas.ListAsync(scope.CancellationToken);
+        return Shortage("block-storage-volume", missing.Count, "")
+            ?? Shortage("block-storage", missing.Sum(one => one.Gib), " GiB");
+
+        string? Shortage(string resource, long needed, string unit)
+        {
+            if (quotas.FirstOrDefault(one => one.Resource == resource) is not { } quota || needed <= quota.Free)
+                return null;
+
+            return $"The quota of '{resource}' is {quota.Limit}{unit} with {quota.Usage} in use, "
+                + $"and this needs {needed} more. Have it raised, or delete other volumes.";
+        }
     }
 
     private JsonObject? Find(string name) =>

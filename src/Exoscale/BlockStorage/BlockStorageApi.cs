@@ -19,6 +19,10 @@ public sealed class BlockStorageApi(ExoscaleRequests requests)
             new { Name = name, Size = size, BlockStorageSnapshot = snapshotId is { } id ? new ResourceRef(id) : null },
             cancellationToken);
 
+    /// <summary>The new volume has the size that the snapshot's volume had.</summary>
+    public Task<Operation> CreateFromSnapshotAsync(string name, Guid snapshotId, CancellationToken cancellationToken = default) =>
+        requests.PostAsync("block-storage", new { Name = name, BlockStorageSnapshot = new ResourceRef(snapshotId) }, cancellationToken);
+
     /// <summary>Volumes only grow, and only while no running instance has them.</summary>
     public Task<Volume> ResizeAsync(Guid id, int size, CancellationToken cancellationToken = default) =>
         requests.PutAsync<Volume>($"{Path(id)}:resize-volume", new { Size = size }, cancellationToken);
@@ -67,7 +71,7 @@ public enum VolumeState
     Error,
 }
 
-/// <summary>The size is in GiB.</summary>
+/// <summary>The API may omit the volume's size, and names no unit for it.</summary>
 public sealed record VolumeSnapshot(Guid Id = default, string Name = "", long VolumeSize = 0, ResourceRef? BlockStorageVolume = null,
     DateTimeOffset? CreatedAt = null)
 {

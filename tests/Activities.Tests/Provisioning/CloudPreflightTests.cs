@@ -45,6 +45,20 @@ public sealed class CloudPreflightTests
         Check("", [new("elastic-ip", 3, 3)], elasticIps: 1).ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData("template", "", false, true)]
+    [InlineData("template", "", true, false)]
+    [InlineData("iam-key", "", false, true)]
+    [InlineData("iam-key", "", true, false)]
+    [InlineData("iam-key", "addOns: {volumes: false}", false, false)]
+    public void The_template_and_the_key_of_the_volumes_need_room(string resource, string spec, bool exist, bool isRefused)
+    {
+        var plan = TestPlans.Plan(spec);
+        var made = plan.Resources.Where(_ => exist).ToLookup(one => one.Kind, one => one.Name);
+        var faults = CloudPreflight.TemplateAndKeyQuotas(plan, [new(resource, 3, 3)], made);
+        faults.Any(fault => fault.Message.Contains($"'{resource}' is 3 with 3 in use, and 1 more")).ShouldBe(isRefused);
+    }
+
     [Fact]
     public void A_private_network_must_exist_once_in_the_zone()
     {

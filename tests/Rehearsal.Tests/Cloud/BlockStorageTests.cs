@@ -50,7 +50,7 @@ public sealed class BlockStorageTests
         var source = await cloud.DoneAsync(cloud.Api.BlockStorage.CreateAsync("demo-1", 10, cancellationToken: Cancellation));
         var snapshot = await cloud.DoneAsync(cloud.Api.BlockStorage.CreateSnapshotAsync(source, "demo-2", Cancellation));
         ((await cloud.Api.BlockStorage.ListSnapshotsAsync(Cancellation)).ShouldHaveSingleItem() with { CreatedAt = null })
-            .ShouldBe(new() { Id = snapshot, Name = "demo-2", VolumeSize = 10, BlockStorageVolume = new(source), State = "created" });
+            .ShouldBe(new() { Id = snapshot, Name = "demo-2", BlockStorageVolume = new(source), State = "created" });
 
         await RefusedAsync(cloud.Api.BlockStorage.CreateAsync("demo-3", 9, snapshot, Cancellation), HttpStatusCode.BadRequest);
         await RefusedAsync(cloud.Api.BlockStorage.CreateAsync("demo-3", 10, source, Cancellation), HttpStatusCode.NotFound);

@@ -77,6 +77,28 @@ public sealed class VolumeBackupTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
+    public async Task A_claim_that_has_grown_since_its_last_snapshot_gets_the_size_of_the_new_volume()
+    {
+        await using var stage = await WithDatabaseAsync();
+        var volume = await VolumeAsync(stage);
+        await stage.SucceedAsync("backup demo");
+        await stage.KubectlSucceedsAsync("scale statefulset database -n shop --replicas=0");
+        var larger = """{"spec":{"resources":{"requests":{"storage":"20Gi"}}}}""";
+        await stage.KubectlSucceedsAsync($"patch pvc {Claim} -n shop --type=merge -p {larger}");
+        await stage.KubectlSucceedsAsync($"wait --for=jsonpath={{.spec.capacity.storage}}=20Gi pv/{volume}");
+        await stage.KubectlSucceedsAsync("scale statefulset database -n shop --replicas=1");
+        await stage.InjectAsync(FaultNames.StorageQuota);
+        await stage.RunAsync("backup", "demo");
+        await stage.InjectAsync();
+
+        await stage.SucceedAsync($"{Revert} {Claim}");
+
+        (await ReadAsync(stage, $"pv {await VolumeAsync(stage)}", "spec.capacity.storage")).ShouldBe("10Gi");
+        (await ReadAsync(stage, $"pvc {Claim} -n shop", "spec.resources.requests.storage")).ShouldBe("10Gi");
+    }
+
+    [Fact]
     public async Task A_full_quota_costs_neither_the_backup_of_etcd_nor_the_last_snapshot()
     {
         await using var stage = await WithDatabaseAsync();
@@ -95,6 +117,14 @@ public sealed class VolumeBackupTests
         (await stage.RefuseAsync($"{Revert} {Claim}")).ShouldContain("this needs 1 more");
 
         await stage.InjectAsync();
+        using var portal = new Portal(stage);
+        await portal.FinishAsync(await portal.Cloud.BlockStorage.CreateAsync("theirs", 10_000, null, Token));
+        var rest = await portal.Cloud.BlockStorage.CreateAsync("theirs-too", 9_981, null, Token);
+        await portal.FinishAsync(rest);
+        (await stage.RefuseAsync($"{Revert} {Claim}"))
+            .ShouldContain("'block-storage' is 20000 GiB with 19991 in use, and this needs 10 more");
+
+        await portal.FinishAsync(await portal.Cloud.BlockStorage.DeleteAsync(rest.ReferenceId, Token));
         (await stage.SucceedAsync($"{Revert} {Claim}")).Summary["warnings"].ShouldContain("the older data");
     }
 

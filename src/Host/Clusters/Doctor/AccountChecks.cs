@@ -31,7 +31,7 @@ internal sealed class AccountChecks(ClusterScope scope)
             TryAsync(scope, "policy", PolicyAsync),
             OfPlan("zone", $"{scope.Plan.Spec.Zone} exists."),
             OfPlan("types", "The account may use all instance types of the spec."),
-            OfPlan("quota", "It has room for the instances and elastic IPs."),
+            OfPlan("quota", "It has room for the instances, elastic IPs, templates and API keys."),
             OfPlan("spec", "Its networks and add-ons fit this account."));
         return [.. first, .. rest];
 

@@ -62,6 +62,7 @@ internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResou
         if (source is { State: not "created" })
             throw Refusal.Conflict($"Snapshot is {source.State}");
         var size = call.Body.Number("size", source?.Size ?? 1, MostGib) ?? source?.Size ?? DefaultSize;
+        quota.Demand(QuotaLimits.VolumeGib, size);
         var volume = new VolumeRecord(Surroundings.Current.NewId(), call.Zone, call.Body.Text("name") ?? "", size, VolumeRecord.Creating,
             Reply.Now(clock));
         volume = volume with { Source = source?.Name };
@@ -75,7 +76,9 @@ internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResou
         var volume = Find(call);
         if (volume.Instance is { } id && state.Instances.Find(id)?.State != InstanceStates.Stopped)
             throw Refusal.Conflict("Volume is attached to a running instance");
-        volume = volume with { Size = call.Body.Number("size", volume.Size, MostGib) ?? throw Refusal.Bad("'size' is required") };
+        var size = call.Body.Number("size", volume.Size, MostGib) ?? throw Refusal.Bad("'size' is required");
+        quota.Demand(QuotaLimits.VolumeGib, size - volume.Size);
+        volume = volume with { Size = size };
         state.Volumes.Put(volume.Id, volume);
         return Shape(volume);
     }
@@ -166,11 +169,11 @@ internal sealed class VolumeSnapshotResource(
         state.VolumeSnapshots.Find(id) is { } snapshot && snapshot.Zone == zone ? snapshot
             : throw Refusal.NotFound("Block storage snapshot");
 
+    /// <summary>The API makes <c>volume-size</c> optional and names no unit, so nothing may rely on it.</summary>
     private static JsonObject Shape(VolumeSnapshotRecord snapshot) => Json.Of(
         ("id", snapshot.Id),
         ("name", snapshot.Name),
         ("size", snapshot.Size),
-        ("volume-size", snapshot.Size),
         ("state", snapshot.State),
         ("created-at", snapshot.CreatedAt),
         ("block-storage-volume", Reply.Ref(snapshot.Volume)));

@@ -78,10 +78,11 @@ internal sealed class QuotaLimits(CloudState state, FaultPlan faults, RehearsalO
     internal const string ElasticIps = "elastic-ip";
     internal const string Templates = "template";
     internal const string Volumes = "block-storage-volume";
+    internal const string VolumeGib = "block-storage";
 
     internal static IReadOnlyList<string> Kinds { get; } =
         [Instances, ElasticIps, Templates, "network-load-balancer", "private-network", "snapshot", "iam-key", "sks-cluster",
-            Volumes, "gpu"];
+            Volumes, VolumeGib, "gpu"];
 
     internal long Usage(string kind) => kind switch
     {
@@ -89,6 +90,7 @@ internal sealed class QuotaLimits(CloudState state, FaultPlan faults, RehearsalO
         ElasticIps => state.ElasticIps.Count,
         Templates => state.Templates.All.Count(t => t.Visibility == TemplateResource.Private),
         Volumes => state.Volumes.Count,
+        VolumeGib => state.Volumes.All.Sum(volume => (long)volume.Size),
         "iam-key" => state.ApiKeys.Count,
         _ => 0,
     };
@@ -97,6 +99,8 @@ internal sealed class QuotaLimits(CloudState state, FaultPlan faults, RehearsalO
     {
         Instances => faults.IsOn(FaultNames.Quota) ? 4 : RehearsalAddresses.MaxNodes,
         Volumes when faults.IsOn(FaultNames.StorageQuota) => Usage(Volumes),
+        Volumes => 1000,
+        VolumeGib => 20_000,
         "gpu" => 0,
         _ when options.HasLargeQuotas => 100,
         ElasticIps => 5,
@@ -104,9 +108,9 @@ internal sealed class QuotaLimits(CloudState state, FaultPlan faults, RehearsalO
         _ => 15,
     };
 
-    internal void Demand(string kind)
+    internal void Demand(string kind, long amount = 1)
     {
-        if (Usage(kind) >= Limit(kind))
+        if (Usage(kind) + amount > Limit(kind))
             throw Refusal.Conflict($"Quota exceeded for resource '{kind}': {Usage(kind)} of {Limit(kind)} in use");
     }
 }
