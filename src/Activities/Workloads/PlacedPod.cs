@@ -36,6 +36,8 @@ internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)
 
     public List<V1NodeSelector> VolumeNodes { get; init; } = [];
 
+    public List<Attachment> Attachments { get; init; } = [];
+
     /// <summary>It would not be ready on another node either.</summary>
     public bool IsFailing =>
         pod.Status?.ContainerStatuses?.Any(one => Failures.Contains(one.State?.Waiting?.Reason)) == true;

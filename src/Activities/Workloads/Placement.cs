@@ -35,6 +35,7 @@ internal sealed class Placement
             {
                 IsAgent = DrainPlan.Leaving([pod]).Count == 0,
                 VolumeNodes = present.VolumeNodesOf(pod),
+                Attachments = Attachments.Of(pod),
             };
             Add(placed, pod.Spec.NodeName);
         }
@@ -49,6 +50,10 @@ internal sealed class Placement
 
     public IEnumerable<(PlacedPod Pod, V1Node Node)> Running =>
         Nodes.SelectMany(node => On(node.Name()), (node, pod) => (pod, node));
+
+    public VolumeLimits VolumeLimits => _present.VolumeLimits;
+
+    public PodAttachments Attachments => new(_present, _moment);
 
     private FutureNodes Future => new(_present, _moment!);
 
@@ -89,7 +94,7 @@ internal sealed class Placement
         PlacedPod? last = null;
         foreach (var pod in pending.OrderBy(pod => pod.Affinity.Count).ToList())
         {
-            if (last is { Node: null, IsAgent: false, VolumeNodes: [] } && last.Pod == pod.Pod)
+            if (last is { Node: null, IsAgent: false, VolumeNodes: [], Attachments: [] } && last.Pod == pod.Pod)
                 pod.Misfit = last.Misfit;
             else
                 Schedule(pod);
@@ -215,6 +220,7 @@ internal sealed class Placement
                 VolumeNodes = id.Kind == WorkloadId.Deployment
                     ? _present.VolumeNodesOf(template)
                     : volumes ?? [],
+                Attachments = Attachments.OfReplica(id, content, template, index),
             };
 
             // The rollout precedes the cordon.

@@ -53,8 +53,11 @@ internal sealed class PodCheck(ClusterScope scope, KubernetesApi api, JsonObject
         var others = _moment.Objects.RemoveAll(change => change.Id == _id);
         placement.Enter(_moment with { Objects = others });
 
-        var first =
-            new PlacedPod(_id, template) { PinnedTo = _template.Strings("spec.nodeName").FirstOrDefault() };
+        var first = new PlacedPod(_id, template)
+        {
+            PinnedTo = _template.Strings("spec.nodeName").FirstOrDefault(),
+            Attachments = placement.Attachments.Of(template),
+        };
         var hasRoom = placement.PlacesFor(first).Any() || placement.GrowthFor(first) is not null;
         var besideOld = hasRoom ? Misfit.None : placement.MisfitOf(first);
 

@@ -14,6 +14,7 @@ internal enum Misfit
     HostPort,
     Size,
     Device,
+    VolumeLimit,
     AntiAffinity,
     Spread,
     Affinity,
@@ -51,6 +52,7 @@ internal sealed class PodFilter(Placement placement, PlacedPod placed)
         Misfit.HostPort => "its host port is taken",
         Misfit.Size => "no node has enough free CPU, memory or pod slots",
         Misfit.Device => "no node has enough of a resource that it requests",
+        Misfit.VolumeLimit => "no node can attach more volumes",
         Misfit.AntiAffinity => "pod anti-affinity leaves it no node",
         Misfit.Spread => "its topology spread constraint leaves it no node",
         Misfit.Affinity => "its pod affinity leaves it no node",
@@ -79,6 +81,9 @@ internal sealed class PodFilter(Placement placement, PlacedPod placed)
             return Misfit.HostPort;
         if (placed.Requests.Keys.FirstOrDefault(resource => Lacks(node, resource, staying)) is { } lacking)
             return lacking is "cpu" or "memory" or "pods" ? Misfit.Size : Misfit.Device;
+        if (placed.Attachments.Count > 0
+            && placement.VolumeLimits.AreExceeded(node, placed.Attachments, [.. staying.SelectMany(other => other.Attachments)]))
+            return Misfit.VolumeLimit;
 
         return isScheduled ? CheckTopology(node) : Misfit.None;
     }

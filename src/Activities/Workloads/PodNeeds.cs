@@ -101,10 +101,9 @@ internal sealed class PodNeeds(
         if (claims.Count == 0)
             return null;
 
-        var classes = await api.ItemsAsync("/apis/storage.k8s.io/v1/storageclasses", scope.CancellationToken);
         var offered = _moment.Over("PersistentVolume", present.Volumes)
             .Select(volume => volume.String("spec.storageClassName"))
-            .Concat(_moment.Over("StorageClass", classes).Select(Workload.NameOf))
+            .Concat(_moment.Over("StorageClass", present.StorageClasses).Select(Workload.NameOf))
             .ToList();
         if (offered.Count == 0)
             return "no StorageClass or PersistentVolume serves its claim. Set addOns.volumes";

@@ -12,6 +12,10 @@ internal sealed record PresentCluster(IReadOnlyList<V1Node> Nodes, IReadOnlyList
 
     public IReadOnlyList<JsonObject> Volumes { get; init; } = [];
 
+    public IReadOnlyList<JsonObject> StorageClasses { get; init; } = [];
+
+    public VolumeLimits VolumeLimits { get; init; } = new([]);
+
     public IReadOnlyList<InstanceType> Types { get; init; } = [];
 
     private ILookup<(string, string), JsonObject> VolumesByClaim => field ??= Volumes
@@ -22,15 +26,19 @@ internal sealed record PresentCluster(IReadOnlyList<V1Node> Nodes, IReadOnlyList
         {
             Namespaces = await api.ItemsAsync("/api/v1/namespaces", token),
             Volumes = await api.ItemsAsync("/api/v1/persistentvolumes", token),
+            StorageClasses = await api.ItemsAsync("/apis/storage.k8s.io/v1/storageclasses", token),
+            VolumeLimits = new(await api.ItemsAsync("/apis/storage.k8s.io/v1/csinodes", token)),
         };
 
     /// <summary>The nodes that can mount each of the pod's volumes.</summary>
     public List<V1NodeSelector> VolumeNodesOf(V1Pod pod) =>
     [
         .. from claim in Workload.ClaimsOf(pod)
-           from volume in VolumesByClaim[(pod.Namespace(), claim)]
-           where volume.String("status.phase") != "Released"
+           from volume in VolumesOf(pod.Namespace(), claim)
            from required in volume.Fields("spec.nodeAffinity.required")
            select KubernetesJson.Deserialize<V1NodeSelector>(required.ToJsonString()),
     ];
+
+    public IEnumerable<JsonObject> VolumesOf(string space, string claim) =>
+        VolumesByClaim[(space, claim)].Where(volume => volume.String("status.phase") != "Released");
 }

@@ -101,6 +101,37 @@ public sealed class DrainForecastTests
         plan.AllNodes.ShouldNotContain(node => node.Name.Contains("spare", StringComparison.Ordinal));
     }
 
+    /// <summary>The replicas take turns on three workers, and their budget lets one be away.</summary>
+    [Theory]
+    [InlineData(10, "5", "{}", "moves")]
+    [InlineData(11, "5", "{}", "moves")]
+    [InlineData(12, "5", "{}", "blocks")]
+    [InlineData(12, "6", "{}", "moves")]
+    [InlineData(12, "null", "{}", "moves")]
+    [InlineData(12, "5", "maintenance: {maxSurge: 1}", "moves")]
+    public void A_budget_blocks_if_the_other_nodes_cannot_attach_the_volumes(int replicas, string limit, string spec, string outcome)
+    {
+        var plan = Plan(spec);
+        var names = plan.Workers.Select(worker => worker.Name).ToList();
+        var claims = Enumerable.Range(0, replicas).Select(index => $"data-{index}").ToList();
+        var pods = claims.Select((claim, index) =>
+            Pod($"{{volumes: [{{name: data, persistentVolumeClaim: {{claimName: {claim}}}}}]}}", names[index % 3], "StatefulSet")).ToList();
+        var status = $"{{expectedPods: {replicas}, currentHealthy: {replicas}, disruptionsAllowed: 1}}";
+        var budget = Parse($"{{metadata: {{name: web, namespace: shop}}, spec: {{maxUnavailable: 1, selector: {{}}}}, status: {status}}}");
+        var present = new PresentCluster([.. names.Select(Node)], pods)
+        {
+            Volumes = claims.ConvertAll(claim => Parse($"spec: {{csi: {{driver: disks}}, claimRef: {{namespace: shop, name: {claim}}}}}")),
+            VolumeLimits = new(names.ConvertAll(name =>
+                Parse($"{{metadata: {{name: {name}}}, spec: {{drivers: [{{name: disks, allocatable: {{count: {limit}}}}}]}}}}"))),
+        };
+
+        var spares = SparePlan.Of(plan, names, [], 9).Workers;
+        var forecast = DrainForecast.OfUpgrade(plan, present, Workload.Of(pods, [], [budget], [], []), spares).ShouldHaveSingleItem();
+
+        forecast.Outcome.ShouldBe(outcome);
+        forecast.ToString().Contains("no node can attach more volumes").ShouldBe(outcome == "blocks");
+    }
+
     private static ClusterPlan Plan(string spec) => new(ResolvedSpec.OfNewCluster(spec, "demo").Spec);
 
     private static string Forecast(

@@ -30,6 +30,19 @@ public sealed class BlockStorageTests
     }
 
     [Fact]
+    public async Task An_instance_takes_five_volumes()
+    {
+        await using var cloud = await TestCloud.StartAsync();
+        var (instance, storage) = (await cloud.CreateInstanceAsync(), cloud.Api.BlockStorage);
+        var ids = await Task.WhenAll(Enumerable.Range(1, 6)
+            .Select(number => cloud.DoneAsync(storage.CreateAsync($"demo-{number}", 1, cancellationToken: Cancellation))));
+
+        await Task.WhenAll(ids[..5].Select(id => cloud.DoneAsync(storage.AttachAsync(id, instance, Cancellation))));
+
+        await RefusedAsync(storage.AttachAsync(ids[5], instance, Cancellation), HttpStatusCode.Conflict);
+    }
+
+    [Fact]
     public async Task A_detached_volume_grows_but_never_shrinks()
     {
         await using var cloud = await TestCloud.StartAsync();

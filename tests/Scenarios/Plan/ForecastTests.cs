@@ -38,6 +38,33 @@ public sealed class ForecastTests
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task Pods_beyond_five_volumes_per_node_are_a_loss_of_a_removal_and_an_obstacle_of_a_manifest()
+    {
+        const string AddOns = "addOns: {coreDns: false, metricsServer: false, ingress: none, networkPolicies: false}";
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(stage.Spec(1, 2, AddOns));
+        await StartAsync(stage, StatefulSet("db", replicas: 6));
+        await stage.KubectlSucceedsAsync("rollout status statefulset db");
+        string[] removal = ["worker-remove", "demo", "--workers", "1"];
+
+        (await PlanAsync(replicas: 4)).ShouldSucceed();
+        (await PlanAsync(replicas: 5)).ShouldExitWith(18).Output.ShouldContain("no node can attach more volumes");
+        var plan = (await stage.RunAsync([.. removal, "--dry-run"])).ShouldSucceed();
+        (await stage.RunAsync(removal)).ShouldSucceed();
+        await SettleAsync(stage);
+
+        (await InPhaseAsync(stage, "Pending")).ShouldBe("db");
+        plan.Summary["losses"].ShouldContain("lacks 1 of its pods after the run, because no node can attach more volumes");
+
+        Task<Ended> PlanAsync(int replicas)
+        {
+            var manifest = Manifest("more", "", StatefulSet("more", replicas));
+            return stage.RunAsync("apply", "demo", "--spec", stage.Spec(1, 2, $"{AddOns}\nmanifests: [{manifest}]"), "--dry-run");
+        }
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task A_forecast_has_the_nodes_and_manifests_of_the_new_file()
     {
         await using var stage = new Stage();

@@ -8,6 +8,14 @@ internal static class Pods
     public static string Deployment(string name, string pod = "", int replicas = 1, string container = "") =>
         Object("apps/v1", "Deployment", name, $"replicas: {replicas}, {Selector(name)}, {Template(name, pod, container)}");
 
+    /// <summary>Each replica has a volume.</summary>
+    public static string StatefulSet(string name, int replicas)
+    {
+        const string Claim = "{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
+        var spec = $"replicas: {replicas}, {Selector(name)}, {Template(name, "", "")}, volumeClaimTemplates: [{Claim}]";
+        return Object("apps/v1", "StatefulSet", name, spec);
+    }
+
     public static string Job(string name, string spec, string pod, string script = "sleep infinity")
     {
         var template = Template(name, $"restartPolicy: Never, {pod}", $"command: [sh, -c, '{script}']");

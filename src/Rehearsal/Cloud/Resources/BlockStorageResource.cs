@@ -11,6 +11,7 @@ namespace Masterplan.Rehearsal.Cloud.Resources;
 internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResource snapshots, OperationQueue queue, QuotaLimits quota,
     IMachines machines, FaultPlan faults, TimeProvider clock) : IResource
 {
+    internal const int MostPerInstance = 5;
     private const string Kind = "block-storage";
     private const int DefaultSize = 100;
     private const int MostGib = 10_000;
@@ -104,6 +105,8 @@ internal sealed class BlockStorageResource(CloudState state, VolumeSnapshotResou
         var instance = state.InstanceOf(call);
         if (volume.State != VolumeRecord.Detached)
             throw Refusal.Conflict($"Volume is {volume.State}");
+        if (state.Volumes.All.Count(other => other.Instance == instance.Id) >= MostPerInstance)
+            throw Refusal.Conflict($"Instance has {MostPerInstance} volumes");
         return Start("attach-block-storage-volume-to-instance", volume with { State = VolumeRecord.Attaching, Instance = instance.Id });
     }
 

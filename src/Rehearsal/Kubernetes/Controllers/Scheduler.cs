@@ -61,13 +61,14 @@ public sealed class Scheduler(ApiCluster cluster)
         var pods = cluster.Objects.List("pods").ToLookup(p => p.NodeName());
         var owner = pod.Owners().FirstOrDefault().Text("uid");
         var neighbours = new Neighbours(cluster, pod);
+        var slots = new VolumeSlots(cluster);
         var isUnbound = HasUnboundClaim(pod);
         var chosen = cluster.Objects.List("nodes").Where(n => !isUnbound && Fits(pod["spec"], n))
             .OrderBy(n => Aversion(pod, n))
             .ThenByDescending(n => Preference(pod, n))
             .ThenBy(n => pods[n.Name()].Count(p => owner is not null && p.Owners().FirstOrDefault().Text("uid") == owner))
             .ThenBy(n => pods[n.Name()].Count())
-            .FirstOrDefault(n => neighbours.Allow(n) && HasLocalVolumes(pod, n));
+            .FirstOrDefault(n => neighbours.Allow(n) && HasLocalVolumes(pod, n) && slots.Suffice(pod, pods[n.Name()]));
         cluster.Objects.Change("pods", pod, value =>
         {
             if (chosen is not null)

@@ -36,6 +36,7 @@ public sealed class VolumeDriver(ApiCluster cluster)
         {
             try
             {
+                new VolumeSlots(cluster).Report();
                 // Side by side, so that a claim that the cloud refuses stops no other work.
                 await Task.WhenAll(
                 [
