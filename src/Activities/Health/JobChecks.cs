@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
@@ -10,6 +11,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
     public const string Waiting = "The Jobs of the health checks are running";
 
     private const string InstanceLabel = "masterplan/health-check";
+    private const string ContainerName = "check";
 
     /// <summary>Kubernetes deletes a finished Job after this time, if no host does.</summary>
     private const int KeptSeconds = 600;
@@ -91,7 +93,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
 
     private static JsonObject Container(JobCheckSpec check)
     {
-        var container = new JsonObject { ["name"] = "check", ["image"] = check.Image };
+        var container = new JsonObject { ["name"] = ContainerName, ["image"] = check.Image };
         container["securityContext"] = new JsonObject
         {
             ["runAsUser"] = check.RunAsUser,
@@ -119,8 +121,13 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
             var job = await api.GetAsync(path, scope.CancellationToken);
             if (Has(job, "Complete"))
                 return (true, null);
+
+            // With an injected sidecar, the Job does not end with the check's container.
+            var state = job is null ? null : await FindStateAsync(api, check);
+            if (state?.Terminated is { } ended)
+                return (true, ended.ExitCode == 0 ? null : CheckVerdict.Failed(check, $"its Job ended with exit code {ended.ExitCode}"));
             if (Has(job, "Failed") || waited.TotalSeconds > check.TimeoutSeconds)
-                return (true, await ExplainAsync(api, check));
+                return (true, Unfinished(check, state?.Waiting));
             if (job is null)
                 await api.ApplyAsync(path, Job(check), scope.CancellationToken);
             return (false, null);
@@ -131,16 +138,19 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
         }
     }
 
-    /// <summary>A container's output may contain secrets, so only its state is reported.</summary>
-    private async Task<HealthProblem> ExplainAsync(KubernetesApi server, JobCheckSpec check)
+    private async Task<V1ContainerState?> FindStateAsync(KubernetesApi server, JobCheckSpec check)
     {
         var path = $"/api/v1/namespaces/{check.Namespace}/pods?labelSelector=job-name%3D{NameOf(check)}";
-        var states = (await server.ItemsAsync(path, scope.CancellationToken))
-            .SelectMany(pod => pod["status"]?["containerStatuses"] as JsonArray ?? []).Select(status => status?["state"]).ToList();
-        if (states.Find(state => state?["terminated"] is not null)?["terminated"] is { } ended && $"{ended["exitCode"]}" != "0")
-            return CheckVerdict.Failed(check, $"its Job ended with exit code {ended["exitCode"]}");
-        var waiting = states.Find(state => state?["waiting"] is not null)?["waiting"];
-        var why = waiting is null ? "" : $" ({waiting["reason"]})";
+        var pods = await server.PodsAtAsync(path, scope.CancellationToken);
+
+        // A container may exit with 0 when its pod is deleted, although it has not passed.
+        return pods.FirstOrDefault(pod => pod.Metadata.DeletionTimestamp is null)?.StateOf(ContainerName);
+    }
+
+    /// <summary>A container's output may contain secrets, so only its state is reported.</summary>
+    private static HealthProblem Unfinished(JobCheckSpec check, V1ContainerStateWaiting? waiting)
+    {
+        var why = waiting is null ? "" : $" ({waiting.Reason})";
         return CheckVerdict.NoData(check, $"its Job did not complete within {check.TimeoutSeconds} s{why}");
     }
 

@@ -107,7 +107,7 @@ public sealed class RunJob : ClusterActivity, IPreviewed
         var live = await job.FindAsync()
             ?? throw new RunbookException($"{subject} was deleted, so its outcome is unknown.");
         var pod = await job.FindPodAsync(live);
-        var exitCode = pod?.Status?.ContainerStatuses?.FirstOrDefault()?.State?.Terminated?.ExitCode;
+        var exitCode = StepJob.ExitCodeOf(pod);
         if (JobChecks.Has(live, "Complete"))
             exitCode = 0;
 

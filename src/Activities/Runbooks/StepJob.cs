@@ -11,6 +11,8 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
     /// <summary>In a step's journal, for the cleanup of a cancelled run.</summary>
     public const string NamespaceKey = "Namespace";
 
+    private const string Container = "job";
+
     /// <summary>A host that is down for longer finds no result.</summary>
     private static readonly TimeSpan Kept = TimeSpan.FromDays(1);
 
@@ -22,13 +24,16 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
 
     private string SecretPath => $"/api/v1/{Scope}/secrets/{Name}";
 
+    /// <summary>Null until the step's own container has ended.</summary>
+    public static int? ExitCodeOf(V1Pod? pod) => pod?.StateOf(Container)?.Terminated?.ExitCode;
+
     public Task<JsonObject?> FindAsync() => api.GetAsync(Path, cancellationToken);
 
     public Task<JsonObject> CreateAsync(JobCheckSpec spec)
     {
         var job = JobChecks.Manifest(spec with { EnvFromSecret = Name }, Name, new() { ["masterplan/step"] = id });
         job["spec"]!["ttlSecondsAfterFinished"] = (int)Kept.TotalSeconds;
-        job["spec"]!["template"]!["spec"]!["containers"]![0]!["name"] = "job";
+        job["spec"]!["template"]!["spec"]!["containers"]![0]!["name"] = Container;
         return api.ApplyAsAsync(KubernetesApi.FieldManager, Path, job, isDryRun: false, cancellationToken);
     }
 
@@ -58,7 +63,7 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
     {
         if (pod is not null)
         {
-            var waiting = pod.Status?.ContainerStatuses?.FirstOrDefault()?.State?.Waiting;
+            var waiting = pod.StateOf(Container)?.Waiting;
             var unschedulable = pod.Status?.Conditions?.FirstOrDefault(one => one.Reason == "Unschedulable");
             return waiting?.Message ?? unschedulable?.Message ?? "";
         }
@@ -74,7 +79,7 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
         if (pod is null)
             return "";
 
-        var path = $"/api/v1/{Scope}/pods/{pod.Name()}/log?container=job&tailLines=500&limitBytes=1000000";
+        var path = $"/api/v1/{Scope}/pods/{pod.Name()}/log?container={Container}&tailLines=500&limitBytes=1000000";
         return await api.FindTextAsync(path, cancellationToken) ?? "";
     }
 

@@ -43,6 +43,28 @@ public sealed class ObjectStepsTests
     }
 
     [Fact]
+    public async Task Jobs_of_steps_and_checks_end_with_their_own_container_beside_an_injected_sidecar()
+    {
+        const string Meshed = "{apiVersion: v1, kind: Namespace, metadata: {name: default, labels: {istio-injection: enabled}}}";
+        const string Checks = "health: {jobs: [{name: good, image: a, command: ['true']}, {name: bad, image: a, command: ['false']}]}";
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", Applications.Spec(stage, Checks))).ShouldSucceed();
+        await PublishAsync(
+            stage,
+            Step("ApplyObjects", new { manifest = Meshed }),
+            Step("RunJob", new { image = "busybox", command = Words("true") }),
+            Step("RunJob", new { image = "busybox", command = Words("false") }));
+
+        var ended = (await stage.RunAsync([.. Run, "--input", "Text=", "--input", "Count=1"])).ShouldExitWith(3);
+        var health = (await stage.RunAsync("health", "demo")).ShouldExitWith(15);
+
+        ended.Incidents.ShouldHaveSingleItem().ShouldContain("exit code 1");
+        health.Output.ShouldContain("its Job ended with exit code 1");
+        health.Output.ShouldNotContain("did not complete");
+    }
+
+    [Fact]
     [Trait("Length", "long")]
     public async Task Deletions_that_could_take_too_much_are_obstacles()
     {

@@ -6,9 +6,20 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 
-/// <summary>The admission plugins ServiceAccount and PodSecurity.</summary>
+/// <summary>The admission plugins ServiceAccount and PodSecurity, and the injector of a service mesh.</summary>
 internal static class PodAdmission
 {
+    private const string Sidecar = """
+        name: istio-proxy
+        image: docker.io/istio/proxyv2
+        command: [sleep, infinity]
+        securityContext:
+          runAsNonRoot: true
+          allowPrivilegeEscalation: false
+          capabilities: {drop: [ALL]}
+          seccompProfile: {type: RuntimeDefault}
+        """;
+
     /// <summary>Reads an AdmissionConfiguration. Without one, only the labels of namespaces apply.</summary>
     public static PodSecuritySpec SettingsOf(JsonNode? file)
     {
@@ -18,6 +29,15 @@ internal static class PodAdmission
             Level = plugin.Text("configuration", "defaults", "enforce") ?? "privileged",
             ExemptNamespaces = [.. plugin.Texts("configuration", "exemptions", "namespaces")],
         };
+    }
+
+    /// <summary>As Istio does without native sidecars, it adds an ordinary container that never ends.</summary>
+    public static void InjectSidecar(ApiCluster cluster, JsonObject pod)
+    {
+        var space = cluster.Objects.Find("namespaces", "", pod.Namespace());
+        var isInjected = pod.Items("spec", "containers").Any(container => container.Text("name") == "istio-proxy");
+        if (!isInjected && space.Text("metadata", "labels", "istio-injection") == "enabled")
+            (pod.At("spec", "containers") as JsonArray)?.Add(Yaml.Parse(Sidecar));
     }
 
     public static void Check(ApiCluster cluster, JsonObject pod)

@@ -59,6 +59,8 @@ public sealed class Registry(ApiCluster cluster)
         metadata["generation"] = 1;
         if (type.HasStatus && options.Manager is not null && type.Plural != "customresourcedefinitions")
             value.Remove("status");
+        if (type.GroupResource == "pods")
+            Access.PodAdmission.InjectSidecar(cluster, value);
         Defaults.Apply(cluster, type, value);
         Checks.Content(type, value);
         Checks.Creation(cluster, type, value);
