@@ -77,7 +77,7 @@ internal sealed class WorkflowRequests(
         if ((isSigned || start.IdempotencyKey is null) && call.Identity(trigger.Endpoint) is { } delivery)
             start = start with { IdempotencyKey = $"{trigger.DefinitionId} {delivery}" };
 
-        return await answers.AnswerAsync(context, call.Request.Id, RunAsync, cluster);
+        return await answers.AnswerAsync(context, call, RunAsync, cluster);
 
         Task<string> RunAsync() =>
             first.StartAsync(start, context.RequestAborted, trigger.Endpoint.RequestTimeout);
@@ -131,7 +131,7 @@ internal sealed class WaitingRuns(
             throw new RequestRefusedException(RequestRefusedException.General,
                 "More than one run waits for this request. Name the one that is meant: X-Workflow-Instance-ID, or X-Correlation-ID.");
         var data = await RequestReader.ReadAsync(context.Request, values!, IdentityGenerator.GenerateId());
-        return await answers.AnswerAsync(context, data.Id, () => first.ResumeAsync(
+        return await answers.AnswerAsync(context, new(data, context.Request.Headers), () => first.ResumeAsync(
             wait.InstanceId, wait.BookmarkId, new Dictionary<string, object?> { [HttpRequestData.InputKey] = data }, route.Timeout,
             context.RequestAborted));
     }
@@ -140,13 +140,13 @@ internal sealed class WaitingRuns(
 internal sealed class RunAnswers(IHttpAnswers answers, IWorkflowInstances instances)
 {
     public async Task<IResult> AnswerAsync(
-        HttpContext context, string requestId, Func<Task<string>> run, string? cluster = null)
+        HttpContext context, WebhookCall call, Func<Task<string>> run, string? cluster = null)
     {
-        using var expected = answers.Expect(requestId);
+        using var expected = answers.Expect(call.Request.Id);
         var running = run();
         await Task.WhenAny(expected.Answer, running);
         return expected.Answer.IsCompleted ? Written(await expected.Answer, context.Response)
-            : await UnansweredAsync(await running, cluster, context);
+            : await UnansweredAsync(await running, cluster, call, context);
     }
 
     private static IResult Written(HttpAnswer answer, HttpResponse response)
@@ -158,13 +158,15 @@ internal sealed class RunAnswers(IHttpAnswers answers, IWorkflowInstances instan
     }
 
     /// <summary>The run still runs, has ended without an answer, or answered the same request before.</summary>
-    private async Task<IResult> UnansweredAsync(string id, string? cluster, HttpContext context)
+    private async Task<IResult> UnansweredAsync(string id, string? cluster, WebhookCall call, HttpContext context)
     {
         context.Concerns(cluster, id);
         var run = await instances.GetAsync(id, context.RequestAborted);
+
+        // After a 5xx, Alertmanager repeats the delivery and gets the same run, and GitLab disables the webhook.
         var status = run switch
         {
-            { SubStatus: WorkflowSubStatus.Faulted } => StatusCodes.Status500InternalServerError,
+            { SubStatus: WorkflowSubStatus.Faulted } when !call.IsOfKnownSender => StatusCodes.Status500InternalServerError,
             { Status: WorkflowStatus.Finished } => StatusCodes.Status200OK,
             _ => StatusCodes.Status202Accepted,
         };

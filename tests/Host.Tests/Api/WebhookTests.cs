@@ -137,6 +137,28 @@ public sealed class WebhookTests(KnownCluster fixture) : IClassFixture<KnownClus
         (await CountAsync()).ShouldBe(2);
     }
 
+    [Theory]
+    [InlineData(Alert, "Accept", HttpStatusCode.OK)]
+    [InlineData("{}", "X-Gitlab-Event-UUID", HttpStatusCode.OK)]
+    [InlineData("{}", "X-GitHub-Delivery", HttpStatusCode.OK)]
+    [InlineData("{}", "Idempotency-Key", HttpStatusCode.InternalServerError)]
+    public async Task Known_senders_get_no_server_error_for_a_failed_run(string body, string header, HttpStatusCode status)
+    {
+        var (start, wait) = (Endpoint("in", _id, starts: true, ("authorize", Literal(true))), Endpoint("on", $"{_id}/on"));
+        await PublishFailingAsync(_id, start);
+        var headers = new[] { ("Authorization", $"Bearer {await _server.TokenAsync(AccessRole.Admin)}"), (header, "a/b") };
+
+        var first = await CallAsync("", body, headers);
+        var repeated = await CallAsync("", body, headers);
+        await PublishFailingAsync($"{_id}-waits", Endpoint("in", $"{_id}/waits", starts: true), wait);
+        await CallAsync("/waits", "{}");
+        var resumed = await CallAsync("/on", body, headers);
+
+        repeated.Run.ShouldBe(first.Run);
+        foreach (var answer in new[] { first, repeated, resumed })
+            (answer.Status, (string?)JsonNode.Parse(answer.Text)!["subStatus"]).ShouldBe((status, "Faulted"));
+    }
+
     [Fact]
     public async Task A_limited_key_opens_nothing_else_and_keeps_its_role()
     {
@@ -170,6 +192,12 @@ public sealed class WebhookTests(KnownCluster fixture) : IClassFixture<KnownClus
         var key = await AsAdminAsync($"/api/keys/{_id}", $$"""{"role": "Operator", "workflow": "{{_id}}"}""");
         _key = (string)JsonNode.Parse(key)!["key"]!;
         return saved;
+    }
+
+    private Task<string> PublishFailingAsync(string id, params JsonObject[] endpoints)
+    {
+        var failing = Activity("Elsa.WriteLine", "fail", ("text", Input("JavaScript", "missing()")));
+        return AsAdminAsync("/elsa/api/workflow-definitions", Save(id, null, [.. endpoints, failing]));
     }
 
     private async Task<string> AsAdminAsync(string path, string body)
