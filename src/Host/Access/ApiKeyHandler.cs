@@ -58,9 +58,9 @@ internal sealed class ApiKeyHandler(
         {
             await Request.Body.CopyToAsync(body, Context.RequestAborted);
         }
-        catch (IOException)
+        catch (IOException fault) when (fault is not BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge })
         {
-            // The body is too large or incomplete, so nobody has signed it.
+            // The body is incomplete, so nobody has signed it.
             return null;
         }
 

@@ -76,6 +76,7 @@ internal static class WebRoutes
         app.UseMiddleware<InternalErrors>();
         app.UseDatabaseOutage(app.Services.GetRequiredService<IStoreStatus>());
         app.UseContentTypeCause();
+        app.UseBodyLimit();
         app.UseRouting();
         app.UseAuthentication();
         app.UseCurrentUsers();
