@@ -50,11 +50,15 @@ internal static class PostgresConnection
 
 public static class PostgresAccess
 {
+    private const string NoLockTimeout =
+        "PostgreSQL has no idle_in_transaction_session_timeout for this connection, so a frozen host can block all others. "
+        + "A connection pooler may have dropped the setting. Name the server's direct address in the connection string.";
+
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Waits until the database answers. Throws <see cref="StoreException"/> if waiting does not help, or after the timeout. <c>report</c>
-    /// receives the reason once.
+    /// receives the reason once, and a warning if the server would keep the locks of a frozen host.
     /// </summary>
     public static async Task WaitAsync(
         string connectionString, TimeSpan timeout, Action<string> report, TimeProvider time, CancellationToken cancellationToken = default)
@@ -68,6 +72,8 @@ public static class PostgresAccess
                 await using var connection = new NpgsqlConnection(
                     new NpgsqlConnectionStringBuilder(settings.ToString()) { Pooling = false }.ToString());
                 await connection.OpenAsync(cancellationToken);
+                if (await LacksLockTimeoutAsync(connection, cancellationToken))
+                    report(NoLockTimeout);
                 return;
             }
             catch (Exception e) when (e is not OperationCanceledException)
@@ -106,4 +112,10 @@ public static class PostgresAccess
     }
 
     internal static long LockOf(string key) => BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
+
+    private static async Task<bool> LacksLockTimeoutAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        await using var command = new NpgsqlCommand("SHOW idle_in_transaction_session_timeout", connection);
+        return await command.ExecuteScalarAsync(cancellationToken) is "0";
+    }
 }

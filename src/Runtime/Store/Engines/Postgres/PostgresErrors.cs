@@ -24,9 +24,14 @@ internal static class PostgresErrors
         ? refused.SqlState is PostgresErrorCodes.TooManyConnections or PostgresErrorCodes.DiskFull or PostgresErrorCodes.OutOfMemory
             or IdleInTransaction
             || refused.SqlState.StartsWith("57P", StringComparison.Ordinal)
-            || refused.SqlState.StartsWith("08", StringComparison.Ordinal)
+            || (refused.SqlState.StartsWith("08", StringComparison.Ordinal) && !IsOfPooler(refused))
         : error is not StoreException && (Find<NpgsqlException>(error) is not null || Find<SocketException>(error) is not null
             || Find<TimeoutException>(error) is not null);
+
+    /// <summary>PgBouncer has one code for all its errors, so only the text distinguishes this one from an outage.</summary>
+    private static bool IsOfPooler(PostgresException refused) =>
+        refused.SqlState == PostgresErrorCodes.ProtocolViolation
+        && refused.MessageText.Contains("startup parameter", StringComparison.Ordinal);
 
     private static (StoreFault Fault, string Found, string Remedy) Describe(Exception error) =>
         Find<PostgresException>(error) is { } refused
@@ -45,6 +50,9 @@ internal static class PostgresErrors
                 "Name the primary server in the connection string."),
             PostgresErrorCodes.TooManyConnections => (StoreFault.Away, $"the server has no free connection ({refused.MessageText}).",
                 "Raise its max_connections, or set 'Maximum Pool Size' in the connection string."),
+            _ when IsOfPooler(refused) =>
+                (StoreFault.Refused, $"a connection pooler refused this program's settings ({refused.MessageText}).",
+                    "Name the server's direct address in the connection string."),
             _ when IsAway(error) => (StoreFault.Away, $"the server is stopping or starting ({refused.MessageText}).",
                 "This host retries until the server is available."),
             _ => (StoreFault.Other, $"{refused.MessageText} ({refused.SqlState}).", "See the server's log."),

@@ -52,6 +52,33 @@ public sealed class PostgresAccessTests(SharedDatabase database) : IClassFixture
         (await FaultAsync(late.ConnectionString)).Fault.ShouldBe(StoreFault.Away);
     }
 
+    [Theory]
+    [InlineData("unsupported startup parameter: options", StoreFault.Refused)]
+    [InlineData("unsupported startup parameter in options: idle_in_transaction_session_timeout", StoreFault.Refused)]
+    [InlineData("server login has been failing, try again later (server_login_retry)", StoreFault.Away)]
+    public void A_pooler_that_refuses_the_settings_is_not_waited_for(string text, StoreFault fault)
+    {
+        var refusal = new PostgresException(text, "FATAL", "FATAL", PostgresErrorCodes.ProtocolViolation);
+        var known = PostgresErrors.Translate(refusal, "db");
+
+        (known.Fault, PostgresErrors.IsAway(refusal)).ShouldBe((fault, fault == StoreFault.Away));
+        known.Message.Contains("direct address").ShouldBe(fault == StoreFault.Refused);
+    }
+
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("-c idle_in_transaction_session_timeout=1min", 0)]
+    [InlineData("-c idle_in_transaction_session_timeout=0", 1)]
+    public async Task A_connection_without_the_timeout_of_locks_gets_a_warning(string options, int warnings)
+    {
+        var reported = new List<string>();
+        var connection = With(settings => settings.Options = options);
+
+        await PostgresAccess.WaitAsync(connection, TimeSpan.Zero, reported.Add, TimeProvider.System, Cancelled);
+
+        reported.Count(text => text.Contains("a frozen host can block")).ShouldBe(warnings);
+    }
+
     [Fact]
     public async Task Database_of_a_newer_program_is_refused_unchanged()
     {
