@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
@@ -97,6 +98,7 @@ public sealed class Bucket : IDisposable
             Key = KeyOf(name),
             InputStream = new MemoryStream(content),
             UseChunkEncoding = false,
+            MD5Digest = ChecksumOf(content),
         };
         if (Simulated is null)
             await AskAsync(token => _client.PutObjectAsync(request, token), cancellationToken);
@@ -118,6 +120,9 @@ public sealed class Bucket : IDisposable
         _client.Dispose();
         _connection.Dispose();
     }
+
+    [SuppressMessage("Security", "CA5351", Justification = "A bucket with a default retention refuses uploads without Content-MD5.")]
+    private static string ChecksumOf(byte[] content) => Convert.ToBase64String(MD5.HashData(content));
 
     /// <summary>A request without a key would mean the bucket itself.</summary>
     private string KeyOf(string name) =>
@@ -183,7 +188,7 @@ public sealed class Bucket : IDisposable
             fault),
         0 => Unreachable(fault),
         var status => new(
-            $"Bucket '{_address}' answered with {(int)status} ({fault.ErrorCode})",
+            $"Bucket '{_address}' answered with {(int)status} ({fault.ErrorCode}): {fault.Message}",
             Transience.IsTransient(status),
             fault),
     };

@@ -3,7 +3,8 @@ using System.Xml.Linq;
 
 namespace Masterplan.Rehearsal.Virtual;
 
-/// <summary>The part of S3 that copies of backups use. It has every bucket, and accepts every key.</summary>
+/// <summary>The part of S3 that copies of backups use. It has every bucket, and accepts every key.
+/// As a bucket with object lock does, it demands the checksum of each upload.</summary>
 public sealed class MemoryBucket
 {
     /// <summary>By BUCKET/NAME.</summary>
@@ -43,6 +44,9 @@ public sealed class MemoryBucket
     [SuppressMessage("Security", "CA5351", Justification = "S3 defines the tag as MD5, and its client compares it.")]
     private static string TagOf(byte[] content) => $"\"{Convert.ToHexStringLower(MD5.HashData(content))}\"";
 
+    private static bool HasChecksum(HttpRequest request, byte[] content) =>
+        request.Headers.ContentMD5 == Convert.ToBase64String(Convert.FromHexString(TagOf(content).Trim('"')));
+
     private static Task AnswerAsync(HttpContext context, XElement document)
     {
         context.Response.ContentType = "application/xml";
@@ -53,6 +57,14 @@ public sealed class MemoryBucket
     {
         using var content = new MemoryStream();
         await context.Request.Body.CopyToAsync(content);
+        if (!HasChecksum(context.Request, content.ToArray()))
+        {
+            context.Response.StatusCode = StatusCodes.Status400BadRequest;
+            var message = new XElement("Message", "Content-MD5 is missing or wrong.");
+            await AnswerAsync(context, new("Error", new XElement("Code", "InvalidRequest"), message));
+            return;
+        }
+
         Objects[path] = content.ToArray();
         context.Response.Headers.ETag = TagOf(Objects[path]);
         Written?.Invoke(path);

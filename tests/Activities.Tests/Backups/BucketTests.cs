@@ -28,6 +28,25 @@ public sealed class BucketTests
         (fault.ExitCode, fault.IsTransient).ShouldBe((4, true));
     }
 
+    [Fact]
+    public async Task An_upload_has_a_checksum_and_a_refusal_quotes_the_server()
+    {
+        const string Refusal = "<Error><Code>InvalidRequest</Code><Message>The object is locked.</Message></Error>";
+        var address = $"http://127.0.0.1:{ServerProcess.FreePort()}/";
+        using var listener = new HttpListener { Prefixes = { address } };
+        listener.Start();
+        using var bucket = new Bucket(new(new(address), "backups"), Key);
+
+        var writing = bucket.WriteAsync("name", "abc"u8.ToArray(), Token);
+        var context = await listener.GetContextAsync().WaitAsync(Token);
+        var checksum = context.Request.Headers["Content-MD5"];
+        (context.Response.StatusCode, context.Response.ContentType) = (400, "application/xml");
+        context.Response.Close(Encoding.UTF8.GetBytes(Refusal), willBlock: true);
+
+        checksum.ShouldBe("kAFQmDzST7DWlj99KOF/cg==");
+        (await Should.ThrowAsync<BucketException>(writing)).Message.ShouldEndWith("400 (InvalidRequest): The object is locked.");
+    }
+
     [Theory]
     [InlineData("PUT", 200, "text/html", "<html><body>Sign in</body></html>")]
     [InlineData("GET", 200, "text/html", "<!DOCTYPE html><p>Sign in<br>")]
