@@ -31,7 +31,7 @@ internal static class Tool
         }
         catch (Win32Exception exception)
         {
-            throw new InvalidOperationException($"'{start.FileName}' is not installed; `./test` installs the Debian packages that the tests use.", exception);
+            throw new InvalidOperationException($"'{start.FileName}' was not found. Its test needs the trait Needs=system; `./test --system` installs the packages.", exception);
         }
     }
 }

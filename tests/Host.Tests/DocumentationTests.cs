@@ -60,6 +60,7 @@ public sealed partial class DocumentationTests
     /// <summary>A YAML example is a spec if it begins with one of a spec's fields.</summary>
     [Theory]
     [MemberData(nameof(Pages))]
+    [Trait("Needs", "system")]
     public void Examples_of_specs_are_valid(string page)
     {
         var fields = JsonNode.Parse(ClusterSpecSchema.Generate())!["properties"]!.AsObject();

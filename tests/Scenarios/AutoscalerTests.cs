@@ -16,6 +16,7 @@ public sealed class AutoscalerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_pool_grows_from_zero_loses_a_certain_worker_and_stays_within_its_limits()
     {
         await using var stage = new Stage();

@@ -32,6 +32,7 @@ public sealed class AvailabilityTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task After_an_upgrade_the_replicas_of_an_add_on_are_on_different_workers()
     {
         await using var stage = new Stage();

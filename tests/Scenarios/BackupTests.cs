@@ -146,6 +146,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_cluster_whose_database_is_lost_comes_back_from_the_bucket()
     {
         await using var stage = new Stage();

@@ -2,6 +2,7 @@ using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios;
 
+[Trait("Needs", "system")]
 public sealed class CiliumTests
 {
     [Fact]

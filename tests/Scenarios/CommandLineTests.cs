@@ -71,6 +71,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_patch_reports_its_version_and_changes_and_a_plan_names_what_it_cannot_do()
     {
         await using var stage = new Stage();

@@ -26,6 +26,7 @@ public sealed class DrainTests
     private const string HostPort = ", ports: [{ containerPort: 80, hostPort: 8080 }]";
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task An_upgrade_moves_single_replicas_as_forecast_and_leaves_numbers_and_their_owners_as_they_were()
     {
         await using var stage = await StartAsync(workers: 2, "extraReplicaMinutes: 45");
@@ -54,6 +55,7 @@ public sealed class DrainTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task The_old_number_returns_after_a_kill_and_a_cancel_unless_somebody_has_set_another()
     {
         await using var stage = await StartWithoutRoomAsync(minutes: 45);
@@ -84,6 +86,7 @@ public sealed class DrainTests
     }
 
     [Fact] // Seed 7001
+    [Trait("Needs", "system")]
     public async Task The_raised_number_stays_if_somebody_has_applied_it_too()
     {
         await using var stage = await StartWithoutRoomAsync(minutes: 45);
@@ -98,6 +101,7 @@ public sealed class DrainTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_manager_that_resets_the_number_twice_stops_the_run_before_the_eviction()
     {
         await using var stage = await StartWithoutRoomAsync(minutes: 45);
@@ -156,6 +160,7 @@ public sealed class DrainTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public Task An_upgrade_cancelled_in_a_drain_leaves_no_spare_worker_and_no_taint() => CancelAtAsync("DrainAndUpgrade");
 
     [Fact]

@@ -32,6 +32,7 @@ public sealed class DrillTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_drill_proves_a_backup_and_names_the_cause_of_a_wrong_key_and_of_damage()
     {
         await using var stage = new Stage();
@@ -88,6 +89,7 @@ public sealed class DrillTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_dress_rehearsal_reports_a_refused_flag_and_calls_no_webhook()
     {
         await using var stage = new Stage();

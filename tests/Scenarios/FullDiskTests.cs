@@ -3,6 +3,7 @@ using Masterplan.Rehearsals.Harness;
 namespace Masterplan.Scenarios;
 
 /// <summary>The disk under the data folder fills up in the middle of a run. The cloud has a disk of its own.</summary>
+[Trait("Needs", "system")]
 public sealed class FullDiskTests
 {
     [Fact]

@@ -113,6 +113,7 @@ public sealed class GateTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_drain_sends_no_pods_to_a_worker_that_is_cut_off_and_the_plan_says_so()
     {
         await using var stage = new Stage();

@@ -20,6 +20,7 @@ public sealed class HandoverTests
     [InlineData("kubectl", "add-on", Traits = ["Length", "long"])]
     [InlineData("shrinking chart", "add-on", Traits = ["Length", "long"])]
     [InlineData("shrinking chart", "manifest", Traits = ["Length", "long"])]
+    [Trait("Needs", "system")]
     public async Task A_successor_keeps_the_object_and_no_field_of_its_predecessor(string from, string to)
     {
         await using var stage = new Stage();

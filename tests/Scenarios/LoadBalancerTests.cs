@@ -4,6 +4,7 @@ using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios;
 
+[Trait("Needs", "system")]
 public sealed class LoadBalancerTests
 {
     private const string Addresses = "jsonpath={.status.loadBalancer.ingress[*].ip}";

@@ -105,6 +105,7 @@ public sealed class ManifestsAndChartsTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Chart_that_needs_its_own_folder_of_crds_is_installed_while_another_entry_leaves()
     {
         await using var stage = new Stage();
@@ -117,6 +118,7 @@ public sealed class ManifestsAndChartsTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task An_entry_with_the_mode_once_is_never_changed_or_deleted()
     {
         await using var stage = new Stage();
@@ -157,6 +159,7 @@ public sealed class ManifestsAndChartsTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_file_needs_its_checksum_and_only_an_admin_makes_the_host_download_it()
     {
         await using var stage = new Stage();

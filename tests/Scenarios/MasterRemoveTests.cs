@@ -40,6 +40,7 @@ public sealed class MasterRemoveTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task New_masters_with_the_names_of_founders_join_even_if_the_records_do_not_say_so()
     {
         await using var stage = await ClusterAsync(masters: 3);

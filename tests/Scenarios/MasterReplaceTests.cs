@@ -31,6 +31,7 @@ public sealed class MasterReplaceTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Two_of_five_masters_that_are_lost_at_once_are_replaced_by_a_bootstrap()
     {
         string[] lost = ["demo-master-1", "demo-master-4"];

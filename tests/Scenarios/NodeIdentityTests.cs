@@ -9,6 +9,7 @@ public sealed class NodeIdentityTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Node_objects_name_their_instance_and_zone_also_when_the_machine_is_another_one()
     {
         await using var stage = new Stage();

@@ -19,6 +19,7 @@ public sealed class PatchTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_patch_that_breaks_a_check_is_rolled_back_and_not_tried_again()
     {
         await using var stage = new Stage();

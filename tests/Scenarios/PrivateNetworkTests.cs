@@ -40,6 +40,7 @@ public sealed class PrivateNetworkTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Workers_without_a_public_address_join_over_a_private_network_although_the_host_stops_on_its_way()
     {
         await using var stage = new Stage();

@@ -12,6 +12,7 @@ public sealed class RepairTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_powered_off_worker_is_started_and_reported_once()
     {
         await using var stage = new Stage();
@@ -35,6 +36,7 @@ public sealed class RepairTests
     [Theory]
     [InlineData(1, Failed)]
     [InlineData(2, "Too many workers of cluster 'demo' are not Ready")]
+    [Trait("Needs", "system")]
     public async Task No_machine_is_touched_when_all_workers_have_lost_their_path_to_the_API(int count, string subject)
     {
         await using var stage = new Stage();
@@ -56,6 +58,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_worker_that_fails_while_the_brake_holds_is_reported_too()
     {
         const string Braked = "Too many workers of cluster 'demo' are not Ready";
@@ -74,6 +77,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_repair_that_suspends_is_cancelled_and_reported_and_an_hour_later_replaces_the_machine()
     {
         await using var stage = new Stage();

@@ -16,6 +16,7 @@ public sealed class RollbackTests
         """;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_patch_goes_back_with_its_nodes_and_a_wrong_version_changes_nothing()
     {
         await using var stage = new Stage();

@@ -46,6 +46,7 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task An_only_master_gets_its_old_flags_back_and_other_runs_keep_them()
     {
         await using var stage = new Stage();

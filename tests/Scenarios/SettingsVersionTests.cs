@@ -4,6 +4,7 @@ using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios;
 
+[Trait("Needs", "system")]
 public sealed class SettingsVersionTests
 {
     private const string WithIngress = "addOns: { coreDns: false, metricsServer: false, volumes: false, networkPolicies: false }";

@@ -38,6 +38,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Add_on_that_succeeds_a_chart_names_and_keeps_their_common_objects()
     {
         await using var stage = new Stage();
@@ -52,6 +53,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Manifest_configures_an_object_of_the_specs_own_chart_without_adopting_it()
     {
         const string Map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: notes}, data: {a: first}}";
@@ -65,6 +67,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Nothing_is_deleted_until_its_successor_is_available()
     {
         await using var stage = new Stage();
@@ -106,6 +109,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Replicas_that_leave_a_manifest_or_chart_keep_their_pods()
     {
         await using var stage = new Stage();
@@ -166,6 +170,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Losses_begin_with_durable_data_in_every_plan_that_deletes_it()
     {
         const string Volume = "{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk}, spec: {local: {path: /srv}, nodeAffinity: "
@@ -191,6 +196,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Each_entry_gets_the_whole_deadline()
     {
         await using var stage = new Stage();

@@ -7,6 +7,7 @@ namespace Masterplan.Scenarios;
 public sealed class TrafficTests
 {
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_failure_that_a_policy_may_cause_is_not_tested()
     {
         await using var stage = new Stage();

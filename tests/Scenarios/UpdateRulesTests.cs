@@ -3,6 +3,7 @@ using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios;
 
+[Trait("Needs", "system")]
 public sealed class UpdateRulesTests
 {
     [Fact]

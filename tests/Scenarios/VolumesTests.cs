@@ -33,6 +33,7 @@ public sealed class VolumesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_claim_gets_a_volume_that_follows_its_pod_to_another_node()
     {
         await using var stage = new Stage();

@@ -10,6 +10,7 @@ public sealed class WorkerPoolTests
     private const string Small = "instanceType: standard.medium, diskGib: 50";
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Add_ons_keep_their_last_untainted_worker_and_a_bootstrap_says_why_they_do_not_start()
     {
         await using var stage = new Stage();

@@ -27,6 +27,7 @@ public sealed class WorkerRemoveTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Workers_with_the_highest_numbers_go_and_their_pods_move_and_may_come_back()
     {
         await using var stage = new Stage();
@@ -52,6 +53,7 @@ public sealed class WorkerRemoveTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_certain_worker_goes_and_its_number_stays_unused()
     {
         await using var stage = new Stage();
@@ -90,6 +92,7 @@ public sealed class WorkerRemoveTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Budget_is_waited_for_by_name_until_it_lets_the_pods_go()
     {
         await using var stage = new Stage();
@@ -103,6 +106,7 @@ public sealed class WorkerRemoveTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Removal_cancelled_in_the_middle_gives_back_lock_and_cordons_and_what_it_took_is_built_again()
     {
         await using var stage = new Stage();

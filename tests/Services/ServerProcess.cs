@@ -21,6 +21,10 @@ internal sealed class ServerProcess : IAsyncDisposable
     /// <param name="environment">More environment.</param>
     public static ServerProcess Start(IEnumerable<string> command, string signal, IReadOnlyDictionary<string, string>? environment = null)
     {
+        // Servers are started by their full paths, so the short PATH of ./test does not hide them.
+        if (Environment.GetEnvironmentVariable("TESTS_WITHOUT_SYSTEM") is not null)
+            throw new InvalidOperationException($"'{string.Join(' ', command)}' needs a Debian package. Give the test the trait Needs=system.");
+
         var start = new ProcessStartInfo("sh", ["-c", $"setsid \"$@\" </dev/null >/dev/null 2>&1 & server=$!; read -r _; kill -{signal} -$server; wait $server", "sh", .. command]) { WorkingDirectory = "/", RedirectStandardInput = true };
         foreach (var (name, value) in environment ?? new Dictionary<string, string>())
             start.Environment[name] = value;

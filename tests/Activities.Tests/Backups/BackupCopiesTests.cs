@@ -13,6 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Tests.Backups;
 
 /// <summary>Against a real S3 server.</summary>
+[Trait("Needs", "system")]
 public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassFixture<BackupCopiesTests.Server>
 {
     private static readonly BucketKey Key = new(S3Server.Key, S3Server.Secret);

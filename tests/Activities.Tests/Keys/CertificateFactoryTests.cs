@@ -11,6 +11,7 @@ public sealed class CertificateFactoryTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Profiles))]
+    [Trait("Needs", "system")]
     public async Task Openssl_verifies_each_leaf_for_its_purposes_and_refuses_the_others(int index)
     {
         var profile = TestAuthorities.Profiles[index];
@@ -25,6 +26,7 @@ public sealed class CertificateFactoryTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Profiles))]
+    [Trait("Needs", "system")]
     public async Task Openssl_finds_each_name_and_address_and_no_other(int index)
     {
         var profile = TestAuthorities.Profiles[index];
@@ -39,6 +41,7 @@ public sealed class CertificateFactoryTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Profiles))]
+    [Trait("Needs", "system")]
     public async Task Each_leaf_is_refused_by_every_other_authority(int index)
     {
         var profile = TestAuthorities.Profiles[index];
@@ -50,6 +53,7 @@ public sealed class CertificateFactoryTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Profiles))]
+    [Trait("Needs", "system")]
     public async Task Each_private_key_is_pkcs8_on_p256_and_belongs_to_its_certificate(int index)
     {
         var leaf = pki.Issue(TestAuthorities.Profiles[index]);
@@ -64,6 +68,7 @@ public sealed class CertificateFactoryTests : IDisposable
     [InlineData("2026-11-22T11:55:00Z", true)]
     [InlineData("2027-11-22T11:54:59Z", true)]
     [InlineData("2027-11-22T11:55:01Z", false)]
+    [Trait("Needs", "system")]
     public async Task A_leaf_is_valid_from_five_minutes_ago_for_a_year(string time, bool valid)
     {
         var profile = TestAuthorities.Profiles[0];
@@ -72,6 +77,7 @@ public sealed class CertificateFactoryTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task An_authority_is_valid_for_ten_years_and_says_that_it_is_one()
     {
         var authority = pki.Authorities[CertificateAuthorityName.Kubernetes].Certificate;
@@ -84,6 +90,7 @@ public sealed class CertificateFactoryTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_leaf_says_that_it_is_no_authority()
     {
         var text = await openSsl.TextAsync(pki.Issue(TestAuthorities.Profiles[0]).Certificate);
@@ -94,6 +101,7 @@ public sealed class CertificateFactoryTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_leaf_cannot_sign_another()
     {
         var profile = TestAuthorities.Profiles[0];
@@ -103,6 +111,7 @@ public sealed class CertificateFactoryTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Serial_numbers_are_positive_and_never_the_same()
     {
         var serials = new HashSet<string>();
@@ -116,6 +125,7 @@ public sealed class CertificateFactoryTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_service_account_key_pair_belongs_together()
     {
         var keys = CertificateFactory.CreateKeyPair();

@@ -23,6 +23,7 @@ public sealed class ClusterSpecRulesTests
     [InlineData("addOns: {ingress: none}")]
     [InlineData("network: {private: backend}\nworkerPools: [{name: inner, publicAddress: false}]")]
     [InlineData("maintenance: {timeZone: Europe/Zurich, masters: {start: '23:45', minutes: 120}, workers: {start: 04:00}}")]
+    [Trait("Needs", "system")]
     public void A_spec_that_can_be_built_is_accepted(string yaml) => ClusterSpecReader.Read(yaml, "demo").ShouldNotBeNull();
 
     [Theory]

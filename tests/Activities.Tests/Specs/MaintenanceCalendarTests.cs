@@ -17,6 +17,7 @@ public sealed class MaintenanceCalendarTests
     [InlineData("freezes: [2026-12-10..2027-1-5, 2027-01-06 - 2027-01-07]", "2027-01-08T04:00Z")]
     [InlineData("masters: {days: [Sat]}, freezes: [2026-12-19/2026-12-26]", "2027-01-02T04:00Z")]
     [InlineData("timeZone: Pacific/Auckland, masters: {days: [Fri]}", "2026-12-17T15:00Z")]
+    [Trait("Needs", "system")]
     public void The_next_window_is_on_a_listed_day_that_is_not_frozen(string fields, string opens) =>
         MaintenanceWindow.Next(Read(fields), NodeRole.Master, Now).Opens.ShouldBe(DateTimeOffset.Parse(opens));
 
@@ -32,6 +33,7 @@ public sealed class MaintenanceCalendarTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public void No_window_is_open_in_a_freeze()
     {
         var random = new Random(1);

@@ -19,6 +19,7 @@ public sealed class MaintenanceWindowTests
     [InlineData("Europe/Zurich", "04:00", 60, "2026-07-01T02:30:00Z", "2026-07-01T02:00:00Z")]
     [InlineData("Europe/Zurich", "04:00", 60, "2026-12-01T03:30:00Z", "2026-12-01T03:00:00Z")]
     [InlineData("Asia/Kathmandu", "04:00", 60, "2026-11-24T22:20:00Z", "2026-11-24T22:15:00Z")]
+    [Trait("Needs", "system")]
     public void A_window_stands_in_its_own_time_zone(string zone, string start, int minutes, string now, string opens) =>
         MaintenanceWindow.Open(Windows(zone, start, minutes), NodeRole.Master, At(now))!.Value.Opens.ShouldBe(At(opens));
 
@@ -34,6 +35,7 @@ public sealed class MaintenanceWindowTests
     [InlineData("2026-03-28T12:00:00Z", "2026-03-29T01:00:00Z")]
     [InlineData("2026-10-24T12:00:00Z", "2026-10-25T00:30:00Z")]
     [InlineData("2026-10-25T00:31:00Z", "2026-10-26T01:30:00Z")]
+    [Trait("Needs", "system")]
     public void A_window_opens_once_on_the_days_on_which_the_clocks_change(string now, string opens) =>
         MaintenanceWindow.Next(Windows("Europe/Zurich", "02:30", 60), NodeRole.Master, At(now)).Opens.ShouldBe(At(opens));
 

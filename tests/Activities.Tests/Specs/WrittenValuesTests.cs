@@ -27,6 +27,7 @@ public sealed class WrittenValuesTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public void Time_zone_is_read_in_its_canonical_form() =>
         ClusterSpecReader.Read("maintenance: {timeZone: asia/kathmandu}", "demo").Maintenance.TimeZone.ShouldBe("Asia/Kathmandu");
 

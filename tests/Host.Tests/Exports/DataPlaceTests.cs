@@ -9,6 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Masterplan.Host.Tests.Exports;
 
 /// <summary>What is exported beside a host that works, and imported elsewhere: nothing more and nothing less, and never half.</summary>
+[Trait("Needs", "system")]
 public sealed class DataPlaceTests(BuiltCluster cluster, Server server) : IClassFixture<BuiltCluster>, IClassFixture<Server>, IDisposable
 {
     private readonly TemporaryFolder root = new();

@@ -11,6 +11,7 @@ using Npgsql;
 
 namespace Masterplan.Host.Tests.Formats;
 
+[Trait("Needs", "system")]
 public sealed class MigrationTests(Server server) : IClassFixture<Server>, IDisposable
 {
     // Defaults are left out, because a column that is added to existing rows needs one, and the model does not.

@@ -12,6 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Host.Tests.Formats;
 
 /// <summary>Opens what the released programs wrote. tests/Rehearsals continues to work with it.</summary>
+[Trait("Needs", "system")]
 public sealed class ReleasedDataTests(Server server) : IClassFixture<Server>, IDisposable
 {
     private readonly TemporaryFolder _root = new();

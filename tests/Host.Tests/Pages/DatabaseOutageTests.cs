@@ -8,6 +8,7 @@ using Masterplan.Services;
 namespace Masterplan.Host.Tests.Pages;
 
 /// <summary>The database goes away under a host that serves, and comes back.</summary>
+[Trait("Needs", "system")]
 public sealed class DatabaseOutageTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

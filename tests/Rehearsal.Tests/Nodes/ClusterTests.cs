@@ -40,6 +40,7 @@ public sealed class ClusterTests
     private const string Content = "jsonpath={.metadata.labels}{.spec}{.data}{.rules}{.subjects}{.roleRef}{.value}";
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Cluster_comes_up_and_kubectl_sees_ready_nodes()
     {
         await using var cluster = new TestCluster(masters: 3, workers: 2);
@@ -50,6 +51,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Kubelet_gets_only_tokens_bound_to_its_pods_and_creates_only_mirror_pods_that_its_node_owns()
     {
         await using var cluster = new TestCluster(masters: 1, workers: 0);
@@ -82,6 +84,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task What_kubectl_creates_by_protobuf_equals_what_it_creates_by_json()
     {
         await using var cluster = new TestCluster(masters: 1, workers: 1);
@@ -118,6 +121,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Kubectl_top_works_once_the_metrics_api_is_registered()
     {
         await using var cluster = new TestCluster(masters: 1, workers: 0);
@@ -135,6 +139,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Drain_respects_a_budget_and_evicts_once_it_allows()
     {
         await using var cluster = new TestCluster(masters: 1, workers: 2);
@@ -151,6 +156,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Pods_whose_volume_claims_nobody_can_meet_stay_pending_and_say_why()
     {
         await using var cluster = new TestCluster(masters: 1, workers: 1);
@@ -162,6 +168,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Server_side_apply_refuses_a_field_that_another_manager_owns()
     {
         await using var cluster = new TestCluster(masters: 1, workers: 0);
@@ -178,6 +185,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Rehearsal_that_was_killed_goes_on_without_a_new_boot()
     {
         await using var cluster = new TestCluster(masters: 3, workers: 1);
@@ -201,6 +209,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Stopped_worker_turns_not_ready_and_comes_back_after_a_start()
     {
         await using var cluster = new TestCluster(masters: 1, workers: 1);

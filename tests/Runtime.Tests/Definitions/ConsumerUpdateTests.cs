@@ -99,6 +99,7 @@ public sealed class ConsumerUpdateTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Kill_between_a_publication_and_its_consumers_is_made_good_at_the_next_start()
     {
         const int Users = 60;

@@ -8,6 +8,7 @@ namespace Masterplan.Runtime.Tests.Execution;
 public sealed class KilledProcessTests
 {
     [Fact]
+    [Trait("Needs", "system")]
     public Task Killed_now_and_then_the_run_goes_on_and_nothing_before_it_runs_again() => KillAsync(kill => 3 + (kill % 4));
 
     /// <summary>Each third process lives longer, because a step in which three die one after the other is suspended.</summary>

@@ -9,6 +9,7 @@ namespace Masterplan.Runtime.Tests.Hosts;
 
 /// <summary>The database goes away under what a run does just then.</summary>
 [Trait("Store", "PostgreSQL")]
+[Trait("Needs", "system")]
 public sealed class DatabaseAwayTests(SharedDatabase database) : IClassFixture<SharedDatabase>
 {
     [Fact]

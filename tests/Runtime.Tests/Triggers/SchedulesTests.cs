@@ -22,6 +22,7 @@ public sealed class SchedulesTests
     [InlineData("America/New_York", "2026-03-07T05:00:00Z")]
     [InlineData("America/New_York", "2026-10-31T04:00:00Z")]
     [InlineData("Australia/Lord_Howe", "2026-04-03T13:00:00Z")]
+    [Trait("Needs", "system")]
     public async Task Daily_run_is_started_once_a_day_over_a_change_of_the_clock(string zone, string from)
     {
         var time = new CountingTime(DateTimeOffset.Parse(from));
@@ -164,6 +165,7 @@ public sealed class SchedulesTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Schedule_is_evaluated_over_the_defaults_of_variables()
     {
         var time = new CountingTime(Noon);
@@ -190,6 +192,7 @@ public sealed class SchedulesTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Inside_of_a_workflow_each_waits_for_its_time()
     {
         var time = new CountingTime(Noon);

@@ -45,6 +45,7 @@ public sealed class DurableApplyTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_request_needs_consent_and_keeps_the_role_of_its_caller()
     {
         await using var stage = new Stage();
@@ -105,6 +106,7 @@ public sealed class DurableApplyTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_half_done_upgrade_is_not_replaced_and_its_rollback_ends_the_apply()
     {
         await using var stage = new Stage();

@@ -24,6 +24,7 @@ public sealed class SavedPlanTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_saved_plan_has_no_secret_and_allows_only_what_it_shows()
     {
         await using var stage = new Stage();
@@ -52,6 +53,7 @@ public sealed class SavedPlanTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_loss_that_appears_during_the_run_stops_it_before_the_removal()
     {
         await using var stage = new Stage();

@@ -82,6 +82,7 @@ public sealed class ApplyTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_killed_apply_is_completed_by_the_next_one_with_its_own_file()
     {
         await using var stage = new Stage();
@@ -98,6 +99,7 @@ public sealed class ApplyTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task An_operator_removes_nothing_with_a_file_that_needs_an_admin()
     {
         await using var stage = new Stage();

@@ -12,6 +12,7 @@ public sealed class ClosedApiTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_cluster_gives_up_its_elastic_IP_and_gets_one_again()
     {
         await using var stage = new Stage();

@@ -8,6 +8,7 @@ public sealed class IngressTests
     private const string Stable = "ingress: traefik, ingressElasticIp: true";
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task The_address_outlives_every_worker_and_is_released_on_request()
     {
         await using var stage = new Stage();
@@ -58,6 +59,7 @@ public sealed class IngressTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_password_that_traefik_would_ignore_is_a_loss_that_needs_consent()
     {
         await using var stage = new Stage();

@@ -28,6 +28,7 @@ public sealed class BackupIsThePastTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Restore_keeps_what_was_spared_and_names_Jobs_and_cordons()
     {
         await using var stage = new Stage();

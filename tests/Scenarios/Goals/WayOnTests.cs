@@ -29,6 +29,7 @@ public sealed class WayOnTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public Task Master_with_another_address_is_replaced() =>
         FollowAdviceAsync(3, "master-3", "master-replace demo demo-master-3", replaced: 1);
 

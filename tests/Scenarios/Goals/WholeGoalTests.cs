@@ -82,6 +82,7 @@ public sealed class WholeGoalTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Release_returns_with_its_objects_outside_the_namespace_and_other_rights_are_named()
     {
         await using var stage = new Stage();

@@ -91,7 +91,7 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
         Update(() => _isRunning = true);
         try
         {
-            using var running = new ChildProcess("/usr/bin/kubectl", arguments, new Dictionary<string, string?>());
+            using var running = new ChildProcess("kubectl", arguments, new Dictionary<string, string?>());
             return await running.EndAsync();
         }
         finally

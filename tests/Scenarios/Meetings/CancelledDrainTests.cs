@@ -3,6 +3,7 @@ using Masterplan.Rehearsals.Harness;
 namespace Masterplan.Scenarios.Meetings;
 
 /// <summary>A cancel comes while a slow API server has yet to make a change of the drain.</summary>
+[Trait("Needs", "system")]
 public sealed class CancelledDrainTests
 {
     [Theory]

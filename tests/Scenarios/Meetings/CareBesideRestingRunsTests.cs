@@ -5,6 +5,7 @@ namespace Masterplan.Scenarios.Meetings;
 public sealed class CareBesideRestingRunsTests
 {
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_worker_is_repaired_and_a_master_reported_beside_a_suspended_upgrade()
     {
         await using var stage = new Stage();
@@ -73,6 +74,7 @@ public sealed class CareBesideRestingRunsTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Two_drains_share_an_extra_replica()
     {
         const string Port = "ports: [{ containerPort: 8080, hostPort: 8080 }]";

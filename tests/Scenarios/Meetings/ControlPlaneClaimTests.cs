@@ -6,6 +6,7 @@ namespace Masterplan.Scenarios.Meetings;
 public sealed class ControlPlaneClaimTests
 {
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Workers_are_renewed_until_the_first_master_has_stopped()
     {
         await using var stage = new Stage();
@@ -21,6 +22,7 @@ public sealed class ControlPlaneClaimTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task No_renewal_restarts_masters_after_one_has_stopped()
     {
         await using var stage = new Stage();

@@ -102,6 +102,7 @@ public sealed class FindingTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_cluster_without_dns_is_not_healthy()
     {
         const string Nowhere = """{"spec": {"template": {"spec": {"nodeSelector": {"zone": "nowhere"}}}}}""";
@@ -135,6 +136,7 @@ public sealed class FindingTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_full_disk_is_notified_while_a_drain_waits()
     {
         await using var stage = new Stage();

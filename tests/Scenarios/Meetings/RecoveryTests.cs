@@ -5,6 +5,7 @@ namespace Masterplan.Scenarios.Meetings;
 public sealed class RecoveryTests
 {
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_rollback_passes_two_workers_that_are_not_ready()
     {
         await using var stage = new Stage();
@@ -20,6 +21,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_rollback_names_and_cancels_a_bootstrap_that_is_suspended_at_a_drain()
     {
         await using var stage = new Stage();
@@ -40,6 +42,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_rollback_starts_the_kubelet_of_a_worker_that_stops_after_it_got_the_old_version()
     {
         await using var stage = new Stage();
@@ -82,6 +85,7 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData("pause", 3)]
     [InlineData("cancel", 0)]
+    [Trait("Needs", "system")]
     public async Task An_only_master_gets_its_API_server_back_before_a_run_stops(string action, int exitCode)
     {
         await using var stage = new Stage();

@@ -34,6 +34,7 @@ public sealed class UsersRunTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_suspended_run_is_in_the_status_and_stops_no_repair()
     {
         await using var stage = await StageAsync(Lock, Drain, Uncordon);
@@ -72,6 +73,7 @@ public sealed class UsersRunTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_waiting_run_keeps_its_lock_and_a_failed_master_is_still_reported()
     {
         await using var stage = await StageAsync(masters: 3, Lock, Pause);
@@ -91,6 +93,7 @@ public sealed class UsersRunTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_rollback_cancels_a_suspended_run_that_holds_a_node()
     {
         await using var stage = await StageAsync(Lock, Drain, Uncordon);

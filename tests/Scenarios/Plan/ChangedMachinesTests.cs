@@ -28,6 +28,7 @@ public sealed class ChangedMachinesTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_changed_spec_replaces_only_the_workers_that_differ_from_it_and_names_their_losses()
     {
         await using var stage = new Stage();
@@ -47,6 +48,7 @@ public sealed class ChangedMachinesTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Masters_get_a_new_type_and_disk_one_at_a_time_and_keep_the_objects()
     {
         await using var stage = new Stage();

@@ -82,6 +82,7 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_plan_names_the_cordon_that_no_run_claims()
     {
         await using var stage = new Stage();
@@ -97,6 +98,7 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_plan_deletes_no_node_object_that_is_missing()
     {
         const string Command = "worker-remove demo --node demo-worker-2";
@@ -114,6 +116,7 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Rollback_and_approval_name_the_pod_that_a_drain_destroys()
     {
         await using var stage = new Stage();
@@ -132,6 +135,7 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task An_approval_names_only_the_losses_that_follow_it()
     {
         await using var stage = new Stage();
@@ -209,6 +213,7 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_dry_run_refuses_what_a_start_refuses_and_names_what_would_stop_the_run()
     {
         await using var stage = new Stage();

@@ -1,6 +1,7 @@
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
+using Masterplan.Scenarios.WorstDay;
 using static Masterplan.Rehearsals.Harness.Applications;
 using static Masterplan.Scenarios.Plan.Pods;
 
@@ -12,6 +13,7 @@ public sealed class ForecastTests
         "backoffLimit: 0, podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}";
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task The_losses_of_a_removal_are_the_workloads_that_do_not_return()
     {
         await using var stage = new Stage();

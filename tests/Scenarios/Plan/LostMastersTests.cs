@@ -2,6 +2,7 @@ using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios.Plan;
 
+[Trait("Needs", "system")]
 public sealed class LostMastersTests
 {
     [Theory]

@@ -8,6 +8,7 @@ public sealed class PlanTests
     private const string AddOns = "addOns: { ingress: none, volumes: false, networkPolicies: false }";
 
     [Fact]
+    [Trait("Needs", "system")]
     public Task The_plan_equals_the_changes_of_the_run_after_random_drift() => CompareAsync([1, 2, 3], kinds: 6);
 
     [Fact]

@@ -11,6 +11,7 @@ public sealed class RecoverTests
     [InlineData("dead stopped dead", 2, "rebuilt from a surviving master")]
     [InlineData("stopped dead well", 1, "the lost masters are replaced")]
     [InlineData("stopped hanging stopped", 0, "is rebooted")]
+    [Trait("Needs", "system")]
     public async Task Writes_after_the_last_backup_survive_while_one_master_does(string fates, int replaced, string announced)
     {
         await using var stage = new Stage();
@@ -47,6 +48,7 @@ public sealed class RecoverTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Backup_that_is_ahead_of_the_survivor_wins()
     {
         await using var stage = new Stage();
@@ -132,6 +134,7 @@ public sealed class RecoverTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task New_machine_that_never_answered_is_no_proof_that_the_network_works()
     {
         await using var stage = new Stage();
@@ -145,6 +148,7 @@ public sealed class RecoverTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Only_master_that_a_cancelled_recovery_has_deleted_is_not_followed_by_an_empty_cluster()
     {
         await using var stage = new Stage();

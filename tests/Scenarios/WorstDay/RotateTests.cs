@@ -9,6 +9,7 @@ public sealed class RotateTests
     private const string Pki = "/etc/kubernetes/pki";
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Old_credentials_work_between_the_phases_and_no_restore_brings_them_back()
     {
         await using var stage = new Stage();

@@ -23,6 +23,7 @@ public sealed class UndeleteTests
         """;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Namespace_returns_from_the_newest_backup_that_has_it_and_nothing_else_changes()
     {
         await using var stage = new Stage();
@@ -47,6 +48,7 @@ public sealed class UndeleteTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Diff_shows_no_values_and_a_changed_object_is_not_overwritten()
     {
         await using var stage = new Stage();

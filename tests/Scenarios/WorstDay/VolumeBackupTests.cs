@@ -37,6 +37,7 @@ public sealed class VolumeBackupTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_claim_goes_back_to_a_backup_and_its_newer_volume_is_kept()
     {
         await using var stage = await WithDatabaseAsync();
@@ -99,6 +100,7 @@ public sealed class VolumeBackupTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task A_full_quota_costs_neither_the_backup_of_etcd_nor_the_last_snapshot()
     {
         await using var stage = await WithDatabaseAsync();

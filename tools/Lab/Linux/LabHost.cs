@@ -43,7 +43,7 @@ public static class LabHost
         if (!File.Exists(IgnitionStages.Program))
             missing.Add("ignition");
         if (missing.Count > 0)
-            return $"The lab needs {string.Join(", ", missing)}; `./lab bootstrap` or `./test` installs them.";
+            return $"The lab needs {string.Join(", ", missing)}; `./lab bootstrap` or `./test --system` installs them.";
         var lacking = KernelFeatures.Except(KernelOptions() ?? KernelFeatures).ToList();
         return lacking.Count == 0 ? null : $"The lab needs a Linux kernel with CONFIG_{string.Join(", CONFIG_", lacking)}.";
     }

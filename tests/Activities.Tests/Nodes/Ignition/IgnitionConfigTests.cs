@@ -23,6 +23,7 @@ public sealed class IgnitionConfigTests
     [InlineData("artifacts: {mirror: 'http://mirror.example.org:8080/files'}")]
     [InlineData("masters: {count: 5}\nworkers: {count: 100}")]
     [InlineData("kubernetes: {version: v1.37.1}\netcd: {version: v3.7.0}")]
+    [Trait("Needs", "system")]
     public async Task Ignition_validate_accepts_the_user_data_of_every_kind_of_node(string spec)
     {
         var plan = TestPlans.Plan(spec, "a-name-that-is-as-long-as-a-name-can-be1");
@@ -35,6 +36,7 @@ public sealed class IgnitionConfigTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task Ignition_validate_refuses_a_config_with_a_fault()
     {
         var broken = Render(TestPlans.Plan(), "demo-master-1").Replace("sha512-", "sha513-", StringComparison.Ordinal);

@@ -17,6 +17,7 @@ public sealed class BrokerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task What_one_host_sends_every_host_gets_whole()
     {
         await using var broker = await RabbitMqServer.StartAsync(cancellationToken: Token);

@@ -46,6 +46,7 @@ public sealed class TriggerTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public void The_last_missed_time_replaces_the_others_unless_the_trigger_was_paused()
     {
         var state = new TriggerState().At(Noon, Evening, Zone);

@@ -11,6 +11,7 @@ public sealed class CronStimulusTests
     [InlineData("Australia/Lord_Howe", "15 2 * * *")]
     [InlineData("Asia/Kathmandu", "45 23 * * *")]
     [InlineData("Europe/London", "0 30 1 * * *")]
+    [Trait("Needs", "system")]
     public void Daily_time_comes_once_a_day_over_both_changes_of_the_clock(string zone, string expression)
     {
         var cron = new CronStimulus(expression, zone);
@@ -28,6 +29,7 @@ public sealed class CronStimulusTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public void Time_that_the_clock_leaves_out_counts_as_the_next_that_there_is()
     {
         var cron = new CronStimulus("30 2 * * *", "Europe/Zurich");
@@ -36,6 +38,7 @@ public sealed class CronStimulusTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public void Hourly_interval_comes_every_hour_of_the_day_that_has_twenty_five()
     {
         var cron = new CronStimulus("0 * * * *", "Europe/Zurich");

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Elsa.Definitions.Shipped;
 
+[Trait("Needs", "system")]
 public sealed class SharedDatabaseTests(Server postgres) : IClassFixture<Server>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

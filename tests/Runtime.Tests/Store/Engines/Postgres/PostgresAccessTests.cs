@@ -9,6 +9,7 @@ namespace Masterplan.Runtime.Tests.Store.Engines.Postgres;
 
 /// <summary>What is wrong with a connection is told in one message, without the password; what may heal is waited for.</summary>
 [Trait("Store", "PostgreSQL")]
+[Trait("Needs", "system")]
 public sealed class PostgresAccessTests(SharedDatabase database) : IClassFixture<SharedDatabase>
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -6,6 +6,7 @@ using Npgsql;
 namespace Masterplan.Runtime.Tests.Store.Engines.Postgres;
 
 [Trait("Store", "PostgreSQL")]
+[Trait("Needs", "system")]
 public sealed class PostgresEngineTests(SharedDatabase database) : IClassFixture<SharedDatabase>
 {
     [Fact]
