@@ -6,6 +6,8 @@ namespace Masterplan.Scenarios;
 
 public sealed class TrafficTests
 {
+    private const string WithDns = "addOns: {metricsServer: false, ingress: none, volumes: false, networkPolicies: false}";
+
     [Fact]
     [Trait("Needs", "system")]
     public async Task A_failure_that_a_policy_may_cause_is_not_tested()
@@ -49,6 +51,7 @@ public sealed class TrafficTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(more: WithDns))).ShouldSucceed();
         await stage.UntilAsync(async () => !(await stage.RunAsync("status", "demo")).Output.Contains("not tested"));
         string[] ofAllNodes = ["socat", "dig", "ping", "curl", "nsenter", "ip", "grep", "bash", "timeout", "sudo", "crictl", "systemctl", "find", "cat"];
         var cases = ofAllNodes.Select(program => ("demo-worker-1", program)).Concat([("demo-master-1", "df"), ("demo-master-1", "date")]);
@@ -79,9 +82,10 @@ public sealed class TrafficTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
+        (await stage.RunPlainAsync("ssh", "demo", "demo-worker-1", "--", "bash -c :</dev/tcp/127.0.0.1/22")).ShouldExitWith(1);
         (await stage.RunPlainAsync("ssh", "demo", "demo-worker-1", "--", "mount --bind /dev/null /usr/bin/dig")).ShouldSucceed();
 
-        var stopped = await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(more: "addOns: {metricsServer: true, ingress: none, volumes: false, networkPolicies: false}"));
+        var stopped = await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(more: WithDns));
 
         stopped.Incidents.ShouldHaveSingleItem().ShouldMatch("did not pass the gate.*The program dig is missing on 'demo-worker-1'");
         (await stage.RunAsync("runs", "skip", stopped.Run)).ShouldSucceed();

@@ -46,7 +46,7 @@ internal static class NodePrograms
     private static readonly FlatcarPackage Grep = new("sys-apps/grep", "3.12");
     private static readonly FlatcarPackage Sed = new("sys-apps/sed", "4.9", "`-acl`");
     private static readonly FlatcarPackage Gawk = new("sys-apps/gawk", "5.3.2", "`-mpfr`; no `/usr/share/awk`");
-    private static readonly FlatcarPackage Tar = new("app-arch/tar", "1.35", "`minimal selinux -acl`");
+    private static readonly FlatcarPackage Tar = new("app-arch/tar", "1.35", "`minimal selinux -acl`; `tar` is a link to `gtar`");
     private static readonly FlatcarPackage Gzip = new("app-arch/gzip", "1.14");
     private static readonly FlatcarPackage Curl =
         new("net-misc/curl", "8.19.0", "`ssl openssl kerberos telnet -http3 -quic -websockets`");
@@ -58,11 +58,11 @@ internal static class NodePrograms
     private static readonly FlatcarPackage Iptables =
         new("net-firewall/iptables", "1.8.13", "`nftables`; the backend is `xtables-nft-multi`");
     private static readonly FlatcarPackage UtilLinux =
-        new("sys-apps/util-linux", "2.41.4", "`-su -python`; `--disable-libmount-mountfd-support`");
+        new("sys-apps/util-linux", "2.41.4", "`cryptsetup -su -python`; `--disable-libmount-mountfd-support`");
     private static readonly FlatcarPackage Procps = new("sys-process/procps", "4.0.6");
     private static readonly FlatcarPackage Kmod = new("sys-apps/kmod", "34.2", "`lzma`");
     private static readonly FlatcarPackage Systemd =
-        new("sys-apps/systemd", "260.1", "`vanilla audit curl elfutils idn importd lzma remote selinux tpm -gcrypt`");
+        new("sys-apps/systemd", "260.1", "`vanilla audit cryptsetup curl elfutils idn importd lzma policykit remote selinux tpm -gcrypt`");
     private static readonly FlatcarPackage CriTools = new("app-containers/cri-tools", "1.33.0");
     private static readonly FlatcarPackage Containerd =
         new("app-containers/containerd", "2.2.5", "`btrfs device-mapper`; in the extension `containerd-flatcar`");

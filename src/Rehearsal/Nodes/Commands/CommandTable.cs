@@ -7,7 +7,7 @@ using Masterplan.Rehearsal.Nodes.Traffic;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
-/// <summary>The commands that activities run, without a shell. A simulated node has no program that <see cref="NodePrograms"/> lacks.</summary>
+/// <summary>The commands that activities run, without a shell. A simulated node knows only programs of <see cref="NodePrograms"/>.</summary>
 public sealed class CommandTable
 {
     /// <summary>By the system and the control plane of a small cluster.</summary>
@@ -15,6 +15,8 @@ public sealed class CommandTable
 
     /// <summary>Flatcar has these too. People type them, and Masterplan does not.</summary>
     private static readonly string[] OnlyOfPeople = ["hostname", "nft", "mount", "umount"];
+
+    private static readonly string[] NetworkDevices = ["/dev/tcp", "/dev/udp"];
 
     private readonly SimulatedMachine _machine;
     private readonly UserCommands _ofUsers;
@@ -97,16 +99,22 @@ public sealed class CommandTable
         }
     }
 
+    /// <summary>Flatcar builds bash without network redirections.</summary>
+    private static string? FindNetworkDevice(string[] texts) =>
+        NetworkDevices.FirstOrDefault(device => texts.Any(text => text.Contains($"{device}/", StringComparison.Ordinal)));
+
     private CommandResult RunUnknown(string program) =>
         program.StartsWith('/') && _machine.Disk.IsFile(program) ? Ok() : Fail(127, $"{program}: command not found");
 
     /// <summary>Null unless the command is one that is known only with exactly these arguments.</summary>
     private async Task<CommandResult?> RunWholeLineAsync(string[] argv, string? input)
     {
+        if (argv is ["bash" or "sh", ..] && FindNetworkDevice([.. argv, input ?? ""]) is { } device)
+            return Fail(1, $"{argv[0]}: {device}: No such file or directory");
         if (argv is ["cp", var source, var target] && source.EndsWith(SnapshotFiles.Database, StringComparison.Ordinal))
             return SnapshotFiles.Copy(_machine, source, target);
         if (argv is ["bash", "-s", "traffic-probe", _, var sandbox, _, var dnsName, .. var tests])
-            return new ProbeCommand(_machine, sandbox, dnsName).Run(tests, input ?? "");
+            return new ProbeCommand(_machine, sandbox, dnsName).Run(tests);
         if (argv is ["bash", "-s", "masterplan-command", .. var request])
             return _ofUsers.Run(request);
         if (_machine.Programs.Run(argv) is { } ofPrograms)

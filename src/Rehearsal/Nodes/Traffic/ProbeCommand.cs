@@ -22,12 +22,8 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
 
     private JsonObject? DnsSettings => Objects?.Find("configmaps", "kube-system", "coredns");
 
-    public CommandResult Run(IEnumerable<string> tests, string script)
+    public CommandResult Run(IEnumerable<string> tests)
     {
-        // Flatcar builds bash without network redirections.
-        if (script.Contains("/dev/tcp/", StringComparison.Ordinal) || script.Contains("/dev/udp/", StringComparison.Ordinal))
-            return Fail(1, "bash: /dev/tcp: No such file or directory");
-
         Strike();
         var results = tests.Select(test => $"{test} {ResultOf(test.Split(','))}");
         return Ok(string.Join('\n', Facts().Concat(results)));
