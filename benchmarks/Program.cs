@@ -13,6 +13,6 @@ var root = new RootCommand("Measures Masterplan on this machine.")
     HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(),
     IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(),
     SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(),
-    RunbookBench.Create(), ApplyBench.Create(), MutantsBench.Create(), VolumesBench.Create(),
+    RunbookBench.Create(), ApplyBench.Create(), MutantsBench.Create(), VolumesBench.Create(), SelftestBench.Create(),
 };
 return await root.Parse(args).InvokeAsync();

@@ -71,6 +71,22 @@ internal sealed class MeasuredProgram : IAsyncDisposable
     public async Task<Measurement> RunWorkflowAsync(string id) =>
         (await WatchAsync(["run", id, Cluster, "--data", Data, "--json"])).Measured;
 
+    public async Task<Measurement> SelftestAsync(double speed)
+    {
+        var report = Path.Combine(folder, "report.json");
+        return (await WatchAsync(["selftest", "--data", Data, "--speed", $"{speed}", "--report", report, "--json"])).Measured;
+    }
+
+    /// <summary>Any command that must succeed. A spec gets a file.</summary>
+    public async Task<Measurement> CommandAsync(string line, string? withSpec = null)
+    {
+        if (withSpec is not null)
+            await File.WriteAllTextAsync(spec, withSpec);
+
+        string[] options = withSpec is null ? [] : ["--spec", spec];
+        return (await WatchAsync([.. line.Split(' '), .. options, "--data", Data, "--json"])).Measured;
+    }
+
     public void AddToSpec(IEnumerable<string> lines) => File.AppendAllLines(spec, lines);
 
     public Task StopRehearsalAsync() => RunAsync("rehearsal", "stop", "--data", Data);

@@ -135,6 +135,7 @@ public sealed class SimulatedNodesModule : IRehearsalModule
         var policy = routes.ServiceProvider.GetRequiredService<Cloud.Resources.SecurityPolicy>();
         var nodes = routes.ServiceProvider.GetRequiredService<SimulatedNodes>();
         nodes.World.Network.Admits = policy.Admits;
+        nodes.World.Network.Forwards = routes.ServiceProvider.GetRequiredService<ElasticIps.Forwarders>().TargetsOf;
         nodes.MapRoutes(routes, new(policy.SshNetworksOf, nodes.World.Faults));
     }
 }

@@ -140,10 +140,11 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
         return run.Length == 0 ? Progress.Skipped : Progress.Done;
     }
 
-    private JsonObject InputsOf(ActivityExecutionContext context)
+    private JsonObject InputsOf(ActivityExecutionContext context) => ReadInputs(context.Get(Inputs));
+
+    internal static JsonObject ReadInputs(object? given)
     {
-        var given = context.Get(Inputs) ?? "";
-        var text = given as string ?? JsonSerializer.Serialize(given);
+        var text = given is null or string ? (string?)given : JsonSerializer.Serialize(given);
         try
         {
             return string.IsNullOrWhiteSpace(text) ? [] : JsonSerializer.Deserialize<JsonObject>(text) ?? [];

@@ -100,7 +100,7 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
         await node.MustRunAsync(token, "update_engine_client", "-reset_status");
     }
 
-    private static async Task InstallAsync(INode node, string pin, CancellationToken token)
+    internal static async Task InstallAsync(INode node, string pin, CancellationToken token)
     {
         // Its usual ports are those of Prometheus.
         var update = new NodeCommand(
@@ -116,6 +116,6 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
         }
     }
 
-    private static string? ValueOf(string lines, string key) =>
+    internal static string? ValueOf(string lines, string key) =>
         lines.Split('\n').Select(line => line.Split('=', 2)).FirstOrDefault(pair => pair[0] == key)?[^1].Trim('"');
 }

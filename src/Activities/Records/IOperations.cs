@@ -15,7 +15,11 @@ public interface IOperations
 }
 
 /// <summary>The caller is for the audit log.</summary>
-public sealed record OperationRequest(string Operation, string Cluster, JsonObject Inputs, string Key, string Caller);
+public sealed record OperationRequest(string Operation, string Cluster, JsonObject Inputs, string Key, string Caller)
+{
+    /// <summary>Otherwise, it has the rights of an operator.</summary>
+    internal bool IsAdmin { get; init; }
+}
 
 /// <summary>Has either the run, or the reason why it cannot start yet.</summary>
 public sealed record OperationStart(string? Run, string Obstacle = "");

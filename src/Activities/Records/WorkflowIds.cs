@@ -34,4 +34,6 @@ public static class WorkflowIds
     internal const string PatchCheck = "patch-check";
     internal const string ProblemCheck = "problem-check";
     internal const string RepairCheck = "repair-check";
+    internal const string Selftest = "selftest";
+    internal const string SelftestTeardown = "selftest-teardown";
 }

@@ -54,6 +54,7 @@ internal static class ClusterEndpoints
         api.MapOwnRuns();
         api.MapApplyPlan();
         api.MapDoctor();
+        api.MapSelftest();
         api.MapSecrets();
         MapKnown(api.MapGroup("/clusters/{name}").AddEndpointFilter(RefuseUnknownAsync));
     }

@@ -26,8 +26,11 @@ internal static class CommandRunner
         {
             EmptyValues.Refuse(parsed.RootCommandResult);
             UseAccount(parsed);
+
+            // After Ctrl-C, a self-test needs minutes to tear its cluster down.
+            TimeSpan? patience = parsed.CommandResult.Command.Name == SelftestCommand.Name ? null : TimeSpan.FromSeconds(10);
             return await parsed.InvokeAsync(
-                new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = TimeSpan.FromSeconds(10) },
+                new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = patience },
                 interrupted.Token);
         }
         catch (Exception exception) when (Report(exception, parsed.GetValue(CommonOptions.Json)) is var code)
@@ -107,6 +110,7 @@ internal static class RootCommandFactory
     [
         InitCommand.Create(),
         DoctorCommand.Create(),
+        SelftestCommand.Create(),
         StatusCommand.Create(),
         SshCommand.Create(),
         LogsCommand.Create(),

@@ -96,7 +96,8 @@ internal sealed class FolderConnection(
         {
             var underWay = await instances.ListAsync(new()
             {
-                DefinitionIds = Operation.Ids, Status = WorkflowStatus.Running, IsPaused = false, RootsOnly = true,
+                DefinitionIds = [.. Operation.Ids, WorkflowIds.Selftest, WorkflowIds.SelftestTeardown],
+                Status = WorkflowStatus.Running, IsPaused = false, RootsOnly = true,
             }, cancellationToken);
             if (underWay.Items.FirstOrDefault(run => !followed.Contains(run.Id) && !waited.Contains(run.Id)) is not { } left)
                 return;

@@ -6,6 +6,7 @@ using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Http;
 using Masterplan.Host.Access;
@@ -21,6 +22,7 @@ using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Clusters.Selftest;
 using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Clusters.Support;
@@ -65,6 +67,7 @@ internal static class HostServices
         .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, ApplyParts>()
         .AddSingleton<IWorkflowCancellationHandler, BucketRecords>()
+        .AddSelftest()
         .AddSingleton<HealthRequests>()
         .AddSingleton<Activities.Health.IHealthRequests>(provider => provider.GetRequiredService<HealthRequests>())
         .AddSingleton<IRunAnnouncer, RunWebhooks>()
@@ -102,6 +105,12 @@ internal static class HostServices
         .AddSingleton<AuditLog>()
         .AddSingleton<AccessStore>()
         .AddSingleton<Accounts>();
+
+    private static IServiceCollection AddSelftest(this IServiceCollection services) => services
+        .AddSingleton<SelftestBook>()
+        .AddSingleton<SelftestRuns>()
+        .AddSingleton<IAccountProblems, AccountProblems>()
+        .AddSingleton<IWorkflowCancellationHandler, SelftestEnds>();
 
     /// <summary>PostgreSQL writes side by side.</summary>
     private static IServiceCollection AddRecordWriter(this IServiceCollection services, StoreSettings settings) =>

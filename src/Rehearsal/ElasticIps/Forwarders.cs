@@ -23,7 +23,7 @@ internal sealed class Forwarders(CloudState state, OperationQueue queue, Pace pa
     }
 
     /// <summary>On a virtual clock, health checks would never let the rehearsal rest. The network tries each target instead.</summary>
-    private IEnumerable<string> TargetsOf(string address) =>
+    internal IEnumerable<string> TargetsOf(string address) =>
         from spec in Specs()
         where address == $"{spec.Address}:{spec.Check.Port}"
         from target in spec.Targets

@@ -91,6 +91,12 @@ public sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog lat
         return Task.CompletedTask;
     }
 
+    public Task CopyVolumeAsync(Guid source, Guid copy, CancellationToken cancellationToken)
+    {
+        new VolumeFiles(World).Copy(source, copy);
+        return Task.CompletedTask;
+    }
+
     public async Task DeleteAsync(Guid id, CancellationToken cancellationToken)
     {
         if (_machines.TryRemove(id, out var machine))

@@ -283,6 +283,10 @@ internal static class LabCommand
         if (file > 0 && file < arguments.Length && LabDescription.Find(name) is { } target)
             arguments[file] = LabSpec.Adapt(target, arguments[file]);
 
+        // Without a spec, a self-test would look for its programs on the internet.
+        if (arguments is ["selftest", ..] && file == 0 && LabDescription.Find(name) is { } tested)
+            arguments = [.. arguments, "--spec", Path.Combine(Path.GetDirectoryName(tested.Kubeconfig)!, "spec.yaml")];
+
         var code = Inside(name, ["env", $"MASTERPLAN_CALLED_AS=./lab\trun\t{name}", LabCloud.Program, .. arguments]);
         var mayOutdate =
             arguments is ["rotate" or "runs" or "apply" or "bootstrap" or "recover" or "master-replace", ..];

@@ -9,7 +9,7 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Steering;
 
-/// <summary>Starts the operations that workflows ask for, with the rights of an operator.</summary>
+/// <summary>Starts the operations that workflows ask for.</summary>
 internal sealed class WorkflowOperations(
     IWorkflowDefinitions definitions,
     IWorkflowInstances instances,
@@ -89,7 +89,7 @@ internal sealed class WorkflowOperations(
     private async Task<string> StartAsync(
         OperationRequest request, RunInput input, CancellationToken cancellationToken)
     {
-        await runs.CheckAsync(request.Operation, input, isAdmin: false, cancellationToken);
+        await runs.CheckAsync(request.Operation, input, request.IsAdmin, cancellationToken);
 
         var start = new StartRequest(request.Operation)
         {
@@ -100,6 +100,6 @@ internal sealed class WorkflowOperations(
             request.Caller,
             $"Start '{request.Operation}'",
             request.Cluster,
-            () => runs.StartAsync(start, isAdmin: false, cancellationToken));
+            () => runs.StartAsync(start, request.IsAdmin, cancellationToken));
     }
 }

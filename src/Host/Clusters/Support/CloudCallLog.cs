@@ -23,9 +23,10 @@ internal sealed partial class CloudCallLog(DataFolder folder, TimeProvider clock
     private readonly Lock _gate = new();
     private readonly Dictionary<string, int> _lastAnswers = new(StringComparer.Ordinal);
 
-    private string Newer => Path.Combine(folder.Root, "exoscale-calls.log");
+    private string All => Path.Combine(folder.Root, "exoscale-calls.log");
 
-    private string Older => $"{Newer}.1";
+    /// <summary>The usual calls of an hour would displace these.</summary>
+    private string Unexpected => Path.Combine(folder.Root, "exoscale-unexpected.log");
 
     public void Add(ExoscaleCall call)
     {
@@ -33,25 +34,38 @@ internal sealed partial class CloudCallLog(DataFolder folder, TimeProvider clock
         {
             if (IsRepeated(call))
                 return;
-            try
-            {
-                using var file = new FileStream(Newer, Appending);
-                file.Write(Encoding.UTF8.GetBytes(LineOf(call).ToJsonString() + "\n"));
-                if (file.Position > MostBytes)
-                    File.Move(Newer, Older, overwrite: true);
-            }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-            {
-                // The call has taken effect, so its caller must get the answer.
-            }
+
+            var line = Encoding.UTF8.GetBytes(LineOf(call).ToJsonString() + "\n");
+            Append(All, line);
+            if (call.Unexpected is not null)
+                Append(Unexpected, line);
         }
     }
 
     /// <summary>The oldest first. A line that a crash has cut is left out.</summary>
-    public IReadOnlyList<JsonNode> Read()
+    public IReadOnlyList<JsonNode> Read() => Read(All);
+
+    public IReadOnlyList<JsonNode> ReadUnexpected() => Read(Unexpected);
+
+    private static void Append(string path, byte[] line)
+    {
+        try
+        {
+            using var file = new FileStream(path, Appending);
+            file.Write(line);
+            if (file.Position > MostBytes)
+                File.Move(path, $"{path}.1", overwrite: true);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The call has taken effect, so its caller must get the answer.
+        }
+    }
+
+    private List<JsonNode> Read(string path)
     {
         lock (_gate)
-            return [.. new[] { Older, Newer }.Where(File.Exists).SelectMany(File.ReadLines).Select(Parse).OfType<JsonNode>()];
+            return [.. new[] { $"{path}.1", path }.Where(File.Exists).SelectMany(File.ReadLines).Select(Parse).OfType<JsonNode>()];
     }
 
     /// <summary>Polls would displace everything else.</summary>

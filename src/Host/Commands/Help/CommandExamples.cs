@@ -54,6 +54,8 @@ internal static class CommandExamples
         worker-replace prod worker-2
         doctor
         doctor prod --spec prod.yaml
+        selftest --operator-cidr 203.0.113.7
+        selftest --spec prod.yaml --report selftest.json --yes
         spec prod > prod.yaml
         spec prod --resolved
         logs prod worker-1 kubelet --since 10m

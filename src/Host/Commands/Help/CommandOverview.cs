@@ -20,7 +20,8 @@ internal static class CommandOverview
         Inspect:   doctor, health, spec, logs, ssh, audit, support-bundle, artifacts
         Automate:  run, workflows, schedules, approvals, notifications
         Access:    users, keys, secrets, ssh-key, registry-login, registry-logout
-        Other:     rehearsal, simulate, export, import, migrate, completion, version
+        Try:       selftest, rehearsal, simulate
+        Other:     export, import, migrate, completion, version
         """;
 
     /// <summary>A new operation is listed even before it has a group.</summary>

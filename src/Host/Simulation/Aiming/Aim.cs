@@ -52,7 +52,7 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
         async Task PlayTrialsAsync(Life life)
         {
             firstLine = 0;
-            if (exercise != Exercises.Bootstrap)
+            if (exercise.NeedsCluster)
                 await BuildAsync(life);
             do
             {

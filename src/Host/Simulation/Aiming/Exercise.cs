@@ -19,6 +19,9 @@ internal sealed record Exercise(string Name, IReadOnlyList<string> Workflows, Fu
     /// <summary>A clause about what a run has left undone, or null.</summary>
     public Func<Trial, string?> Missed { get; init; } = _ => null;
 
+    /// <summary>False if it builds its own.</summary>
+    public bool NeedsCluster { get; init; } = true;
+
     /// <summary>False if each trial needs a new cluster.</summary>
     public bool IsRepeatable { get; init; } = true;
 

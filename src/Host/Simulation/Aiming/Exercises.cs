@@ -44,13 +44,14 @@ internal static class Exercises
         Adjust = WithIngress,
         Hazards = [BadChange.OfWorker, Slowness],
         Missed = Shortfalls.Unfurnished,
+        NeedsCluster = false,
         IsRepeatable = false,
     };
 
     public static IReadOnlyList<Exercise> All => field ??=
     [
         Bootstrap, .. OfWorkers, .. OfRepairs, .. OfVersions, .. OfRollbacks, .. OfPatches,
-        .. OfMasters, .. OfSpec, NewAddOn, .. OfKeys, .. OfCare,
+        .. OfMasters, .. OfSpec, NewAddOn, .. OfKeys, .. OfCare, SelftestExercise.Whole,
     ];
 
     private static Exercise[] OfWorkers =>

@@ -71,7 +71,10 @@ internal static class StableId
     internal static Guid Of(string name) => new(XxHash128.Hash(Encoding.UTF8.GetBytes(name)));
 }
 
-/// <summary>The fault <c>quota</c> lowers the limit to four instances. Answering with a conflict is an assumption.</summary>
+/// <summary>
+/// The fault <c>quota</c> allows four instances, and one elastic IP or those in use.
+/// Answering with a conflict is an assumption.
+/// </summary>
 internal sealed class QuotaLimits(CloudState state, FaultPlan faults, RehearsalOptions options)
 {
     internal const string Instances = "instance";
@@ -103,6 +106,7 @@ internal sealed class QuotaLimits(CloudState state, FaultPlan faults, RehearsalO
         VolumeGib => 20_000,
         "gpu" => 0,
         _ when options.HasLargeQuotas => 100,
+        ElasticIps when faults.IsOn(FaultNames.Quota) => Math.Max(1, Usage(ElasticIps)),
         ElasticIps => 5,
         Templates => 100,
         _ => 15,

@@ -119,6 +119,10 @@ public sealed class CommandTable
             return _ofUsers.Run(request);
         if (_machine.Programs.Run(argv) is { } ofPrograms)
             return ofPrograms;
+        if (argv is ["curl", .., "--header", ['H', 'o', 's', 't', ':', .. var host], "--url", var url])
+            return new IngressRequest(_machine.World, host.Trim()).Send(new(url));
+        if (new VolumeFiles(_machine.World).Run(_machine, argv, input) is { } ofVolume)
+            return ofVolume;
         if (_machine.Network.Run(argv) is { } ofNetwork)
             return ofNetwork;
         if (argv is ["pkill", "-KILL", "-x", var killed])
@@ -130,7 +134,7 @@ public sealed class CommandTable
         if (argv is ["find", .. var sysctls, "-type", "f", "-writable", "-exec", "grep", "-H", "^", "{}", "+"])
             return _machine.Programs.Refuse("grep") ?? new KernelCommands(_machine).Grep(sysctls);
         if (argv is ["cat", "/proc/meminfo"])
-            return Ok($"MemAvailable:    {Math.Max(0, _machine.Hardware.MemoryBytes - UsedMemory) >> 10} kB\n");
+            return ShowMemory(_machine.Hardware.MemoryBytes);
 
         return null;
     }
@@ -206,6 +210,9 @@ public sealed class CommandTable
     private CommandResult ShowFreeDisk(Invocation invocation) => invocation.Arguments is ["--block-size=1", "--output=avail", _]
         ? Ok($"Avail\n{(_machine.IsDiskFull ? 0 : (_machine.Hardware.DiskGib - 5L) << 30)}\n")
         : Fail(1, "df: a simulated node knows only 'df --block-size=1 --output=avail PATH'");
+
+    private static CommandResult ShowMemory(long bytes) =>
+        Ok($"MemTotal:        {bytes >> 10} kB\nMemAvailable:    {Math.Max(0, bytes - UsedMemory) >> 10} kB\n");
 
     private CommandResult ShowTime(Invocation invocation) => invocation.Arguments is ["+%s"]
         ? Ok($"{_machine.World.Now.ToUnixTimeSeconds()}\n")

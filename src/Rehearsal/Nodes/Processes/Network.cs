@@ -9,6 +9,9 @@ public sealed class Network
     /// <summary>Whether security groups let the first instance reach the second, with this protocol and port.</summary>
     internal Func<Guid, Guid, string, int, bool> Admits { get; set; } = (_, _, _, _) => true;
 
+    /// <summary>The ADDRESS:PORT of each instance behind that of an elastic IP.</summary>
+    internal Func<string, IEnumerable<string>> Forwards { get; set; } = _ => [];
+
     public void Join(SimulatedMachine machine)
     {
         foreach (var address in machine.Addresses)

@@ -1,0 +1,175 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+using Masterplan.Exoscale.BlockStorage;
+
+namespace Masterplan.Activities.Selftest;
+
+/// <summary>
+/// One look at the trial volumes, from which the next change follows. They are named as the driver names the
+/// cluster's volumes, so the teardown deletes any that are left. A snapshot has the name of its volume.
+/// </summary>
+internal sealed class SnapshotTrials(
+    SelftestScope test, ClusterScope scope, List<Volume> volumes, List<VolumeSnapshot> snapshots)
+{
+    private const int Count = 16;
+    private const string AtOnceProperty = "AtOnce";
+
+    private BlockStorageApi Api => scope.Cloud.BlockStorage;
+
+    private CancellationToken Token => scope.CancellationToken;
+
+    public static async Task<SnapshotTrials> ReadAsync(SelftestScope test, ClusterScope scope)
+    {
+        var volumes = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
+        var snapshots = await scope.Cloud.BlockStorage.ListSnapshotsAsync(scope.CancellationToken);
+        return new(
+            test,
+            scope,
+            [.. volumes.Where(one => IsOurs(one.Name))],
+            [.. snapshots.Where(one => IsOurs(one.Name))]);
+
+        bool IsOurs(string name) => name.StartsWith(PrefixOf(scope), StringComparison.Ordinal);
+    }
+
+    public async Task<CloudStep> NextAsync()
+    {
+        if (volumes.Exists(IsBusy) || snapshots.Exists(one => one.State is "creating" or "destroying"))
+            return CloudStep.Waiting("The trial volumes are changing");
+
+        if (!test.HasAsked(OpenQuestion.ManySnapshots))
+            return await TryAsync(OpenQuestion.ManySnapshots, TakeManyAsync);
+        if (!test.HasAsked(OpenQuestion.SnapshotFields))
+            return await ReadFieldsAsync();
+        if (!test.HasAsked(OpenQuestion.UsedSnapshot))
+            return await TryAsync(OpenQuestion.UsedSnapshot, DeleteUsedSnapshotAsync);
+        if (!test.HasAsked(OpenQuestion.VolumeFirst))
+            return await TryAsync(OpenQuestion.VolumeFirst, DeleteVolumeFirstAsync);
+
+        return snapshots.Count > 0 ? await DeleteAsync(snapshots) : await DeleteAsync(volumes);
+    }
+
+    private static bool IsBusy(Volume volume) =>
+        volume.State is VolumeState.Creating or VolumeState.Snapshotting or VolumeState.Deleting;
+
+    private static string PrefixOf(ClusterScope scope) => $"{scope.Cluster}-5e1f7e57-0000-4000-8000-";
+
+    private string NameOf(int number) => $"{PrefixOf(scope)}{number:d12}";
+
+    /// <summary>A refusal is an answer too.</summary>
+    private async Task<CloudStep> TryAsync(OpenQuestion question, Func<Task<CloudStep>> trial)
+    {
+        try
+        {
+            return await trial();
+        }
+        catch (ExoscaleException refusal) when (!Transience.IsTransient(refusal))
+        {
+            return await AnswerAsync(question, Answer.Settled($"Refused: {refusal.Message}"));
+        }
+    }
+
+    private async Task<CloudStep> AnswerAsync(OpenQuestion question, Answer answer)
+    {
+        await test.AnswerAsync(question, answer);
+        return await NextAsync();
+    }
+
+    private async Task<CloudStep> TakeManyAsync()
+    {
+        var count = await CountAsync();
+        var missing = Enumerable.Range(1, count).Select(NameOf).Except(volumes.Select(one => one.Name)).ToList();
+        if (missing.Count > 0)
+            return await CreateAsync(missing, source: null);
+
+        var unsaved = volumes.ExceptBy(snapshots.Select(one => one.Name), one => one.Name).ToList();
+        var atOnce = scope.Context.GetProperty<int>(AtOnceProperty);
+        if (unsaved.Count == 0)
+            return await AnswerAsync(OpenQuestion.ManySnapshots, Judge(atOnce));
+
+        var step = await CloudStep.ChangeAllAsync(
+            scope,
+            unsaved,
+            volume => Api.CreateSnapshotAsync(volume.Id, volume.Name, Token),
+            volume => Change.Of(Verbs.Create, ResourceKinds.VolumeSnapshot, volume.Name));
+        scope.Context.SetProperty(AtOnceProperty, Math.Max(atOnce, step.Changes.Count));
+        return step;
+    }
+
+    /// <summary>It leaves room for the volume that a snapshot will fill.</summary>
+    private async Task<int> CountAsync()
+    {
+        var quotas = await scope.Cloud.Quotas.ListAsync(Token);
+        var free = quotas.FirstOrDefault(quota => quota.Resource == "block-storage-volume")?.Free ?? long.MaxValue;
+        return (int)Math.Clamp(Math.Min(free, Count + 1) + volumes.Count - 1, 0, Count);
+    }
+
+    private Answer Judge(int atOnce)
+    {
+        if (volumes.Count < Count)
+            return Answer.Open($"The quota had room for only {volumes.Count} volumes.");
+
+        return atOnce == Count
+            ? Answer.Settled("Yes.")
+            : Answer.Settled($"All were taken, but only {atOnce} orders in a row were seen to succeed.");
+    }
+
+    /// <summary>It also notes whether the next two trials have the snapshots that they will delete.</summary>
+    private async Task<CloudStep> ReadFieldsAsync()
+    {
+        var lacking = Answer.Open("Its snapshot could not be taken.");
+        if (SnapshotOf(1) is null)
+            await test.AnswerAsync(OpenQuestion.UsedSnapshot, lacking);
+        if (SnapshotOf(2) is null)
+            await test.AnswerAsync(OpenQuestion.VolumeFirst, lacking);
+        if (snapshots is not [var first, ..])
+            return await AnswerAsync(OpenQuestion.SnapshotFields, lacking);
+
+        var state = first.State ?? "missing";
+        var size = first.VolumeSize == 0 ? "missing or 0" : $"{first.VolumeSize}";
+        var text = $"For a volume of 1 GiB, 'state' is {state}, and 'volume-size' is {size}.";
+        return await AnswerAsync(OpenQuestion.SnapshotFields, Answer.Settled(text));
+    }
+
+    private async Task<CloudStep> DeleteUsedSnapshotAsync()
+    {
+        if (SnapshotOf(1) is not { } snapshot)
+            return await AnswerAsync(OpenQuestion.UsedSnapshot, Answer.Settled("Yes."));
+
+        var copy = NameOf(Count + 1);
+        if (!volumes.Exists(one => one.Name == copy))
+            return await CreateAsync([copy], snapshot.Id);
+
+        return await DeleteAsync([snapshot]);
+    }
+
+    private async Task<CloudStep> DeleteVolumeFirstAsync()
+    {
+        if (volumes.Find(one => one.Name == NameOf(2)) is { } volume)
+            return await DeleteAsync([volume]);
+
+        var text = SnapshotOf(2) is null ? "Yes, and the snapshot goes with it." : "Yes, and the snapshot stays.";
+        return await AnswerAsync(OpenQuestion.VolumeFirst, Answer.Settled(text));
+    }
+
+    private VolumeSnapshot? SnapshotOf(int number) => snapshots.Find(one => one.Name == NameOf(number));
+
+    private Task<CloudStep> CreateAsync(List<string> names, Guid? source) => CloudStep.ChangeAllAsync(
+        scope,
+        names,
+        name => Api.CreateAsync(name, 1, source, Token),
+        name => Change.Of(Verbs.Create, ResourceKinds.Volume, name));
+
+    private Task<CloudStep> DeleteAsync(List<Volume> doomed) => CloudStep.ChangeAllAsync(
+        scope,
+        doomed,
+        volume => Api.DeleteAsync(volume.Id, Token),
+        volume => Change.Of(Verbs.Delete, ResourceKinds.Volume, volume.Name));
+
+    private Task<CloudStep> DeleteAsync(List<VolumeSnapshot> doomed) => CloudStep.ChangeAllAsync(
+        scope,
+        doomed,
+        snapshot => Api.DeleteSnapshotAsync(snapshot.Id, Token),
+        snapshot => Change.Of(Verbs.Delete, ResourceKinds.VolumeSnapshot, snapshot.Name));
+}

@@ -1,0 +1,72 @@
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+using Masterplan.Runtime.Authoring;
+
+namespace Masterplan.Activities.Selftest;
+
+[Activity("Masterplan", "Self-test",
+    "Cancels the runs that the tests have left, and tears the self-test's cluster down with its volumes.",
+    DisplayName = "Test teardown")]
+public sealed class TestTeardown : SelftestStep
+{
+    internal const string NothingOrdered = "Nothing was ordered.";
+
+    private static readonly TimeSpan LongestRegistration = TimeSpan.FromMinutes(15);
+
+    private protected override bool HasDeadline => false;
+
+    private protected override string StageOf(ActivityExecutionContext context) => Stages.Teardown;
+
+    private protected override async Task<Progress> TestAsync(SelftestScope test)
+    {
+        if (test.Step.Run is null && await PrepareAsync(test) is { } progress)
+            return progress;
+
+        var inputs = new JsonObject { ["deleteVolumes"] = true };
+        return await TestedOperation.AdvanceAsync(test, WorkflowIds.Teardown, inputs, test.Context.Get(Deadline));
+    }
+
+    /// <summary>Null once the teardown may start.</summary>
+    private static async Task<Progress?> PrepareAsync(SelftestScope test)
+    {
+        var scope = test.Of(test.Spec);
+        var token = scope.CancellationToken;
+        var others = (await scope.ActiveRunsAsync()).Where(run => run.Workflow != WorkflowIds.Teardown).ToList();
+        foreach (var run in others)
+            await scope.Service<IClusterRuns>().CancelAsync(run.Id, token);
+        if (others is [var left, ..])
+            return Progress.NotYet($"Run '{left.Id}' of '{left.Workflow}' is being cancelled");
+
+        // After a crash, the step finds the teardown that it has started, even if the cluster is gone by now.
+        if (test.Record.Held is not null)
+            return null;
+        if (await scope.Registry.FindAsync(test.Cluster, token) is null)
+            return await test.OmitAsync(NothingOrdered);
+
+        var held = await scope.HeldAsync();
+        if (test.Record.IsCancelled && await IsRegisteringAsync(scope, held))
+            return Progress.NotYet("The template that the cancelled run has ordered is not listed yet");
+
+        var older = held.Where(entry => test.Record.OlderTemplates.Contains(entry.ResourceId)).ToList();
+        foreach (var template in older)
+            await scope.Ledger.RemoveAsync(test.Cluster, template.Kind, template.Name, token);
+
+        List<string> ids = [.. held.Except(older).Select(entry => entry.ResourceId).OfType<string>()];
+        await test.ChangeAsync(record => record with { Held = ids });
+        return null;
+    }
+
+    /// <summary>A teardown cannot delete a template that the cloud is still downloading.</summary>
+    private static async Task<bool> IsRegisteringAsync(ClusterScope scope, IReadOnlyList<LedgerEntry> held)
+    {
+        var ordered = held.FirstOrDefault(entry => entry is { Kind: ResourceKinds.Template, IsMade: false });
+        if (ordered is null || Spent(scope.Context) > LongestRegistration)
+            return false;
+
+        var listed = await scope.Cloud.Templates.ListAsync(Visibility.Private, null, scope.CancellationToken);
+        return !listed.Any(template => template.Name == ordered.Name && Ownership.IsOurs(template));
+    }
+}

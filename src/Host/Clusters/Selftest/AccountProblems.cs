@@ -1,0 +1,15 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Selftest;
+using Masterplan.Host.Clusters.Doctor;
+
+namespace Masterplan.Host.Clusters.Selftest;
+
+internal sealed class AccountProblems : IAccountProblems
+{
+    public async Task<IReadOnlyList<string>> FindAsync(ClusterScope scope)
+    {
+        var lines = await new AccountChecks(scope).RunAsync();
+        var failed = lines.Where(line => line.Status == DoctorLine.Failure);
+        return [.. failed.Select(line => $"The check '{line.Check}' failed. {line.Message} {line.Remedy}")];
+    }
+}

@@ -1,0 +1,64 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes;
+using Masterplan.Rehearsal.Kubernetes.Controllers;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Processes;
+using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
+
+namespace Masterplan.Rehearsal.Nodes.Traffic;
+
+/// <summary>
+/// Answers a node's curl for a host name, through an elastic IP, a worker, an Ingress and a Service.
+/// No container runs, so a pod's page is the string that its command gives to haproxy.
+/// </summary>
+internal sealed partial class IngressRequest(World world, string host)
+{
+    public CommandResult Send(Uri url)
+    {
+        var addresses = world.Network.Forwards($"{url.Host}:{url.Port}").Select(target => target.Split(':')[0]);
+        var entry = addresses.Append(url.Host).Select(world.Network.At).FirstOrDefault(Listens);
+        if (entry?.Network.Cluster?.Objects is not { } objects)
+            return Fail(7, $"curl: (7) Failed to connect to {url.Host} port {url.Port}");
+
+        var services =
+            from ingress in objects.List("ingresses")
+            from rule in ingress.Items("spec", "rules")
+            where rule.Text("host") == host
+            from path in rule.Items("http", "paths")
+            where url.AbsolutePath.StartsWith(path.Text("path") ?? "/", StringComparison.Ordinal)
+            select objects.Find("services", ingress.Namespace(), path.Text("backend", "service", "name") ?? "");
+        if (services.FirstOrDefault() is not { } service)
+            return Refused(404);
+
+        var pods = objects.List("pods", service.Namespace());
+        if (pods.FirstOrDefault(pod => Serves(pod, service)) is not { } backend)
+            return Refused(503);
+
+        var node = world.Network.At(backend.Text("status", "hostIP") ?? "");
+        if (!entry.Network.CarriesPods || node is not { Network.CarriesPods: true })
+            return Refused(502);
+
+        var command = backend.Items("spec", "containers").SelectMany(container => container.Texts("command"));
+        return Ok(Page().Match(string.Join(' ', command)).Groups[1].Value);
+    }
+
+    private static CommandResult Refused(int status) =>
+        Fail(22, $"curl: (22) The requested URL returned error: {status}");
+
+    private static bool Listens(SimulatedMachine? machine)
+    {
+        if (machine is not { IsUp: true } || machine.Ports.ListenerAt(machine.Address, 80) is null)
+            return false;
+
+        var ofNginx = machine.Network.Cluster?.Objects.List("pods", "nginx-ingress") ?? [];
+        return machine.Network.Runs("traefik") || ofNginx.Any(Budgets.IsReady);
+    }
+
+    private static bool Serves(JsonObject pod, JsonObject service) =>
+        !pod.IsEnding()
+        && Budgets.IsReady(pod)
+        && service.Map("spec", "selector").All(label => pod.Text("metadata", "labels", label.Key) == label.Value);
+
+    [GeneratedRegex(@"http-request return content-type \S+ string ([\w-]+)")]
+    private static partial Regex Page();
+}
