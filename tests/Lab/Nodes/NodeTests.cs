@@ -168,6 +168,43 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     }
 
     [LabFact]
+    public async Task Shells_have_no_network_redirections_as_on_Flatcar()
+    {
+        foreach (var shell in new[] { "bash", "sh" })
+        {
+            foreach (var path in new[] { "/dev/tcp/127.0.0.1/22", "/dev/udp/127.0.0.1/53" })
+            {
+                var result = await lab.RunAsync(Name, shell, "-c", $": <{path}");
+
+                (result.ExitCode, result.Error.Trim()).ShouldBe((1, $"{shell}: line 1: {path}: No such file or directory"));
+            }
+        }
+    }
+
+    [LabFact]
+    public async Task Awk_is_gawk_as_on_Flatcar()
+    {
+        (await lab.RunAsync(Name, "awk", "--version")).Output.ShouldStartWith("GNU Awk");
+        (await lab.RunAsync(Name, "sh", "-c", "command -v mawk")).Output.ShouldBeEmpty();
+    }
+
+    [LabFact]
+    public async Task Stopped_containerd_returns_as_on_Flatcar()
+    {
+        await LabCluster.UntilAsync("the node has booted", () => IsActiveAsync("multi-user.target"));
+        var before = await InvocationAsync();
+
+        await lab.RunAsync(Name, "systemctl", "stop", "containerd");
+
+        await LabCluster.UntilAsync("containerd runs again", () => IsActiveAsync("containerd"));
+        (await InvocationAsync()).ShouldNotBe(before);
+
+        async Task<bool> IsActiveAsync(string unit) => (await lab.RunAsync(Name, "systemctl", "is-active", unit)).Succeeded;
+
+        async Task<string> InvocationAsync() => (await lab.RunAsync(Name, "systemctl", "show", "-p", "InvocationID", "containerd")).Output;
+    }
+
+    [LabFact]
     public async Task Connection_that_broke_is_made_again()
     {
         await using (var node = await lab.OpenAsync(Name))
