@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Tests;
 
@@ -179,6 +180,18 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
                 (result.ExitCode, result.Error.Trim()).ShouldBe((1, $"{shell}: line 1: {path}: No such file or directory"));
             }
         }
+    }
+
+    [LabFact]
+    public async Task Node_passes_the_trial_of_every_program_but_those_for_updates()
+    {
+        var programs = NodePrograms.All
+            .Where(program => program is { Package: not null, Trial.Length: > 0 } && !NodePrograms.IsForUpdates(program));
+        await using var node = await lab.OpenAsync(Name);
+
+        var result = await node.RunAsync(ProgramTrial.CommandOf(programs), Token);
+
+        result.Output.ShouldBe("tried\n");
     }
 
     [LabFact]
