@@ -1,3 +1,4 @@
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Host.Simulation.Checks;
 
 namespace Masterplan.Scenarios.Simulation;
@@ -11,6 +12,18 @@ public sealed class TrafficEventsTests
 
     [Fact]
     public Task A_missing_program_is_named_and_restored() => PlayAsync("program-lost; program-lost", "Restore the program");
+
+    [Theory]
+    [InlineData(true, false, null)]
+    [InlineData(false, false, "does not show that 'a' lacks dig")]
+    [InlineData(true, true, "blames traffic/dns/a, although only 'a' lacks dig")]
+    public void A_status_that_hides_a_missing_program_or_blames_the_network_is_found(bool namesIt, bool accuses, string? mistake)
+    {
+        var (program, dns) = (new Condition("program/dig/a", "program", "a"), new Condition("traffic/dns/a", "dns", "a"));
+        Condition[] shown = [namesIt ? program.Unknown("") : program.Holds(), accuses ? dns.Fails("", "") : dns.Unknown("")];
+
+        Instruments.MistakeOf(shown, [("a", "dig")]).ShouldBe(mistake);
+    }
 
     [Fact]
     [Trait("Length", "long")]

@@ -19,6 +19,9 @@ internal static class ImagePrograms
         var hasNodes = (await scope.NodesAsync()).Any(row => row.WasConfigured());
         var mayStop = !hasNodes && !(await scope.FootprintAsync()).IsRecovery;
         var vital = faults.FindAll(fault => mayStop && NodePrograms.Find(fault.Program) is { IsVital: true });
+        if (vital.Find(fault => fault.IsTooSlow) is { } slow)
+            throw new NodeException(slow.DescribeWithEffect(node.Name), isTransient: true);
+
         foreach (var fault in faults.Except(vital))
             scope.Warn(fault.DescribeWithEffect(node.Name));
 

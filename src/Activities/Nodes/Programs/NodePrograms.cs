@@ -70,7 +70,7 @@ internal static class NodePrograms
     private static readonly FlatcarPackage UpdateEngine = new("coreos-base/update_engine", "0.4.10-r27");
 
     public static IReadOnlyList<NodeProgram> All { get; } =
-        [.. ForCommands(), .. ForFiles(), .. ForText(), .. ForNetworks(), .. ForSystem(), .. Own()];
+        [.. ForCommands(), .. ForFiles(), .. ForDisks(), .. ForText(), .. ForNetworks(), .. ForSystem(), .. Own()];
 
     private static Dictionary<string, NodeProgram> ByName { get; } = All.ToDictionary(program => Path.GetFileName(program.Name));
 
@@ -92,7 +92,7 @@ internal static class NodePrograms
         Vital("timeout", Coreutils, "`--kill-after`", NoCommand)
             .TriedBy("timeout --kill-after=5 5 \"$BASH\" -c 'echo works'"),
         Vital("bash", Bash, "`-s`, `-e`, associative arrays, `mapfile`, process substitution",
-                "no test and no *Run command* runs")
+                "no test and no 'Run command' runs")
             .TriedBy("declare -A known; mapfile -t lines < <(echo WORKS); known[one]=${lines[0],,}; echo \"${known[one]}\""),
         Vital("sh", Sh, "`-s`, `-c`", NoFiles)
             .TriedBy("sh -s <<<'echo works'"),
@@ -140,6 +140,10 @@ internal static class NodePrograms
             .TriedBy("rmdir /proc/version", "Not a directory"),
         Useful("touch", Coreutils, "", "backups cannot be drilled")
             .TriedBy("touch \"$scratch.touch\" && [[ -e $scratch.touch ]] && echo works"),
+    ];
+
+    private static NodeProgram[] ForDisks() =>
+    [
         Useful("ls", Coreutils, "`-1`", "etcd cannot be restored")
             .TriedBy("ls -1 /proc/version", "^/proc/version$"),
         Vital("stat", Coreutils, "`-c`", "files cannot be compared with the spec")
@@ -153,7 +157,7 @@ internal static class NodePrograms
         Vital("df", Coreutils, "`--output`, `--block-size`", "a master's disk cannot be checked")
             .TriedBy("df --block-size=1 --output=avail /proc", "[0-9]$"),
         Useful("sync", Coreutils, "files, `--file-system`",
-                "volumes are not flushed for their snapshots, and *Run command* fails")
+                "volumes are not flushed for their snapshots, and 'Run command' fails")
             .TriedBy(": >\"$scratch.sync\"; sync \"$scratch.sync\" && sync --help", "--file-system"),
         Vital("find", Findutils, "`-H`, `-maxdepth`, `-writable`, `-path`, `-mtime`, `-exec … +`",
                 "manifests and sysctls cannot be checked")
@@ -178,7 +182,7 @@ internal static class NodePrograms
             .TriedBy("sort -s -k1,1 <<<works"),
         Useful("cut", Coreutils, "`-d`, `-f`", NoPodLogs)
             .TriedBy("cut -d ' ' -f 2- <<<'it works'"),
-        Useful("tail", Coreutils, "`-n`, `-c`", "`logs` cannot read static pods, and *Run command* has no output")
+        Useful("tail", Coreutils, "`-n`, `-c`", "`logs` cannot read static pods, and 'Run command' has no output")
             .TriedBy("tail -n 1 <<<'it works' | tail -c 6"),
     ];
 
@@ -214,7 +218,7 @@ internal static class NodePrograms
                 "units cannot be read or started")
             .TriedBy("systemctl --version", "^systemd [0-9]+"),
         Vital("systemd-run", Systemd, "`--collect`, `--on-active`, `--property`",
-                "an only master cannot be changed, and drills and *Run command* fail")
+                "an only master cannot be changed, and drills and 'Run command' fail")
             .TriedBy("systemd-run --help", "--on-active"),
         Useful("journalctl", Systemd, "`-u`, `--since`, `--utc`, `-o short-iso-precise`",
                 "`logs` and error messages lack the logs of units")

@@ -8,6 +8,10 @@ internal sealed record ProgramFault(string Program, string? Error = null)
 
     private const int LongestError = 200;
     private const int TimedOut = 124;
+    private const string TooSlow = "it did not end in time";
+
+    /// <summary>The node may be merely busy.</summary>
+    public bool IsTooSlow => Error == TooSlow;
 
     /// <summary>Reads "PROGRAM missing" or "PROGRAM EXIT-CODE OUTPUT".</summary>
     public static ProgramFault Parse(string line)
@@ -49,7 +53,7 @@ internal sealed record ProgramFault(string Program, string? Error = null)
     private static string ErrorOf(int exitCode, string output)
     {
         if (exitCode == TimedOut)
-            return "it did not end in time";
+            return TooSlow;
 
         var printable = string.Concat(output.Where(letter => !char.IsControl(letter)).Take(LongestError));
         var text = printable.Trim().TrimEnd('.');

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Host.Clusters.Status;
 
 namespace Masterplan.Host.Simulation.Checks;
 
@@ -18,21 +17,21 @@ internal static class Instruments
             return;
 
         // The world may have changed while the status was read.
-        if (IsOtherwiseSound(scene) && Missing(scene).SequenceEqual(missing) && MistakeOf(status, missing) is { } mistake)
+        if (IsOtherwiseSound(scene) && Missing(scene).SequenceEqual(missing) && MistakeOf(status.Conditions, missing) is { } mistake)
             scene.Break(Promise.Cause, $"`masterplan status {scene.Name}` {mistake}.");
     }
 
     /// <summary>A test names only the first program that it lacks.</summary>
-    private static string? MistakeOf(ClusterStatus status, List<(string Node, string Program)> missing)
+    public static string? MistakeOf(IReadOnlyList<Condition> conditions, List<(string Node, string Program)> missing)
     {
         foreach (var lacked in missing.GroupBy(one => one.Node, one => one.Program))
         {
             var truth = $"'{lacked.Key}' lacks {string.Join(" and ", lacked)}";
-            if (status.Conditions.FirstOrDefault(condition => Accuses(condition, lacked.Key)) is { } blamed)
+            if (conditions.FirstOrDefault(condition => Accuses(condition, lacked.Key)) is { } blamed)
                 return $"blames {blamed.Key}, although only {truth}";
 
             var keys = lacked.Select(program => Condition.KeyOfProgram(program, lacked.Key));
-            if (!status.Conditions.Where(condition => condition.HarmsHealth).IntersectBy(keys, condition => condition.Key).Any())
+            if (!conditions.Where(condition => condition.HarmsHealth).IntersectBy(keys, condition => condition.Key).Any())
                 return $"does not show that {truth}";
         }
 
