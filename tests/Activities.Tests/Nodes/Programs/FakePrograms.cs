@@ -9,7 +9,7 @@ internal sealed class FakePrograms : IDisposable
 
     public FakePrograms(params IEnumerable<string> real)
     {
-        string[] places = ["/usr/bin", "/bin"];
+        var places = Environment.GetEnvironmentVariable("PATH")!.Split(':');
         foreach (var program in real.Union(["bash"]))
             File.CreateSymbolicLink($"{_folder}/{program}", places.Select(place => $"{place}/{program}").First(File.Exists));
     }
