@@ -38,7 +38,7 @@ public sealed class ReleasedDataTests(Server server) : IClassFixture<Server>, ID
 
         var expected = await folder.ContentAsync();
         foreach (var (table, count) in stored)
-            RowsOf(table, expected).Count().ShouldBe(count, table);
+            RowsOf(table, expected, stored.ContainsKey("DisruptionLocks")).Count().ShouldBe(count, table);
         foreach (var data in new[] { folder, postgres, importedFolder, importedPostgres })
         {
             // Each export and migration has added its own lines to the audit log.
@@ -200,14 +200,14 @@ public sealed class ReleasedDataTests(Server server) : IClassFixture<Server>, ID
         edited.ShouldNotBeNull().Document["description"]!.ToString().ShouldBe("Edited by a user.");
     }
 
-    /// <summary>The rows that stem from a table of a release. Locks and runs have added claims.</summary>
+    /// <summary>The rows that stem from a table of a release. If it had a table of locks, its locks and runs have added claims.</summary>
     private static IEnumerable<string> RowsOf(
-        string table, IReadOnlyDictionary<string, IReadOnlyList<string>> content)
+        string table, IReadOnlyDictionary<string, IReadOnlyList<string>> content, bool hadLockTable)
     {
         return table switch
         {
             "DisruptionLocks" => Claims("lock"),
-            "Claims" => content[table].Except(Claims("lock")).Except(Claims("work")),
+            "Claims" when hadLockTable => content[table].Except(Claims("lock")).Except(Claims("work")),
             _ => content[table],
         };
 
