@@ -14,6 +14,9 @@ namespace Masterplan.Activities.Kubernetes;
 public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClients, IDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<KubernetesApi>> _clients = new(StringComparer.Ordinal);
+    private readonly Tempo _tempo = new();
+
+    public KubernetesClients(ClusterSecrets secrets, Tempo tempo) : this(secrets) => _tempo = tempo;
 
     public KubernetesApi At(string cluster, string address, int port)
     {
@@ -34,7 +37,7 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
             client.Value.Dispose();
     }
 
-    private static KubernetesApi Create(string server, string authority, IssuedCertificate certificate)
+    private KubernetesApi Create(string server, string authority, IssuedCertificate certificate)
     {
         var trusted = CertificateTrust.Read(authority);
         var handler = new SocketsHttpHandler
@@ -49,7 +52,8 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
                 RemoteCertificateValidationCallback = (_, presented, _, errors) => Trusts(trusted, presented, errors),
             },
         };
-        var connection = new EmptyNameGuard(Surroundings.Current.Transport(handler));
+        var sockets = Surroundings.Current.Transport(handler);
+        var connection = new EmptyNameGuard(new BusyServerRetry(sockets, Surroundings.Current.Clock, _tempo));
         var http = AnswerDeadline.Client("The API server", connection, Surroundings.Current.Clock);
         http.BaseAddress = new(server);
         return new(server, http);

@@ -2,6 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
+using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Exoscale.SecurityGroups;
 
@@ -84,6 +85,9 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
         if (kind == ResourceKinds.Instance)
             return await DeleteInstanceAsync(scope, resource);
 
+        if (kind == ResourceKinds.Volume && await FindOrphanAsync(scope, resource) is { } orphan)
+            return await ClusterVolumes.DetachAsync(scope, [orphan]);
+
         try
         {
             var what = Change.Of(Verbs.Delete, kind, resource.Name);
@@ -95,6 +99,16 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
             return CloudStep.Waiting(
                 $"The {kind} '{resource.Name}' is still in use: {exception.Message}");
         }
+    }
+
+    /// <summary>The volume driver may have attached a volume to an instance that was just being deleted.</summary>
+    private static async Task<Volume?> FindOrphanAsync(ClusterScope scope, CloudResources.Found resource)
+    {
+        var volumes = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
+        if (volumes.FirstOrDefault(one => $"{one.Id}" == resource.Id) is not { State: VolumeState.Attached, Instance: { } holder } volume)
+            return null;
+
+        return await scope.Cloud.Instances.FindAsync(holder.Id, scope.CancellationToken) is null ? volume : null;
     }
 
     private static async Task<CloudStep> DeleteInstanceAsync(

@@ -181,7 +181,12 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
             quotas,
             made[ResourceKinds.Instance].Count(name => plan.SpareCalled(name) is null),
             made[ResourceKinds.ElasticIp].Count(name => plan.ElasticIps.Contains(name))).ToList();
-        faults.AddRange(CloudPreflight.TemplateAndKeyQuotas(plan, quotas, made));
+        if (CloudPreflight.TemplateAndKeyQuotas(plan, quotas, made).Any())
+        {
+            var usable = await WithSharedTemplatesAsync(made, cloud, cancellationToken);
+            faults.AddRange(CloudPreflight.TemplateAndKeyQuotas(plan, quotas, usable));
+        }
+
         if (plan.Spec.Network.Private.Length > 0
             || plan.Spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0))
             faults.AddRange(await NetworksAsync(plan, cloud, cancellationToken));
@@ -194,6 +199,16 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
             faults.Add(new("addOns.volumes", problem));
         if (faults.Count > 0)
             throw new ConfigurationException($"The plan of cluster '{plan.Name}'", faults);
+    }
+
+    /// <summary>A cluster uses the template that another one has registered, and needs no quota for it.</summary>
+    private static async Task<ILookup<string, string>> WithSharedTemplatesAsync(
+        ILookup<string, string> made, IExoscaleApi cloud, CancellationToken cancellationToken)
+    {
+        var listed = await cloud.Templates.ListAsync(Visibility.Private, cancellationToken: cancellationToken);
+        var shared = listed.Where(Ownership.IsOurs).Select(template => (Kind: ResourceKinds.Template, template.Name));
+        var own = made.SelectMany(names => names, (names, name) => (Kind: names.Key, Name: name));
+        return own.Concat(shared).ToLookup(one => one.Kind, one => one.Name);
     }
 
     private static async Task<string?> VolumeFaultAsync(

@@ -158,7 +158,7 @@ internal sealed class SnapshotTrials(
     private Task<CloudStep> CreateAsync(List<string> names, Guid? source) => CloudStep.ChangeAllAsync(
         scope,
         names,
-        name => Api.CreateAsync(name, 1, source, Token),
+        name => source is { } id ? Api.CreateFromSnapshotAsync(name, id, Token) : Api.CreateAsync(name, 1, null, Token),
         name => Change.Of(Verbs.Create, ResourceKinds.Volume, name));
 
     private Task<CloudStep> DeleteAsync(List<Volume> doomed) => CloudStep.ChangeAllAsync(

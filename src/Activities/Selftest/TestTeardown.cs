@@ -8,11 +8,13 @@ using Masterplan.Runtime.Authoring;
 namespace Masterplan.Activities.Selftest;
 
 [Activity("Masterplan", "Self-test",
-    "Cancels the runs that the tests have left, and tears the self-test's cluster down with its volumes.",
+    "Cancels the runs that the tests have left, and tears the self-test's cluster down unless it is kept.",
     DisplayName = "Test teardown")]
 public sealed class TestTeardown : SelftestStep
 {
     internal const string NothingOrdered = "Nothing was ordered.";
+
+    private const string Kept = "The cluster is kept.";
 
     private static readonly TimeSpan LongestRegistration = TimeSpan.FromMinutes(15);
 
@@ -45,6 +47,11 @@ public sealed class TestTeardown : SelftestStep
             return null;
         if (await scope.Registry.FindAsync(test.Cluster, token) is null)
             return await test.OmitAsync(NothingOrdered);
+        if (test.Record.KeepsCluster)
+        {
+            await test.ChangeAsync(record => record.Without(Stages.Leftovers, Kept));
+            return await test.OmitAsync(Kept);
+        }
 
         var held = await scope.HeldAsync();
         if (test.Record.IsCancelled && await IsRegisteringAsync(scope, held))

@@ -19,8 +19,6 @@ internal sealed record SelftestRequest(
     string? Bucket = null,
     [property: Description("Whether the cluster stays.")] bool Keep = false)
 {
-    private const string Kept = "The cluster is kept.";
-
     /// <summary>Throws with every fault.</summary>
     public SelftestRecord ToRecord(string cluster, bool isRehearsal, bool hasBucketKey, DateTimeOffset now)
     {
@@ -47,12 +45,7 @@ internal sealed record SelftestRequest(
             Bucket = $"{bucket}",
             KeepsCluster = Keep,
         };
-        if (!spec.AddOns.Volumes)
-            record = record.Without(Stages.Volume, "The spec switches volumes off.");
-        if (Keep)
-            record = record.Without(Stages.Teardown, Kept).Without(Stages.Leftovers, Kept);
-
-        return record;
+        return spec.AddOns.Volumes ? record : record.Without(Stages.Volume, "The spec switches volumes off.");
     }
 
     private ClusterSpec ReadSpec(List<ConfigurationFault> faults)

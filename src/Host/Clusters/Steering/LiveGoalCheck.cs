@@ -106,7 +106,7 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
         var machines = listed.Where(machine => ids.Contains($"{machine.Id}") && !machine.IsLeaving).ToList();
 
         if (goal.Replaced is { } name
-            && !machines.Exists(machine => machine.Name == name && IsOfThisRun(machine)))
+            && !machines.Exists(machine => machine.Name == name && IsOfThisRun(machine, held)))
             return $"node '{name}' has no new machine";
 
         if (goal.Shrunk is not { } role)
@@ -176,7 +176,10 @@ internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
             .Select(row => row.Name);
     }
 
-    private bool IsOfThisRun(Instance machine) => LabelOf(machine, Labels.Run) == scope.Run;
+    /// <summary>Somebody may have overwritten its labels.</summary>
+    private bool IsOfThisRun(Instance machine, IReadOnlyList<LedgerEntry> held) =>
+        LabelOf(machine, Labels.Run) == scope.Run
+        || held.Any(entry => entry.ResourceId == $"{machine.Id}" && entry.Run == scope.Run);
 
     private static string? LabelOf(Instance machine, string label) =>
         machine.Labels?.GetValueOrDefault(label);
