@@ -28,7 +28,7 @@ public sealed class TestPage : StagedStep
             "curl", "--silent", "--show-error", "--fail", "--noproxy", "*", "--max-time", "5",
             "--header", "Host: selftest.example.org", "--url", $"http://{address}/");
         await using var node = await scope.OpenAsync(from);
-        return await node.RunAsync(request, scope.CancellationToken);
+        return await node.AskAsync(request, scope.CancellationToken);
     }
 
     private protected override async Task<Progress> TestAsync(SelftestScope test)
