@@ -65,7 +65,8 @@ public sealed partial class DocumentedCommandsTests
         (await stage.BashAsync("./masterplan rehearsal start --speed 100")).ShouldSucceed();
         var page = await ReadAsync("exoscale.md");
         var commands = Lines().Matches(page).Select(line => line.Value).ToList();
-        commands[0].ShouldStartWith("./masterplan init");
+        commands[0].ShouldStartWith("./masterplan selftest");
+        commands[1].ShouldStartWith("./masterplan init");
         commands[^1].ShouldStartWith("./masterplan teardown");
         (await stage.BashAsync(string.Join('\n', commands))).ShouldSucceed();
     }

@@ -10,7 +10,8 @@ internal static class LabSpec
     public static ClusterSpec Read(string text, string name)
     {
         var written = ClusterSpecReader.Bind(text, name, isStored: false).Spec.Kubernetes.Version;
-        if (KubernetesVersion.TryParse(written, out var version) && version.Minor < OldestKubernetes.Lower(SupportedVersions.OldestNewMinor))
+        if (KubernetesVersion.TryParse(written, out var version)
+            && version.Minor < OldestKubernetes.Lower(SupportedVersions.OldestNewMinor))
             Environment.SetEnvironmentVariable(OldestKubernetes.Setting, $"1.{version.Minor}");
 
         return ClusterSpecReader.Read(text, name);

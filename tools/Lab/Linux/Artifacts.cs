@@ -17,7 +17,8 @@ internal sealed class Artifacts(string folder)
     private const string ContainerdReleases = "https://github.com/containerd/containerd/releases/download";
 
     /// <summary>The version in Flatcar 4757.</summary>
-    private const string Crictl = "https://github.com/kubernetes-sigs/cri-tools/releases/download/v1.33.0/crictl-v1.33.0-linux-amd64.tar.gz";
+    private const string Crictl =
+        "https://github.com/kubernetes-sigs/cri-tools/releases/download/v1.33.0/crictl-v1.33.0-linux-amd64.tar.gz";
     private const string Runc = "https://github.com/opencontainers/runc/releases/download/v1.3.6/runc.amd64";
 
     /// <summary>Its path; relative ones count from where <c>./lab</c> was called.</summary>
