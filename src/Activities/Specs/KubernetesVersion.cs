@@ -67,7 +67,8 @@ public static class SupportedVersions
 
     private static int NewestMinor => EtcdMinors.Keys.Last();
 
-    public static bool Has(KubernetesVersion version) => version.Major == 1 && version.Minor >= OldestMinor && version.Minor <= NewestMinor;
+    public static bool Has(KubernetesVersion version) =>
+        version.Major == 1 && version.Minor >= OldestMinor && version.Minor <= NewestMinor;
 
     /// <summary>Older than every supported version. Clusters that still run it keep working.</summary>
     public static bool HasDropped(KubernetesVersion version) => version.Major == 1 && version.Minor < OldestMinor;
