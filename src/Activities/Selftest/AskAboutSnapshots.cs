@@ -1,6 +1,5 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Steps;
-using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Selftest;
 

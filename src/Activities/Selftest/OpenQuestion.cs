@@ -1,6 +1,3 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-
 namespace Masterplan.Activities.Selftest;
 
 /// <summary>An assumption about Exoscale or Flatcar that their documentation does not settle.</summary>

@@ -2,7 +2,6 @@ using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Steps;
-using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Selftest;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Selftest;

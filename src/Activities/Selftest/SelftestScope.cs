@@ -1,7 +1,6 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Selftest;
 

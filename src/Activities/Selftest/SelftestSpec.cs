@@ -1,7 +1,4 @@
-using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
-using Masterplan.Exoscale.InstanceTypes;
-using Masterplan.Exoscale.Zones;
 
 namespace Masterplan.Activities.Selftest;
 

@@ -1,5 +1,3 @@
-using Masterplan.Exoscale.BlockStorage;
-
 namespace Masterplan.Activities.Selftest;
 
 /// <summary>The stages of a self-test. A report lists each of them, also one that an edit has removed.</summary>

@@ -4,7 +4,6 @@ using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades.Patches;
 using Masterplan.Exoscale;
-using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Selftest;
 

@@ -1,7 +1,5 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades;
-using Masterplan.Exoscale.Operations;
-using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Selftest;
 

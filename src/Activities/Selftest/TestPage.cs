@@ -2,7 +2,6 @@ using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Selftest;
 

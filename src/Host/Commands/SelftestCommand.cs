@@ -1,7 +1,5 @@
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Steps;
-using Masterplan.Exoscale.Zones;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Selftest;

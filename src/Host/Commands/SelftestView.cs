@@ -3,7 +3,6 @@ using Masterplan.Activities.Selftest;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Selftest;
 using Masterplan.Host.Setup;
-using Masterplan.Runtime.Activities;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

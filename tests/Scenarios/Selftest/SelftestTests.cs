@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Selftest;
 using Masterplan.Exoscale;
-using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 

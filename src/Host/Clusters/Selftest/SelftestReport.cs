@@ -1,7 +1,4 @@
 using Masterplan.Activities.Selftest;
-using Masterplan.Exoscale.Zones;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Pages.Parts;
 using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Selftest;

@@ -3,7 +3,6 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Support;
-using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Selftest;

@@ -4,7 +4,6 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Exoscale.Zones;
 using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Selftest;

@@ -4,7 +4,6 @@ using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Setup;
-using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 

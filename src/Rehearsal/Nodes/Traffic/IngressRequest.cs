@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;
-using Masterplan.Rehearsal.Nodes.Processes;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Traffic;
