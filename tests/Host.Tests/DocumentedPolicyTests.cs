@@ -63,6 +63,7 @@ public sealed partial class DocumentedPolicyTests
         BlockStorageApi.DeleteSnapshotAsync delete-block-storage-snapshot
         BlockStorageApi.CreateSnapshotAsync create-block-storage-snapshot
         BlockStorageApi.CreateAsync create-block-storage-volume
+        BlockStorageApi.CreateFromSnapshotAsync create-block-storage-volume
         IamApi.ListRolesAsync list-iam-roles
         IamApi.FindRoleAsync get-iam-role
         IamApi.CreateRoleAsync create-iam-role

@@ -78,7 +78,7 @@ internal sealed record StepRecord(string Id, string Stage, DateTimeOffset BeganA
 
 internal sealed class SelftestBook(IDbContextFactory<ClusterDatabase> databases)
 {
-    private const string Document = "selftest";
+    private const string Document = WorkflowIds.Selftest;
 
     public Task<SelftestRecord?> FindAsync(CancellationToken cancellationToken) =>
         databases.FindDocumentAsync<SelftestRecord>(Document, cancellationToken);

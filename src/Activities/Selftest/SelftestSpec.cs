@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Selftest;
@@ -5,7 +6,7 @@ namespace Masterplan.Activities.Selftest;
 /// <summary>The cluster of a self-test. It begins with two instances, and never has more than four.</summary>
 internal static class SelftestSpec
 {
-    public const string Namespace = "selftest";
+    public const string Namespace = WorkflowIds.Selftest;
 
     /// <summary>
     /// Takes from a user's spec only where the cluster is, who may reach it, and which software it gets.

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Records;
+
 namespace Masterplan.Activities.Selftest;
 
 /// <summary>The stages of a self-test. A report lists each of them, also one that an edit has removed.</summary>
@@ -6,12 +8,12 @@ internal static class Stages
     public const string Account = "account";
     public const string Build = "build";
     public const string Ingress = "ingress";
-    public const string WorkerAdd = "worker-add";
+    public const string WorkerAdd = WorkflowIds.WorkerAdd;
     public const string Volume = "volume";
     public const string Upgrade = "upgrade";
     public const string Reboot = "reboot";
     public const string ThreeMasters = "three-masters";
-    public const string MasterReplace = "master-replace";
+    public const string MasterReplace = WorkflowIds.MasterReplace;
     public const string Restore = "restore";
     public const string Questions = "questions";
     public const string Teardown = "teardown";

@@ -33,17 +33,17 @@ public sealed class TestTeardown : SelftestStep
     /// <summary>Null once the teardown may start.</summary>
     private static async Task<Progress?> PrepareAsync(SelftestScope test)
     {
+        // After a crash, the step finds the teardown that it has started, even if the cluster is gone by now.
+        if (test.Record.Held is not null)
+            return null;
+
         var scope = test.Of(test.Spec);
         var token = scope.CancellationToken;
-        var others = (await scope.ActiveRunsAsync()).Where(run => run.Workflow != WorkflowIds.Teardown).ToList();
+        var others = await scope.OtherRunsAsync();
         foreach (var run in others)
             await scope.Service<IClusterRuns>().CancelAsync(run.Id, token);
         if (others is [var left, ..])
             return Progress.NotYet($"Run '{left.Id}' of '{left.Workflow}' is being cancelled");
-
-        // After a crash, the step finds the teardown that it has started, even if the cluster is gone by now.
-        if (test.Record.Held is not null)
-            return null;
         if (await scope.Registry.FindAsync(test.Cluster, token) is null)
             return await test.OmitAsync(NothingOrdered);
         if (test.Record.KeepsCluster)

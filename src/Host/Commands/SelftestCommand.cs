@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Operations;
@@ -9,7 +10,7 @@ namespace Masterplan.Host.Commands;
 
 internal static class SelftestCommand
 {
-    public const string Name = "selftest";
+    public const string Name = WorkflowIds.Selftest;
 
     private const string Route = "api/selftest";
 

@@ -10,6 +10,13 @@ namespace Masterplan.Host.Clusters.Selftest;
 internal sealed class SelftestEnds(IServiceProvider services, SelftestBook book, TimeProvider clock)
     : IWorkflowCancellationHandler
 {
+    /// <summary>The stages that a run of each workflow must pass.</summary>
+    private static readonly Dictionary<string, IReadOnlyList<string>> StagesOf = new(StringComparer.Ordinal)
+    {
+        [WorkflowIds.Selftest] = Stages.Tests,
+        [WorkflowIds.SelftestTeardown] = Stages.Ending,
+    };
+
     public Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken) =>
         EndAsync(instance, isCancelled: true, cancellationToken);
 
@@ -21,9 +28,8 @@ internal sealed class SelftestEnds(IServiceProvider services, SelftestBook book,
         if (await FindAsync(instance, cancellationToken) is not { } test)
             return null;
 
-        var missed = instance.DefinitionId == WorkflowIds.Selftest
-            ? StageResult.FirstMissed(test with { AreTestsOver = true }, Stages.Tests)
-            : StageResult.FirstMissed(test with { EndedAt = clock.GetUtcNow() }, Stages.Ending);
+        var ended = test with { AreTestsOver = true, EndedAt = clock.GetUtcNow() };
+        var missed = StageResult.FirstMissed(ended, StagesOf[instance.DefinitionId]);
         return missed is null ? null : $"the stage '{missed.Stage}' has not passed";
     }
 
@@ -32,7 +38,7 @@ internal sealed class SelftestEnds(IServiceProvider services, SelftestBook book,
         if (await FindAsync(instance, token) is not { } test)
             return;
 
-        if (instance.DefinitionId == WorkflowIds.SelftestTeardown)
+        if (StagesOf[instance.DefinitionId].Contains(Stages.Teardown))
         {
             await book.ChangeAsync(test.Cluster, record => record with { EndedAt = clock.GetUtcNow() }, token);
             return;
@@ -49,8 +55,7 @@ internal sealed class SelftestEnds(IServiceProvider services, SelftestBook book,
 
     private async Task<SelftestRecord?> FindAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        var isOfSelftest = instance.DefinitionId is WorkflowIds.Selftest or WorkflowIds.SelftestTeardown;
-        if (!isOfSelftest || instance.ParentInstanceId is not null)
+        if (!StagesOf.ContainsKey(instance.DefinitionId) || instance.ParentInstanceId is not null)
             return null;
 
         var test = await book.FindAsync(cancellationToken);

@@ -48,7 +48,7 @@ internal static class SelftestExercise
 
         // A simulated person leaves a command with Ctrl-C, which would cancel this one.
         await scene.Host.Services.GetRequiredService<SelftestRuns>().StartAsync(new(), CancellationToken.None);
-        trial.Record("selftest", "An admin starts a self-test.");
+        trial.Record(WorkflowIds.Selftest, "An admin starts a self-test.");
 
         var end = scene.Now + Longest;
         while (await FindAsync(scene) is { EndedAt: null } && scene.Now < end)

@@ -38,7 +38,7 @@ public sealed class TriggerTests
         var page = File.ReadAllText(Repository.PathOf("docs/reference/findings.md"));
         var keys =
             from row in page.Split("## Findings")[1].Split('\n')
-            where row.StartsWith("| `", StringComparison.Ordinal) && !row.Contains("could not be read")
+            where row.StartsWith("| `", StringComparison.Ordinal) && !Regex.IsMatch(row, "could not be (read|tested)")
             from key in Regex.Matches(row.Split('|')[1], "`([a-z-]+)")
             select key.Groups[1].Value;
 
