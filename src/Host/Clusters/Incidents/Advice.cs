@@ -285,6 +285,8 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         ["Patches"] = $"`masterplan status {Name}` shows which part of the cluster does not answer, "
             + "and the state of its patch.",
         ["Records"] = "Check that Masterplan's database answers and has room.",
+        ["Selftest"] = "The self-test's cluster still costs money. "
+            + "After the retry, repeat `masterplan selftest` for its teardown and its report.",
         ["Recovery"] = new(
             "Remove the cause that the message names, such as a full disk. "
             + "Exoscale's portal shows the state of each master.",
