@@ -58,6 +58,7 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    [Trait("Needs", "system")]
     public void Every_chosen_spec_is_accepted_as_it_is_written()
     {
         foreach (var text in Histories.Select(history => SpecWriter.Write(history.Spec)))
