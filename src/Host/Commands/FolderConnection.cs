@@ -28,6 +28,8 @@ internal sealed class FolderConnection(
 
     public bool IsHost => _own is not null;
 
+    public bool OutlivesInterrupt { get; init; }
+
     /// <summary>Without the key ring, users can still cancel runs and delete clusters.</summary>
     private bool EndsSomething => command.Split(' ') is ["teardown", ..] or ["runs", "cancel", ..];
 
@@ -152,6 +154,7 @@ internal sealed class FolderConnection(
             {
                 Cloud = cloud, Begin = _begin.Task, NeedsKeyRing = role == HostRole.Works && !EndsSomething,
                 FirstWorkflow = command.Split(' ') is ["bootstrap", ..] ? WorkflowIds.Bootstrap : null,
+                OutlivesInterrupt = OutlivesInterrupt,
             };
             _own = await MasterplanHost.CreateAsync(setup, cancellationToken);
             await _own.StartAsync(cancellationToken);

@@ -63,7 +63,10 @@ internal sealed class HostClient : IAsyncDisposable
             CloudNeed.None => null,
             CloudNeed.IfThere => await CloudConnector.FindAsync(folder, token),
             _ => CloudConnector.Connect(folder, parsed.GetValue(CommonOptions.Cloud), parsed.Rehearsal(), token),
-        });
+        })
+        {
+            OutlivesInterrupt = parsed.CommandResult.Command.Name == SelftestCommand.Name,
+        };
         var client = new HostClient(connection);
         try
         {

@@ -120,6 +120,8 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
             // Missed and blocked schedules are warnings.
             .AddFilter("Masterplan.Runtime.Execution.Triggers", LogLevel.Warning);
         builder.Services.Configure<ConsoleLifetimeOptions>(lifetime => lifetime.SuppressStatusMessages = true);
+        if (setup.OutlivesInterrupt)
+            builder.Services.AddSingleton<IHostLifetime, CommandLifetime>();
         builder.Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         if (setup.Role != HostRole.Answers)
             builder.WebHost.UseKestrelCore().UseUrls(setup.Urls)

@@ -83,6 +83,9 @@ internal sealed record HostSetup(DataFolder Folder, HostRole Role, string Urls)
     /// <summary>In a new data folder, the host starts as soon as this workflow is published.</summary>
     public string? FirstWorkflow { get; init; }
 
+    /// <summary>The command continues after Ctrl-C, so the host must keep answering it.</summary>
+    public bool OutlivesInterrupt { get; init; }
+
     /// <summary>Runs are executed once it completes.</summary>
     public Task Begin { get; init; } = Task.CompletedTask;
 
