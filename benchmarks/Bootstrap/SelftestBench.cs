@@ -27,7 +27,7 @@ internal static class SelftestBench
               ---
               {apiVersion: apps/v1, kind: Deployment, metadata: {name: page},
                spec: {selector: {matchLabels: {app: page}}, template: {metadata: {labels: {app: page}},
-                 spec: {containers: [{name: page, image: haproxy}]}}}}
+                 spec: {containers: [{name: page, image: pause}]}}}}
         """;
 
     private static readonly Option<string> Executable =
