@@ -286,7 +286,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             + "and the state of its patch.",
         ["Records"] = "Check that Masterplan's database answers and has room.",
         ["Selftest"] = "The self-test's cluster still costs money. "
-            + "After the retry, repeat `masterplan selftest` for its teardown and its report.",
+            + "After the retry, repeat its command for the teardown and the report.",
         ["Recovery"] = new(
             "Remove the cause that the message names, such as a full disk. "
             + "Exoscale's portal shows the state of each master.",
