@@ -19,7 +19,7 @@ public sealed class FaultTests(BuiltCluster lab, ITestOutputHelper output)
     {
         var elasticIp = new Outage("the elastic IP", () => AnswersAsync(lab.ElasticIp));
         var workers = BuiltCluster.Plan.Workers.Select(worker => new Outage($"{worker.Name}'s haproxy", () => AnswersOnAsync(worker.Name))).ToList();
-        await lab.Node("lab-master-1").RunAsync("systemctl", "reboot");
+        await lab.Node("lab-master-1").TryAsync("systemctl", "reboot");
         await LabCluster.UntilAsync("the master is away", async () => !await AnswersAsync(lab.AddressOf("lab-master-1")));
         await LabCluster.UntilAsync("the master's API server is back", () => AnswersAsync(lab.AddressOf("lab-master-1")), seconds: 120);
         foreach (var outage in workers.Prepend(elasticIp))

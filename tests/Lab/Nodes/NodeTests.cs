@@ -307,7 +307,8 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
         await using (var node = await lab.OpenAsync(name))
             await node.UploadAsync([new("/var/lib/lab/kept", Encoding.UTF8.GetBytes("kept"))], Token);
         var boots = new List<string> { await BootAsync(name) };
-        await lab.RunAsync(name, "systemctl", "reboot");
+        // The reboot can end its own command, so only the next boot counts.
+        await lab.Node(name).TryAsync("systemctl", "reboot");
         await LabCluster.UntilAsync("another boot after the reboot", async () => await BootAsync(name) is not "" and var boot && boot != boots[0]);
         boots.Add(await BootAsync(name));
         await lab.Node(name).CutPowerAsync();
