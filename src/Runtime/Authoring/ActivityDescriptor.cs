@@ -154,6 +154,17 @@ internal sealed class ActivityNode(Activity activity, ActivityDescriptor descrip
 
     public string NodeId => Activity.NodeId;
 
+    /// <summary>As the designer shows it.</summary>
+    public string ShownName
+    {
+        get
+        {
+            if (Activity.Metadata.GetValueOrDefault("displayText") is string { Length: > 0 } shown)
+                return shown;
+            return Activity.Name is { Length: > 0 } name ? name : Descriptor.DisplayName;
+        }
+    }
+
     private IEnumerable<Activity> Ancestors => Parent is null ? [] : Parent.Ancestors.Prepend(Parent.Activity);
 
     public bool IsSupplied(string input) => Ancestors.OfType<IComposite>().Any(owner => owner.Supplies(Activity, input));

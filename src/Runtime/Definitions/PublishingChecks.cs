@@ -13,6 +13,10 @@ internal static class PublishingChecks
             from node in graph.OwnNodes
             from reason in options.DocumentCheck?.Invoke(document, node.Activity.Id, node.Descriptor) ?? []
             select new DefinitionFault(ActivityPath.Of(document, node.Activity.Id), reason));
+        faults.AddRange(
+            from step in graph.OwnNodes.Select(node => node.Activity).OfType<IChecksPublishing>()
+            from fault in step.FindFaults()
+            select new DefinitionFault(ActivityPath.Of(document, fault.ActivityId), fault.Reason));
 
         // Such a workflow sees the inputs of the one that embeds it, and is checked there.
         if (options.PublishingCheck is not { } check || WorkflowActivityDescriptor.IsUsable(document))
@@ -22,7 +26,7 @@ internal static class PublishingChecks
         {
             foreach (var node in WithEmbedded(own))
             {
-                if (check(node.Activity, NameOf(node), inputs.Concat(SuppliedTo(node))) is { } reason)
+                if (check(node.Activity, node.ShownName, inputs.Concat(SuppliedTo(node))) is { } reason)
                     faults.Add(new(ActivityPath.Of(document, own.Activity.Id), reason));
             }
         }
@@ -32,8 +36,8 @@ internal static class PublishingChecks
 
     public static string? StepThatNeedsInput(WorkflowGraph graph, StepCheck? check) => graph.OwnNodes
         .SelectMany(WithEmbedded)
-        .Where(node => check?.Invoke(node.Activity, NameOf(node), SuppliedTo(node)) is not null)
-        .Select(NameOf)
+        .Where(node => check?.Invoke(node.Activity, node.ShownName, SuppliedTo(node)) is not null)
+        .Select(node => node.ShownName)
         .FirstOrDefault();
 
     private static IEnumerable<string> SuppliedTo(ActivityNode node) =>
@@ -41,12 +45,10 @@ internal static class PublishingChecks
 
     private static IEnumerable<ActivityNode> WithEmbedded(ActivityNode node) =>
         node.Activity is WorkflowDefinitionActivity ? WorkflowGraph.Below(node).SelectMany(WithEmbedded) : [node];
+}
 
-    /// <summary>As the designer shows it.</summary>
-    private static string NameOf(ActivityNode node)
-    {
-        if (node.Activity.Metadata.TryGetValue("displayText", out var text) && text is string { Length: > 0 } shown)
-            return shown;
-        return node.Activity.Name is { Length: > 0 } name ? name : node.Descriptor.DisplayName;
-    }
+/// <summary>An activity that knows further reasons against publishing it, or the activities in it.</summary>
+internal interface IChecksPublishing
+{
+    IEnumerable<(string ActivityId, string Reason)> FindFaults();
 }
