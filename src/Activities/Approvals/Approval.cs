@@ -26,6 +26,9 @@ public sealed record Approval
     /// <summary>What the rest of the run would destroy or interrupt, by a dry run at the time of the question.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
+    /// <summary>A sentence that says what a rejection will do. Empty if an earlier release has asked.</summary>
+    public string OnRejection { get; init; } = "";
+
     /// <summary>The cluster's version and a digest of its spec, when the question was asked.</summary>
     public required string ClusterState { get; init; }
 

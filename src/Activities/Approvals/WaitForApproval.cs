@@ -2,13 +2,15 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Approvals;
 
 [Activity("Masterplan", "Approvals",
-    "Asks the operators to approve a plan, and waits for the decision. Test its output Decision in the next step.",
+    "Asks the operators to approve a plan, and waits for the decision. A no ends the run, unless you connect its port.",
     DisplayName = "Wait for approval")]
-public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
+[FlowNode(Approval.Approved, Approval.Rejected, Approval.Expired, StepVerdict.Done)]
+public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, IGivesVerdict
 {
     private const string IdProperty = "Approval";
     private static readonly TimeSpan Longest = TimeSpan.FromDays(365);
@@ -37,6 +39,12 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
     [Output(DisplayName = "Reason", Description = "The person's reason, or why it has expired.")]
     public Output<string> Reason { get; set; } = default!;
 
+    StepVerdict IGivesVerdict.Verdict => new(Approval.Approved, Approval.Rejected, Approval.Expired)
+    {
+        Outputs = [nameof(Decision)],
+        IsFinal = true,
+    };
+
     private protected override bool HasDeadline => false;
 
     protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
@@ -46,8 +54,8 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
 
         var approval = await context.GetRequiredService<ApprovalBook>().FindAsync(ClusterOf(context), id, cancellationToken)
             ?? await AskAsync(context, id, cancellationToken);
-        if (await TryEndAsync(context, approval, cancellationToken))
-            return Progress.Done;
+        if (await TryEndAsync(context, approval, cancellationToken) is { } ended)
+            return ended;
 
         await AnnounceAsync(context, approval, cancellationToken);
         var left = approval.ExpiresAt - context.GetRequiredService<TimeProvider>().GetUtcNow();
@@ -74,7 +82,8 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
         const string Announced = "Announced";
         if (context.GetProperty<string>(Announced) == approval.Id)
             return;
-        var message = $"{Advice(approval)} The web console has it under Approvals.\n{approval.Plan}".TrimEnd()
+        var message = $"{Advice(approval)} The web console has it under Approvals. {approval.OnRejection}"
+            + $"\n{approval.Plan}".TrimEnd()
             + string.Concat(approval.Consequences.Select(consequence => $"\n- {consequence}"));
         var notice = new Notice($"Approval needed: {approval.Subject}", message)
         {
@@ -118,6 +127,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
             Subject = context.Get(Subject) ?? "",
             Plan = context.Get(Plan) ?? "",
             Consequences = await Consequences.OfRunAsync(context, ClusterOf(context), cancellationToken),
+            OnRejection = DescribeRejection(context.GetVerdictHandling()),
             ClusterState = await book.StateOfAsync(ClusterOf(context), cancellationToken),
             AskedAt = now,
             ExpiresAt = now + context.Get(Expires),
@@ -125,15 +135,27 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
         return await book.AddAsync(approval, cancellationToken);
     }
 
+    private static string DescribeRejection(VerdictHandling handling)
+    {
+        if (handling.OutcomesAfter(Approval.Rejected) is not { } ports)
+            return "A rejection stops the run.";
+
+        var steps = string.Join(" and ", ports.SelectMany(handling.StepsAfter).Select(step => $"'{step}'"));
+        return steps.Length == 0
+            ? "After a rejection, the run continues, and a later step reads the decision."
+            : $"After a rejection, the run continues with {steps}.";
+    }
+
     private async ValueTask OnDecidedAsync(ActivityExecutionContext context)
     {
         var (id, token) = (context.GetProperty<string>(IdProperty)!, context.CancellationToken);
         var approval = await context.GetRequiredService<ApprovalBook>().FindAsync(ClusterOf(context), id, token);
-        if (approval is not null && await TryEndAsync(context, approval, token))
-            await context.CompleteActivityWithOutcomesAsync("Done");
+        if (approval is not null && await TryEndAsync(context, approval, token) is { } ended)
+            await EndWithAsync(context, ended);
     }
 
-    private async Task<bool> TryEndAsync(ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
+    /// <summary>Null while the question is open.</summary>
+    private async Task<Progress?> TryEndAsync(ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
     {
         var book = context.GetRequiredService<ApprovalBook>();
         if (approval.Decision is null or Approval.Approved)
@@ -145,12 +167,13 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview
         }
 
         if (approval.Decision is not { } decision)
-            return false;
+            return null;
         context.Set(Decision, decision);
         context.Set(DecidedBy, approval.DecidedBy ?? "");
         context.Set(Reason, approval.Reason ?? "");
         var person = approval.DecidedBy is null ? "" : $" by {approval.DecidedBy}";
-        context.AddExecutionLogEntry("Decided", $"{decision}{person}. {approval.Reason}".TrimEnd());
-        return true;
+        var text = $"{decision}{person}. {approval.Reason}".TrimEnd();
+        context.AddExecutionLogEntry("Decided", text);
+        return decision == Approval.Approved ? Progress.Done : Progress.No(new(decision, text));
     }
 }

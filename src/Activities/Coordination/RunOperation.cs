@@ -2,6 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Upgrades;
 
@@ -9,8 +10,10 @@ namespace Masterplan.Activities.Upgrades;
     "Starts an operation as a run of its own, as soon as no other run of the cluster is in its way, "
     + "and waits for its end. Choose a deadline that covers both.",
     DisplayName = "Run operation")]
-public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
+[FlowNode(nameof(Succeeded), Failed, StepVerdict.Done)]
+public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGivesVerdict
 {
+    private const string Failed = "Failed";
     private const string RunProperty = "Started";
     private const string ProblemProperty = "Problem";
 
@@ -45,6 +48,11 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
     [Output(DisplayName = "Run", Description = "The run's id; empty if it was refused.")]
     public Output<string> RunId { get; set; } = default!;
 
+    StepVerdict IGivesVerdict.Verdict => new(nameof(Succeeded), Failed)
+    {
+        Outputs = [nameof(Succeeded), nameof(Problem)],
+    };
+
     protected override async Task<Progress> AttemptAsync(
         ActivityExecutionContext context, CancellationToken cancellationToken)
     {
@@ -61,7 +69,10 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
             ClusterOf(context),
             InputsOf(context),
             $"{workflow.Id}/{context.Id}",
-            $"run {workflow.Id}");
+            $"run {workflow.Id}")
+        {
+            Step = (workflow.Id, context.Id),
+        };
         var scope = await IsForNewClusterAsync(context, request, cancellationToken)
             ? null
             : await EnterAsync(context, cancellationToken);
@@ -132,12 +143,10 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview
 
     private Progress End(ActivityExecutionContext context, string run, string problem)
     {
-        if (problem.Length > 0)
-            context.AddExecutionLogEntry("Warning", problem);
         context.Set(Succeeded, problem.Length == 0);
         context.Set(Problem, problem);
         context.Set(RunId, run);
-        return run.Length == 0 ? Progress.Skipped : Progress.Done;
+        return problem.Length == 0 ? Progress.Done : Progress.No(new(Failed, problem) { Warns = true });
     }
 
     private JsonObject InputsOf(ActivityExecutionContext context) => ReadInputs(context.Get(Inputs));

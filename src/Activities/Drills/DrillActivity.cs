@@ -1,13 +1,26 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Drills;
 
 /// <summary>Adds to the report of its run. A fault goes into the report too: a suspended drill would prevent a restore.</summary>
-public abstract class DrillActivity : ClusterActivity
+[FlowNode(Passed, Failed, StepVerdict.Done)]
+public abstract class DrillActivity : ClusterActivity, IGivesVerdict
 {
+    private const string Passed = "Passed";
+    private const string Failed = "Failed";
+
     [Output(DisplayName = "Problems", Description = "What the run has found so far, one problem a line. Empty if there is none.")]
     public Output<string> Problems { get; set; } = default!;
+
+    StepVerdict IGivesVerdict.Verdict => new(Passed, Failed)
+    {
+        Outputs = [nameof(Problems)],
+        ReadBy = Kind == DrillKind.Drill
+            ? [WorkflowIds.Drill, $"Masterplan.{nameof(ReportDrill)}"]
+            : [WorkflowIds.DressRehearsal, $"Masterplan.{nameof(CompareApiServers)}"],
+    };
 
     private protected abstract DrillKind Kind { get; }
 
@@ -55,6 +68,6 @@ public abstract class DrillActivity : ClusterActivity
         context.JournalData["Problems"] = problems;
         context.JournalData["Report"] = JsonSerializer.Serialize(report);
         context.Set(Problems, problems);
-        return Progress.Done;
+        return problems.Length == 0 ? Progress.Done : Progress.No(new(Failed, problems));
     }
 }

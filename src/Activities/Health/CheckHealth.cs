@@ -3,14 +3,18 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Health;
 
 [Activity("Masterplan", "Health",
     "Checks nodes, etcd, traffic, workloads and the spec's own checks, and compares them with a baseline. Missing data is a failure.",
     DisplayName = "Check health")]
-public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
+[FlowNode(Healthy, Worse, StepVerdict.Done)]
+public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVerdict
 {
+    private const string Healthy = "Healthy";
+    private const string Worse = "Worse";
     private const string WatchProperty = "Watch";
 
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(15);
@@ -36,6 +40,14 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
 
     [Output(DisplayName = "Problems", Description = "Those problems in sentences. Empty if there are none.")]
     public Output<string> Problems { get; set; } = default!;
+
+    /// <summary>A first check may only take a baseline, whose purpose is to excuse its problems.</summary>
+    StepVerdict IGivesVerdict.Verdict => new(Healthy, Worse)
+    {
+        Outputs = [nameof(IsWorse), nameof(Problems)],
+        Baseline = Baseline?.Expression?.Value is null or "" ? nameof(Health) : null,
+        ReadBy = ["cluster-health"],
+    };
 
     private protected override bool HasDeadline => false;
 
@@ -119,9 +131,7 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview
         context.Set(Health, report.ToJson());
         context.Set(IsWorse, lasting.Count > 0);
         context.Set(Problems, problems);
-        if (lasting.Count > 0)
-            context.AddExecutionLogEntry("Warning", problems);
-        return Progress.Done;
+        return lasting.Count == 0 ? Progress.Done : Progress.No(new(Worse, problems) { Warns = true });
     }
 
     /// <summary>Only the step's own pauses count as time in which a part has failed, so an outage of the host does not.</summary>

@@ -5,13 +5,16 @@ using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Nodes;
 
 [Activity("Masterplan", "Nodes", "Waits until a node has booted, accepts commands and has unpacked its "
-    + "binaries. The output shows whether a new machine answered, so that a silent one can be replaced.", DisplayName = "Wait for node")]
-public sealed class WaitForNode : NodeActivity, IPreviewed
+    + "binaries. A new machine that never answers takes the port Silent, so that it can be replaced.", DisplayName = "Wait for node")]
+[FlowNode(nameof(Answered), Silent, StepVerdict.Done)]
+public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
 {
+    private const string Silent = "Silent";
     private const string TriedProperty = "ProgramsTried";
 
     [Input(DisplayName = "Try programs", DefaultValue = false,
@@ -20,6 +23,13 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
 
     [Output(DisplayName = "Answered", Description = "False if a new machine did not answer before the deadline.")]
     public Output<bool> Answered { get; set; } = default!;
+
+    /// <summary>After the first contact, `node-launch` waits for the same machine, and replaces it.</summary>
+    StepVerdict IGivesVerdict.Verdict => new(nameof(Answered), Silent)
+    {
+        Outputs = [nameof(Answered)],
+        ReadBy = ["bootstrap-first-master"],
+    };
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -34,10 +44,7 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
         catch (NodeException exception) when (exception.IsTransient && !hasAnswered)
         {
             if (await IsLostInRestoreAsync(scope, entry))
-            {
-                scope.Context.Set(Answered, false);
-                return Progress.Done;
-            }
+                return EndSilent(scope.Context, name);
 
             // A booting machine does not answer yet.
             return Progress.NotYet(exception.Message);
@@ -133,7 +140,12 @@ public sealed class WaitForNode : NodeActivity, IPreviewed
             return await base.ExpireAsync(context, last, deadline, cause, cancellationToken);
 
         await KeepFirstAsync(scope, memory.Name);
+        return EndSilent(context, memory.Name);
+    }
+
+    private Progress EndSilent(ActivityExecutionContext context, string name)
+    {
         context.Set(Answered, false);
-        return Progress.Done;
+        return Progress.No(new(Silent, $"Node '{name}' has not answered."));
     }
 }

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
+
 namespace Masterplan.Activities.Runbooks;
 
 /// <summary>How a command or a Job has ended.</summary>
@@ -6,11 +9,16 @@ internal sealed record ProgramResult(int ExitCode, string Output)
     /// <summary>In a step's journal: the lines that `runs show` and the run's page print.</summary>
     public const string OutputKey = "Output";
 
+    public const string Succeeded = "Succeeded";
+    public const string Failed = "Failed";
+
     public const string Assumption = "The plan assumes that commands and Jobs exit with 0 and print nothing. "
         + "Other results may lead to other steps.";
 
     private const int QuotedLines = 5;
     private const int LongestQuote = 600;
+
+    public static StepVerdict Verdict { get; } = new(Succeeded, Failed);
 
     /// <summary>Set if the program has no exit code of its own. It completes "The command …".</summary>
     public string? Interruption { get; init; }
@@ -21,12 +29,17 @@ internal sealed record ProgramResult(int ExitCode, string Output)
             throw new StepInputException($"The timeout {timeout} is not between one second and seven days.");
     }
 
-    /// <summary>Null if the step continues with this result.</summary>
-    public RunbookException? FailureOf(string subject, bool acceptsAnyExitCode)
+    public Progress Judge(string subject, bool acceptsAnyExitCode)
     {
         if (Interruption is null && (ExitCode == 0 || acceptsAnyExitCode))
-            return null;
+            return Progress.Done;
 
+        var failure = FailureOf(subject);
+        return Progress.No(new(Failed, failure.Message) { Fault = failure, Warns = true });
+    }
+
+    private RunbookException FailureOf(string subject)
+    {
         var how = Interruption ?? $"ended with exit code {ExitCode}";
         if (Output.Length == 0)
             return new($"{subject} {how}.");

@@ -3,13 +3,15 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Runs a bash command as root on a node. It runs once, even if the host crashes or the connection breaks.",
     DisplayName = "Run command")]
-public sealed class RunCommand : NodeActivity, IPreviewed
+[FlowNode(ProgramResult.Succeeded, ProgramResult.Failed, StepVerdict.Done)]
+public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict
 {
     internal const string MustBeWritten = "The command must be plain text, not an expression. "
         + "Pass values in 'Arguments' or 'Environment', or as \"${input:NAME}\".";
@@ -44,6 +46,8 @@ public sealed class RunCommand : NodeActivity, IPreviewed
 
     [Output(DisplayName = "Output", Description = "The last 16 KiB of standard output and standard error.")]
     public Output<string> Output { get; set; } = default!;
+
+    StepVerdict IGivesVerdict.Verdict => ProgramResult.Verdict;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -119,11 +123,11 @@ public sealed class RunCommand : NodeActivity, IPreviewed
             WarnOfGaps(scope, name);
         }
 
-        if (result.FailureOf($"The command on '{name}'", context.Get(AcceptAnyExitCode)) is not { } failure)
-            return Progress.Done;
+        var end = result.Judge($"The command on '{name}'", context.Get(AcceptAnyExitCode));
+        if (end.BadOutcome?.Stops(context) == true)
+            await unit.StopAsync();
 
-        await unit.StopAsync();
-        throw failure;
+        return end;
     }
 
     private void WarnOfGaps(ClusterScope scope, string name)

@@ -5,12 +5,14 @@ using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Runbooks;
 
 [Activity("Masterplan", "Actions", "Runs a container once as a Kubernetes Job, and waits for its end.",
     DisplayName = "Run Job")]
-public sealed class RunJob : ClusterActivity, IPreviewed
+[FlowNode(ProgramResult.Succeeded, ProgramResult.Failed, StepVerdict.Done)]
+public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict
 {
     private const string AnnouncedKey = "Announced";
     private const string StartedKey = "Started";
@@ -50,6 +52,8 @@ public sealed class RunJob : ClusterActivity, IPreviewed
 
     [Output(DisplayName = "Output", Description = "The end of the container's log, up to 16 KiB.")]
     public Output<string> Output { get; set; } = default!;
+
+    StepVerdict IGivesVerdict.Verdict => ProgramResult.Verdict;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -138,14 +142,13 @@ public sealed class RunJob : ClusterActivity, IPreviewed
         context.Set(ExitCode, result.ExitCode);
         context.Set(Output, result.Output);
         context.JournalData[ProgramResult.OutputKey] = result.Output;
-        if (result.FailureOf(subject, context.Get(AcceptAnyExitCode)) is { } failure)
-        {
+        var end = result.Judge(subject, context.Get(AcceptAnyExitCode));
+        if (result.Interruption is not null || end.BadOutcome?.Stops(context) == true)
             await job.DeleteAsync();
-            throw failure;
-        }
+        else
+            await job.DeleteSecretAsync();
 
-        await job.DeleteSecretAsync();
-        return Progress.Done;
+        return end;
     }
 
     private (JobCheckSpec Spec, Dictionary<string, string> Variables) Read(ClusterScope scope)

@@ -4,19 +4,26 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Waits until Kubernetes objects exist, and all of them meet a condition.",
     DisplayName = "Wait for condition")]
-public sealed class WaitForCondition : ObjectSelection, IPreviewed
+[FlowNode(Met, NotMet, StepVerdict.Done)]
+public sealed class WaitForCondition : ObjectSelection, IPreviewed, IGivesVerdict
 {
+    private const string Met = "Met";
+    private const string NotMet = "Not met";
+
     [Required]
     [Input(DisplayName = "Condition", Order = -4,
         Description = "Such as Ready, DiskPressure=False or .status.phase=Bound. "
             + "'rollout' waits as kubectl rollout status does, and 'delete' until no object matches.")]
     public Input<string> Condition { get; set; } = default!;
+
+    StepVerdict IGivesVerdict.Verdict => new(Met, NotMet) { AcceptedBy = [nameof(MayFail)] };
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -35,6 +42,24 @@ public sealed class WaitForCondition : ObjectSelection, IPreviewed
         }
 
         return Progress.Done;
+    }
+
+    /// <summary>If the last attempt has failed, nothing is known about the condition.</summary>
+    protected override async Task<Progress> ExpireAsync(
+        ActivityExecutionContext context,
+        string last,
+        TimeSpan deadline,
+        Exception? cause,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await base.ExpireAsync(context, last, deadline, cause, cancellationToken);
+        }
+        catch (NotInTimeException late) when (cause is null)
+        {
+            return Progress.No(new(NotMet, late.Message) { Fault = late, Warns = true });
+        }
     }
 
     /// <summary>Knows only the wait for a named workload that an earlier step applies.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json.Serialization;
 using Masterplan.Exoscale;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Steps;
 
@@ -52,6 +53,8 @@ public abstract partial class DurableActivity : Activity
         if (!context.Get(MayFail))
             throw new NotInTimeException(why, cause);
         context.AddExecutionLogEntry("Warning", why);
+        if (this is IGivesVerdict step)
+            return Task.FromResult(Progress.No(new(step.Verdict.Bad[^1], why) { IsAccepted = true }));
         return Task.FromResult(Progress.Done);
     }
 
@@ -60,7 +63,10 @@ public abstract partial class DurableActivity : Activity
 
     /// <summary>Follows the last attempt.</summary>
     private protected virtual ValueTask EndAsync(ActivityExecutionContext context) =>
-        context.CompleteActivityWithOutcomesAsync("Done");
+        context.CompleteActivityWithOutcomesAsync(this is IGivesVerdict step ? step.Verdict.Success : ["Done"]);
+
+    private protected ValueTask EndWithAsync(ActivityExecutionContext context, Progress last) =>
+        last.BadOutcome is { } bad ? bad.EndAsync(context) : EndAsync(context);
 
     /// <summary>Whether a required input has a value from elsewhere.</summary>
     internal virtual bool HasDefault(ActivityExecutionContext context, string input) => false;
@@ -114,7 +120,7 @@ public abstract partial class DurableActivity : Activity
         if (progress.IsSkipped && Read(context) is null)
             context.JournalData[SkippedKey] = true;
         ServiceGap.Close(context);
-        await EndAsync(context);
+        await EndWithAsync(context, progress);
     }
 
     private async Task<(Progress? Progress, Exception? Failure)> TryAsync(ActivityExecutionContext context, TimeProvider clock)
@@ -266,8 +272,13 @@ public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay 
 
     internal bool IsSkipped { get; private init; }
 
+    internal BadOutcome? BadOutcome { get; private init; }
+
     /// <summary>The wait may end only when somebody runs the command that it names.</summary>
     internal bool NeedsCommand { get; init; }
+
+    /// <summary>Done, with a bad verdict.</summary>
+    internal static Progress No(BadOutcome outcome) => Done with { BadOutcome = outcome };
 
     internal static Progress UntilCommand(string waiting, TimeSpan? delay = null) =>
         NotYet(waiting, delay) with { NeedsCommand = true };

@@ -6,6 +6,7 @@ using Masterplan.Host.Clusters.Bootstrap;
 using Masterplan.Host.Clusters.Doctor;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Steering;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Api;
 
@@ -41,6 +42,10 @@ internal static class DoctorEndpoint
         List<DoctorLine> lines = [.. await new AccountChecks(scope).RunAsync(), .. await sources];
         if (known?.ReadSpec() is { Problem: null })
             lines.AddRange(await new CareChecks(await asked.OfClusterAsync()).RunAsync());
+
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        foreach (var workflow in await definitions.ListAsync(VersionOptions.Published, token))
+            lines.AddRange(WorkflowChecks.Of(workflow, definitions));
 
         // Nobody has chosen the defaults, whose operatorCidrs serve only a rehearsal.
         if (known is null && request.Spec is null)

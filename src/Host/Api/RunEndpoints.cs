@@ -43,10 +43,10 @@ internal static class RunEndpoints
         return Results.Ok(new RunList(lines, query.Number, query.Size, runs.TotalCount));
     }
 
-    private static async Task<RunDetail> FindAsync(string id, IRunHistory history, ChangeLog changes, HostSetup host,
+    private static async Task<RunDetail> FindAsync(string id, RunDetails details, HostSetup host,
         RunClouds clouds, WorkflowNames names, CancellationToken cancellationToken)
     {
-        var detail = await RunDetail.ReadAsync(history, changes, id, cancellationToken);
+        var detail = await details.ReadAsync(id, cancellationToken);
         var run = await clouds.CompleteAsync(detail.Run.At(host), cancellationToken);
         return detail with { Run = await names.CompleteAsync(run, cancellationToken) };
     }

@@ -25,7 +25,7 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
 
     /// <summary>Null for an unknown run and for a child run.</summary>
     public async Task<IResult?> OpenAsync(string run, long position, CancellationToken cancellationToken) =>
-        await instances.FindAsync(run, cancellationToken) is { ParentInstanceId: null }
+        await instances.FindAsync(run, cancellationToken) is { IsRoot: true }
             ? new LiveResult((stream, token) => WriteAsync(new Reader(stream, run) { Position = position }, token)) : null;
 
     private async Task WriteAsync(Reader reader, CancellationToken cancellationToken)

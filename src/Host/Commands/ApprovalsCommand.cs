@@ -75,6 +75,8 @@ internal static class ApprovalsCommand
                 ? $"Decide with: `masterplan approvals approve {one.Id}` or `masterplan approvals reject {one.Id}`"
                 : $"Its run: `masterplan runs show {one.Run}`",
         ];
+        if (one is { IsOpen: true, OnRejection.Length: > 0 })
+            lines.Insert(lines.Count - 1, one.OnRejection);
         parsed.Print([one], () => lines.ForEach(line => Console.WriteLine(Printable.Line(line))));
     }
 

@@ -85,6 +85,8 @@ internal sealed class PlainView(StepTracker steps) : ProgressView
     {
         if (step.IsSkipped)
             return $"{step.Node}  {step.Step}  skipped";
+        if (step.BadOutcome is { } outcome)
+            return $"{step.Node}  {step.Step}  {outcome.ToLowerInvariant()}";
 
         var attempts = step.IsError && step.Attempts > 1 ? $", attempt {step.Attempts}" : "";
         var next = step.NextIn.Length > 0 ? $", next in {step.NextIn}" : "";

@@ -20,6 +20,9 @@ internal static class RunDetailText
         foreach (var step in detail.Steps)
             Write(step, [.. detail.Open]);
 
+        foreach (var operation in detail.Operations)
+            Write(operation);
+
         Console.WriteLine(Plural.Of(detail.Changes.Count, "change"));
         foreach (var warning in detail.Warnings)
             LiveView.WriteLabelled($"[yellow]warning[/]", warning);
@@ -54,12 +57,22 @@ internal static class RunDetailText
     private static string StateOf(RunStep step) => step switch
     {
         { IsSkipped: true } => "skipped",
+        { BadOutcome: { } outcome } => outcome.ToLowerInvariant(),
         { IsUnderWay: true } => "under way",
         { Status: "faulted" } => "failed",
         { Status: "canceled" } => "cancelled",
         { Status: "completed", CompletedAt: { } end } => $"done  {(end - step.StartedAt).TotalSeconds:0.0} s",
         _ => step.Status,
     };
+
+    private static void Write(StartedOperation operation)
+    {
+        var run = operation.Run;
+        var changes = Plural.Of(operation.Changes, "change");
+        Console.WriteLine($"operation {run.Id}: {run.Definition} of '{run.Cluster}', {run.Status}, {changes}");
+        if (operation.Problem is { } problem)
+            Console.WriteLine(Indent + problem);
+    }
 
     private static void Write(RunStep step, List<Incident> open)
     {

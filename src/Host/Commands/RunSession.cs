@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Setup;
 using Masterplan.Runtime.Authoring.State;
 
@@ -64,6 +65,11 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         await view.ShowAsync(events);
         cancellationToken.ThrowIfCancellationRequested();
         var summary = await host.GetAsync<RunSummary>($"api/runs/{run}/summary", cancellationToken);
+
+        // The events have ended because the run had stopped: a child is paused, or a retry has just come.
+        if (summary.Status == RunLine.UnderWay)
+            summary = summary with { Status = RunLine.Suspended };
+
         var took = Surroundings.Current.Clock.GetElapsedTime(_started);
         summary = summary with { Server = host.Server, Seconds = Math.Round(took.TotalSeconds, 3) };
         view.End(summary with { Cloud = summary.Cloud ?? cloud });

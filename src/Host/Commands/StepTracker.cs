@@ -1,6 +1,7 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Host.Commands;
 
@@ -78,6 +79,7 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
         {
             case "Completed":
                 (step.Status, step.Message, step.EndedAt) = ("done", "", happened.Timestamp);
+                step.BadOutcome = Read(happened, StepVerdict.JournalKey);
                 step.IsSkipped = Read(happened, DurableActivity.SkippedKey) is not null;
                 break;
             case "Faulted":
@@ -128,6 +130,8 @@ internal sealed class StepState
     public bool NeedsCommand { get; set; }
 
     public bool IsSkipped { get; set; }
+
+    public string? BadOutcome { get; set; }
 
     public string NextIn { get; set; } = "";
 

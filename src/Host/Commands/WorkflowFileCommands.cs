@@ -69,7 +69,11 @@ internal static class WorkflowFileCommands
     private static async Task CheckAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
         var lines = await SendAsync(host, new(Read(parsed), DryRun: true, Overwrite: true), token);
-        parsed.Print(lines, () => Console.WriteLine($"No faults in {Plural.Of(lines.Count, "file")}."));
+        parsed.Print(lines, () =>
+        {
+            lines.ForEach(PrintStops);
+            Console.WriteLine($"No faults in {Plural.Of(lines.Count, "file")}.");
+        });
     }
 
     private static async Task ApplyAsync(HostClient host, ParseResult parsed, CancellationToken token)
@@ -102,9 +106,16 @@ internal static class WorkflowFileCommands
             var rows = changed.Select(line => new[] { line.Workflow, line.File, line.Change });
             if (changed.Count > 0)
                 Output.PrintTable(["WORKFLOW", "FILE", "CHANGE"], rows);
+            changed.ForEach(PrintStops);
             var unchanged = lines.Count - changed.Count;
             Console.WriteLine($"{verb} {Plural.Of(changed.Count, "workflow")}; {unchanged} unchanged.");
         });
+
+    private static void PrintStops(WorkflowFileLine line)
+    {
+        foreach (var stop in line.Stops)
+            Console.WriteLine(Printable.Line($"{line.File}: {stop}"));
+    }
 
     private static void Warn(string text) => Console.Error.WriteLine($"masterplan: {Printable.Line(text)}");
 

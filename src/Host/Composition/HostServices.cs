@@ -156,6 +156,7 @@ internal static class HostServices
         .AddSingleton<WorkflowWalk>()
         .AddSingleton<IWorkflowWalk>(provider => provider.GetRequiredService<WorkflowWalk>())
         .AddSingleton<UnpublishedWorkflows>(provider => provider.GetRequiredService<ShippedWorkflows>().UnpublishedAsync)
+        .AddSingleton<RunDetails>()
         .AddSingleton<RunSummaries>();
 
     /// <summary>The host awaits the endpoint before anything that needs it is resolved.</summary>

@@ -16,7 +16,7 @@ internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IW
 
     public Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        if (instance is { ParentInstanceId: null, CorrelationId: not null })
+        if (instance is { IsRoot: true, CorrelationId: not null })
             Operation.Find(instance.DefinitionId)?.OnEnded(ScopeOf(instance, cancellationToken));
 
         return Task.CompletedTask;
@@ -25,8 +25,7 @@ internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IW
     public async Task<string?> MissedAsync(
         WorkflowInstance instance, Action<string> warn, CancellationToken cancellationToken)
     {
-        var isAskedFor = instance.ParentInstanceId is null
-            || await parts.IsPartAsync(instance, cancellationToken);
+        var isAskedFor = instance.IsRoot || await parts.IsPartAsync(instance, cancellationToken);
         if (!isAskedFor || Operation.Find(instance.DefinitionId) is not { } operation)
             return null;
         var scope = ScopeOf(instance, cancellationToken);

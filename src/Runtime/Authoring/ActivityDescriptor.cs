@@ -1,4 +1,5 @@
 using System.Reflection;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Runtime.Authoring;
 
@@ -153,6 +154,9 @@ internal sealed class ActivityNode(Activity activity, ActivityDescriptor descrip
     public List<ActivityNode> Children { get; } = [];
 
     public string NodeId => Activity.NodeId;
+
+    /// <summary>Null unless the activity gives a verdict.</summary>
+    public VerdictHandling? Handling { get; set; }
 
     /// <summary>As the designer shows it.</summary>
     public string ShownName

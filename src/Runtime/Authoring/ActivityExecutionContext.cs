@@ -85,17 +85,20 @@ public sealed partial class ActivityExecutionContext
         set => SetProperty(BreakingKey, value);
     }
 
+    private Outcomes DefaultOutcomes =>
+        ActivityNode.Handling is { } handling ? new(handling.Verdict.Success) : Outcomes.Default;
+
     public T GetRequiredService<T>()
         where T : notnull => WorkflowExecutionContext.ServiceProvider.GetRequiredService<T>();
 
     public T? GetService<T>() => WorkflowExecutionContext.ServiceProvider.GetService<T>();
 
-    /// <summary>The default outcome is <c>Done</c>.</summary>
+    /// <summary>The default outcome is <c>Done</c>, together with the good one if the step gives a verdict.</summary>
     public ValueTask CompleteActivityAsync(object? result = null)
     {
         if (IsCompleted)
             return ValueTask.CompletedTask;
-        Result = result ?? Outcomes.Default;
+        Result = result ?? DefaultOutcomes;
         CompletedAt = WorkflowExecutionContext.Now;
         SetStatus(ActivityStatus.Completed);
         WorkflowExecutionContext.Ended.Enqueue(this);

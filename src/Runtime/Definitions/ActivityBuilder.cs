@@ -1,4 +1,5 @@
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Definitions;
@@ -34,6 +35,8 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         ReadMembers(activity, descriptor, json, path);
         NoteIgnoredInputs(activity, descriptor, json, path);
         AddOwnSteps(_parent, path);
+        if (activity is IGivesVerdict judging)
+            _parent.Handling = new(json, judging.Verdict);
         if (activity is WorkflowDefinitionActivity user && used is { } found)
         {
             (user.Type, user.Version) = (descriptor.TypeName, descriptor.Version);

@@ -150,5 +150,8 @@ public sealed class DefinitionInUseException(string definitionId, int version, s
     : RuntimeException($"Version {version} of '{definitionId}' was not "
         + $"deleted: '{userDefinitionId}' uses it as an activity. Change and publish that definition first.");
 
+public sealed class WorkflowIsCalledException(string callers)
+    : RuntimeException($"{callers} Nothing was changed. Change the callers first, or add ?force=true to the request.");
+
 public sealed class DefinitionNotFoundException(string definitionId, string wanted)
     : RuntimeException($"Workflow definition '{definitionId}' has no {wanted} version. Import or publish it first.");

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Runtime.Definitions;
 
@@ -56,6 +57,9 @@ public interface IWorkflowDefinitions
 
     /// <summary>What is probably a mistake, but does not prevent publishing: unreachable steps and unknown inputs.</summary>
     IReadOnlyList<string> Warnings(JsonObject document);
+
+    /// <summary>What the workflow does with the verdicts of its steps. Empty if it cannot run.</summary>
+    IReadOnlyList<VerdictHandling> Verdicts(JsonObject document);
 
     /// <summary>Names a step that passes the host's publishing check only with a workflow input.</summary>
     string? StepThatNeedsInput(JsonObject document);

@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
@@ -59,6 +60,9 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
     /// <summary>The way of a step that succeeds, as far as the flowchart shows it.</summary>
     private static string[] OutcomesOf(ActivityExecutionContext context)
     {
+        if (context.ActivityNode.Handling is { } handling && context.Activity is not FlowSendHttpRequest)
+            return handling.Verdict.Success;
+
         var flowchart = context.ParentActivityExecutionContext?.Activity as Flowchart;
         var ports = (flowchart?.Connections ?? [])
             .Where(one => one.Source == context.Activity.Id)

@@ -46,7 +46,7 @@ public sealed record InstanceFilter
 
     public string? IdempotencyKey { get; init; }
 
-    /// <summary>Excludes runs that another run dispatched.</summary>
+    /// <summary>Excludes runs that another run waits for.</summary>
     public bool RootsOnly { get; init; }
 
     /// <summary>Dispatched runs of these definitions count as roots.</summary>
@@ -57,7 +57,7 @@ public sealed record InstanceFilter
 
     public IdleFilter? Idle { get; init; }
 
-    /// <summary>Part of the id, name or correlation id. A root run also matches by its descendants and by incidents' messages.</summary>
+    /// <summary>Part of the id, name, correlation id or workflow. A root also matches by its descendants and incidents.</summary>
     public string? SearchTerm { get; init; }
 
     public IReadOnlyCollection<TimeFilter> Times { get; init; } = [];
@@ -148,8 +148,13 @@ internal static class InstanceSelection
             .Where(row => row.ParentInstanceId != null && (row.Name!.Contains(term) || row.CorrelationId!.Contains(term)))
             .Select(row => row.RootInstanceId)
             .Union(context.Incidents.Where(incident => incident.Message.Contains(term)).Select(incident => incident.RootInstanceId));
-        return rows.Where(
-            row => row.Id.Contains(term) || row.Name!.Contains(term) || row.CorrelationId!.Contains(term) || roots.Contains(row.Id));
+        var workflows = context.Definitions.Where(row => row.Name!.Contains(term)).Select(row => row.DefinitionId);
+        return rows.Where(row => row.Id.Contains(term)
+            || row.Name!.Contains(term)
+            || row.CorrelationId!.Contains(term)
+            || row.DefinitionId.Contains(term)
+            || workflows.Contains(row.DefinitionId)
+            || roots.Contains(row.Id));
     }
 
     public static IQueryable<InstanceRow> OrderBy(IQueryable<InstanceRow> rows, InstanceFilter filter)
@@ -170,8 +175,8 @@ internal static class InstanceSelection
 
     private static IQueryable<InstanceRow> Roots(IQueryable<InstanceRow> rows, IReadOnlyCollection<string> definitions) =>
         definitions.Count == 0
-            ? rows.Where(row => row.ParentInstanceId == null)
-            : rows.Where(row => row.ParentInstanceId == null || definitions.Contains(row.DefinitionId));
+            ? rows.Where(row => row.ParentActivityInstanceId == null)
+            : rows.Where(row => row.ParentActivityInstanceId == null || definitions.Contains(row.DefinitionId));
 
     private static IQueryable<InstanceRow> Correlated(IQueryable<InstanceRow> rows, string id, IReadOnlyCollection<string> definitions) =>
         definitions.Count == 0

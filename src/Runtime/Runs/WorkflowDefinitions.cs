@@ -1,5 +1,6 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Execution.Hosts;
@@ -138,6 +139,12 @@ internal sealed partial class WorkflowDefinitions(
         .. UnreachableSteps.Find(document).Select(step => $"No run can reach the step '{step}': no line leads to it from the start."),
         .. reader.IgnoredInputs(document).Select(input => input.ToString()),
     ];
+
+    public IReadOnlyList<VerdictHandling> Verdicts(JsonObject document)
+    {
+        var nodes = reader.TryRead(document).Graph?.OwnNodes ?? [];
+        return [.. nodes.Select(node => node.Handling).OfType<VerdictHandling>()];
+    }
 
     public string? StepThatNeedsInput(JsonObject document)
     {

@@ -15,7 +15,7 @@ public sealed class AuthoringSurfaceTests
         var reader = image.GetMetadataReader();
         var used = reader.TypeReferences.Select(reader.GetTypeReference)
             .Select(type => reader.GetString(type.Namespace)).Where(name => name.StartsWith("Masterplan.Runtime", StringComparison.Ordinal)).Distinct();
-        used.ShouldBe(["Masterplan.Runtime.Authoring"]);
+        used.ShouldBe(["Masterplan.Runtime.Authoring", "Masterplan.Runtime.Authoring.Verdicts"], ignoreOrder: true);
     }
 
     [Theory]

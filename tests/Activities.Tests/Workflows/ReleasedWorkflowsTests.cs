@@ -30,6 +30,7 @@ public sealed class ReleasedWorkflowsTests
         {
             var published = await definitions.ImportAsync(await File.ReadAllTextAsync(file, Token), Token);
             definitions.Warnings(published.Document).ShouldBeEmpty(file);
+            definitions.Verdicts(published.Document).SelectMany(step => step.Stopping).ShouldBeEmpty(file);
             foreach (var (type, output) in BoundOutputs(published.Document))
                 registry.Find(type)!.Outputs.Select(known => known.JsonName).ShouldContain(output, file);
         }

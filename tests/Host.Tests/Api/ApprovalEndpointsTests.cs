@@ -41,7 +41,7 @@ public sealed class ApprovalEndpointsTests
         await using var server = await StartAsync();
         var (run, id) = await AskAsync(server);
         var page = await server.PageAsync("/approvals");
-        page.Text().ShouldContain("<b>Drain</b> all nodes.");
+        page.Text().ShouldContain("<b>Drain</b> all nodes. A rejection stops the run.");
         page.ShouldNotContain($"{id}/reject");
         (await server.PageAsync($"/runs/{run}", AccessRole.Operator)).Text().ShouldMatch("waits for approval .* Approve Reject Workflow");
 
@@ -127,7 +127,9 @@ public sealed class ApprovalEndpointsTests
     private static async Task<ApprovalLine> EndAsync(TestServer server, string run, string id)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        (await server.Services.GetRequiredService<IWorkflowRuntime>().WaitAsync(run, limit.Token)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
-        return await Desk(server).ReadAsync(id, Token);
+        var ended = await server.Services.GetRequiredService<IWorkflowRuntime>().WaitAsync(run, limit.Token);
+        var approval = await Desk(server).ReadAsync(id, Token);
+        ended.SubStatus.ShouldBe(approval.Status == "approved" ? WorkflowSubStatus.Finished : WorkflowSubStatus.Faulted);
+        return approval;
     }
 }

@@ -38,6 +38,19 @@ internal static class Runbook
          "root": {{Sequence(steps)}} }
         """);
 
+    /// <summary>A flowchart in which each step leads to the next one through its port.</summary>
+    public static string Chain(params (JsonObject Step, string Port)[] steps)
+    {
+        var lines = steps.Zip(steps.Skip(1), (from, to) => new { source = $"{from.Step["id"]}", sourcePort = from.Port, target = $"{to.Step["id"]}" });
+        return JsonSerializer.Serialize(new
+        {
+            definitionId = "mine",
+            options = new { incidentStrategyType = "ContinueWithIncidentsStrategy" },
+            inputs = new[] { new { name = "Cluster", type = "String" } },
+            root = new { id = "Flow", type = "Elsa.Flowchart", activities = steps.Select(one => one.Step), connections = lines },
+        });
+    }
+
     public static async Task ImportAsync(Stage stage, string definition)
     {
         await using var records = stage.Records;

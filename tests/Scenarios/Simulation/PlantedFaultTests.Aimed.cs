@@ -3,6 +3,8 @@ using System.Text.Json.Nodes;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Runtime.Definitions;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -127,6 +129,22 @@ public sealed partial class PlantedFaultTests
             "since the rejection", Named("a soak"), HostHazards.Rejection,
             setup with { Program = approving });
     }
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "stop")]
+    public Task Step_that_runs_after_a_no_is_found() =>
+        ShouldBreakAsync("has continued after a no", Planted(async trial =>
+        {
+            await trial.HappenAsync("own-refusal");
+            await trial.FinishAsync();
+
+            var definitions = trial.Scene.Host.Services.GetRequiredService<IWorkflowDefinitions>();
+            var workflow = (await definitions.FindAsync("own-refusal"))!.Document;
+            workflow["root"]!["connections"]![0]!["sourcePort"] = definitions.Verdicts(workflow)[0].Stopping[^1];
+            await definitions.ImportAsync($"{workflow}");
+            await trial.TypeAsync("run own-refusal NAME");
+        }));
 
     [Fact]
     [Trait("Length", "long")]

@@ -1,7 +1,6 @@
 using Elsa.Common.Models;
 using Elsa.Expressions.Contracts;
 using Elsa.Workflows.Activities;
-using Elsa.Workflows.Activities.Flowchart.Attributes;
 using Elsa.Workflows.Management;
 using Elsa.Workflows.Runtime;
 using Elsa.Workflows.Runtime.Requests;

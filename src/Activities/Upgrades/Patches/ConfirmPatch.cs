@@ -8,14 +8,19 @@ using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Patches;
 
 [Activity("Masterplan", "Patches",
     "Decides whether a patch may continue now. Otherwise, it records and reports why it is postponed.",
     DisplayName = "Confirm patch")]
-public sealed class ConfirmPatch : PatchActivity, IPreviewed
+[FlowNode(Confirmed, Postponed, StepVerdict.Done)]
+public sealed class ConfirmPatch : PatchActivity, IPreviewed, IGivesVerdict
 {
+    private const string Confirmed = "Confirmed";
+    private const string Postponed = "Postponed";
+
     [Input(DisplayName = "Health", Order = -7,
         Description = "The output Health of 'Check health'. "
             + "Every problem but an unavailable workload postpones the patch.")]
@@ -31,6 +36,8 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
 
     [Output(DisplayName = "May continue", Description = "False if the patch is postponed.")]
     public Output<bool> MayContinue { get; set; } = default!;
+
+    StepVerdict IGivesVerdict.Verdict => new(Confirmed, Postponed) { Outputs = [nameof(MayContinue)] };
 
     internal static string CauseOf(string cluster) => $"patch/{cluster}/postponed";
 
@@ -62,14 +69,16 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
         return await EndAsync(scope, obstacle, needsAttention: obstacle is not null);
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var unfinished = UnfinishedUpgrade(scope);
-        if (unfinished is not null)
-            scope.Warn($"The patch is postponed. {unfinished}");
-
         scope.Context.Set(MayContinue, unfinished is null);
-        return Task.CompletedTask;
+        if (unfinished is null)
+            return;
+
+        scope.Warn($"The patch is postponed. {unfinished}");
+        var outcomes = scope.Context.GetVerdictHandling().OutcomesAfter(Postponed);
+        await scope.Context.CompleteActivityWithOutcomesAsync(outcomes ?? [Postponed]);
     }
 
     protected override async Task<Progress> ExpireAsync(
@@ -140,10 +149,11 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed
         await scope.ChangePatchesAsync(record => record with { Last = attempt });
         scope.Warn(attempt.Describe());
 
-        if (needsAttention && scope.Context.Get(WhenDue))
-            return await ReportAsync(scope, attempt);
+        var isReported = needsAttention && scope.Context.Get(WhenDue);
+        if (isReported && await ReportAsync(scope, attempt) is { IsDone: false } sending)
+            return sending;
 
-        return Progress.Done;
+        return Progress.No(new(Postponed, reason));
     }
 
     internal static async Task<Progress> ReportAsync(ClusterScope scope, PatchAttempt attempt)

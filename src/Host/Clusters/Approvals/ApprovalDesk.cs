@@ -131,6 +131,9 @@ internal sealed record ApprovalLine(
     /// <summary>What the rest of the run would destroy or interrupt, at the time of the question.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
+    /// <summary>A sentence that says what a rejection will do.</summary>
+    public string OnRejection { get; init; } = "";
+
     [JsonIgnore]
     public bool IsOpen => Status == Open;
 
@@ -145,6 +148,7 @@ internal sealed record ApprovalLine(
         approval.ExpiresAt)
     {
         Consequences = approval.Consequences,
+        OnRejection = approval.OnRejection,
         DecidedBy = approval.DecidedBy,
         DecidedAt = approval.DecidedAt,
         Reason = approval.Reason,

@@ -64,7 +64,7 @@ internal sealed class BucketRecords(IServiceProvider services, ClusterRegistry r
         if (ClusterWorkflows.Ids.Contains(instance.DefinitionId) && reach is Reach.Disruptive or Reach.Alone)
             return true;
 
-        return instance.ParentInstanceId is null
+        return instance.IsRoot
             && await registry.WasChangedByAsync(cluster, instance.Id, token);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class GateCleanup(IServiceProvider services, IDbContextFactory<C
 
     public async Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        if (instance is { ParentInstanceId: not null, CorrelationId: null })
+        if (instance is { IsRoot: false, CorrelationId: null })
             return;
 
         foreach (var baseline in await ListAsync(instance.Id, cancellationToken))

@@ -122,7 +122,7 @@ internal sealed class RunEnds(
 
     /// <summary>A child shares the locks of its parent, unless it was dispatched for a cluster.</summary>
     private static bool MayHoldLocks(WorkflowInstance run) =>
-        run.ParentInstanceId is null || (run.CorrelationId is not null && IsOurs(run));
+        run.IsRoot || (run.CorrelationId is not null && IsOurs(run));
 
     private static bool Sweeps(string workflow)
     {

@@ -103,7 +103,7 @@ internal sealed class UsersRuns(
         var ids = runs.Select(run => run.Id).ToHashSet();
         return
             from run in runs
-            where run.ParentInstanceId is null || !ids.Contains(run.RootInstanceId)
+            where run.IsRoot || !ids.Contains(run.RootInstanceId)
             from tag in run.Tags
             where cluster is null || tag == cluster
             select run with { CorrelationId = tag };

@@ -1,10 +1,8 @@
 using Masterplan.Activities.Claims;
-using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Health;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
-using Masterplan.Runtime.Runs;
 
 [assembly: Operation(typeof(HealthOperation))]
 
@@ -33,9 +31,7 @@ internal sealed class HealthOperation : Operation
         if (runs.FirstOrDefault(run => run.DefinitionId == Id) is not { } own)
             return null;
 
-        var history = scope.Get<IRunHistory>();
-        var detail = await RunDetail.ReadAsync(
-            history, scope.Get<ChangeLog>(), own.Id, scope.CancellationToken);
+        var detail = await scope.Get<RunDetails>().ReadAsync(own.Id, scope.CancellationToken);
         return detail.Warnings.Count == 0 ? null : $"cluster '{scope.Cluster}' is not healthy";
     }
 

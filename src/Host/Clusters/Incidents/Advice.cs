@@ -151,6 +151,10 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(Activities.Runbooks.RunbookException)] =
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues without it.",
+        [nameof(Runtime.Authoring.Verdicts.UnhandledOutcomeException)] =
+            "Remove the cause that the message names. "
+            + "A retry runs the step again, and a skip continues as if it had succeeded. "
+            + "To let later runs continue, connect that outcome in Studio.",
         [nameof(Activities.Runbooks.StepInputException)] = new(
             "Correct the step in Studio, or the inputs of the run. "
             + "This run keeps both, so cancel it and start a new one.",

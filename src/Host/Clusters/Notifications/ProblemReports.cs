@@ -108,7 +108,7 @@ internal sealed class ProblemReports(
     private static WorkflowInstance Responsible(WorkflowInstance run, Dictionary<string, WorkflowInstance> running)
     {
         List<WorkflowInstance> line = [run];
-        while (line[^1].ParentInstanceId is { } id && running.TryGetValue(id, out var parent))
+        while (line[^1] is { IsRoot: false, ParentInstanceId: { } id } && running.TryGetValue(id, out var parent))
             line.Add(parent);
         return line.FindLast(member => ClusterOf(member) is not null) ?? line[^1];
     }

@@ -33,6 +33,9 @@ internal sealed record RunSummary(
 
     public string? Missed { get; init; }
 
+    /// <summary>Why the run is suspended, or has ended without success.</summary>
+    public string? Problem { get; init; }
+
     /// <summary>A scheduled run that found no cluster to work on.</summary>
     public bool IsIdle { get; init; }
 
@@ -124,6 +127,8 @@ internal sealed record RunSummary(
         "failed" when Missed is not null =>
             $"{Missed} If it was changed in Studio, open it there, "
             + "choose \"Back to the shipped version\", and repeat the command.",
+        "failed" when Problem is not null =>
+            $"{Problem} See what happened with: ./masterplan runs show {Run}{There}",
         "cancelled" =>
             "The run was cancelled, and its locks were released. The same command starts a new run.",
         _ => $"See what happened with: ./masterplan runs show {Run}{There}",

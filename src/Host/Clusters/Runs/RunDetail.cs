@@ -1,9 +1,9 @@
-using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Runs;
@@ -29,21 +29,28 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     /// <summary>What the run left unchanged, and what else people should know.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>The operations that the run's steps have started. Their changes count as the run's too.</summary>
+    public IReadOnlyList<StartedOperation> Operations { get; init; } = [];
+
     [JsonIgnore]
     public IEnumerable<Incident> Open => Incidents.Where(incident => incident.ResolvedAt is null);
 
-    public static async Task<RunDetail> ReadAsync(
-        IRunHistory history, ChangeLog changes, string run, CancellationToken cancellationToken) =>
-        await OfAsync(await ReadTreeAsync(history, run, cancellationToken), changes, cancellationToken);
-
-    /// <summary>The changes of an apply include those of its parts.</summary>
-    public static async Task<RunDetail> OfAsync(RunTree tree, ChangeLog log, CancellationToken cancellationToken)
+    /// <summary>Why the run is suspended, or has ended without success.</summary>
+    [JsonIgnore]
+    public string? Problem
     {
-        var changes = new List<string>();
-        foreach (var run in ClusterWorkflows.WithParts(tree))
-            changes.AddRange(await log.ListAsync(run, cancellationToken));
+        get
+        {
+            if (Run.Status == "succeeded" || !(Run.IsOver || Open.Any()))
+                return null;
+            if (Missed is not null)
+                return Missed;
 
-        return Of(tree, changes);
+            var incident = Open.FirstOrDefault() ?? Incidents.Reverse().FirstOrDefault();
+            return incident is null
+                ? $"Run '{Run.Id}' has ended as {Run.Status}."
+                : $"Step '{incident.DisplayName}' failed: {incident.Message}";
+        }
     }
 
     public static Task<RunTree> ReadTreeAsync(IRunHistory history, string run, CancellationToken cancellationToken) =>
@@ -56,7 +63,8 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             .ToLookup(entry => entry.ActivityInstanceId, StringComparer.Ordinal);
         var due = tree.Due.Where(bookmark => bookmark.ActivityInstanceId is not null)
             .ToLookup(bookmark => bookmark.ActivityInstanceId!, bookmark => bookmark.DueAt, StringComparer.Ordinal);
-        var line = RunLine.Of(tree.Instances[0], tree.Incidents.Count(incident => incident.ResolvedAt is null));
+        var own = tree.Incidents.Where(incident => incident.RootInstanceId == tree.Instances[0].RootInstanceId);
+        var line = RunLine.Of(tree.Instances[0], own.Count(incident => incident.ResolvedAt is null));
         return new(
             line with { IsIdle = tree.Instances is [var only] && RunLine.MayBeIdle(only) },
             [.. tree.Executions.Where(execution => RunStep.IsStep(execution.ActivityType))
@@ -64,7 +72,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             tree.Incidents,
             changes)
         {
-            Root = tree.Instances[0].ParentInstanceId is null ? null : tree.Instances[0].RootInstanceId,
+            Root = tree.Instances[0].IsRoot ? null : tree.Instances[0].RootInstanceId,
             Blocked = tree.Blocked,
             Missed = tree.Journal.FirstOrDefault(entry => entry.EventName == MissedResult)?.Message,
             Warnings = [.. tree.Journal.Where(entry => entry.EventName == Warning).Select(entry => entry.Message ?? "").Distinct()],
@@ -113,6 +121,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             Attempts = [.. attempts.Select(entry => entry.Message ?? "")],
             AttemptErrors = [.. attempts.Select(FailureOf)],
             IsSkipped = journal?[DurableActivity.SkippedKey] is not null,
+            BadOutcome = Text(journal, StepVerdict.JournalKey),
             Tries = journal?["Attempt"] is JsonValue tries && tries.GetValueKind() == JsonValueKind.Number ? tries.GetValue<int>() : 1,
             Error = execution.Status is ActivityStatus.Running or ActivityStatus.Faulted ? Text(journal, "Error") : null,
             Waiting = isUnderWay && journal?["Error"] is null ? Text(journal, Waiting) : null,
@@ -159,6 +168,9 @@ internal sealed record RunStep
 
     /// <summary>The step has completed, and had nothing to do.</summary>
     public bool IsSkipped { get; init; }
+
+    /// <summary>Such as <c>Rejected</c>, if the step has completed with a no that its workflow handles.</summary>
+    public string? BadOutcome { get; init; }
 
     /// <summary>Failed attempts and waits, in order.</summary>
     public required IReadOnlyList<string> Attempts { get; init; }

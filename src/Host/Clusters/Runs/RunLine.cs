@@ -107,7 +107,7 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         var lines = new List<RunLine>();
         foreach (var run in runs.Items)
         {
-            var incidents = run is { ParentInstanceId: not null, FinishedAt: null }
+            var incidents = run is { IsRoot: false, FinishedAt: null }
                 ? (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count
                 : open[run.Id].Count();
             var cluster = filter.CorrelationIdOrTag ?? ClusterOf(run);

@@ -8,7 +8,7 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Runs;
 
-internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory history, ChangeLog changes, TimeProvider clock,
+internal sealed class RunRetention(IWorkflowInstances instances, RunDetails details, ChangeLog changes, TimeProvider clock,
     RetentionSettings settings, ILogger<RunRetention> log) : BackgroundService
 {
     private const int Batch = 100;
@@ -67,16 +67,29 @@ internal sealed class RunRetention(IWorkflowInstances instances, IRunHistory his
     {
         if (settings.Archive is { } archive)
             await WriteAsync(Path.Combine(archive, $"{run.FinishedAt:yyyy-MM}"), run, cancellationToken);
-        var dispatched = await instances.DescendantsAsync(run.Id, cancellationToken);
+        var dispatched = Awaited(run, await instances.DescendantsAsync(run.Id, cancellationToken));
         foreach (var owner in dispatched.Where(child => child.CorrelationId is not null).Append(run))
             await changes.DeleteAsync(owner.Id, cancellationToken);
         await instances.DeleteAsync([.. dispatched.Select(child => child.Id)], cancellationToken);
         await instances.DeleteAsync([run.Id], cancellationToken);
     }
 
+    /// <summary>A child that nobody waits for has its own age. Parents come before their children.</summary>
+    private static List<WorkflowInstance> Awaited(WorkflowInstance run, IEnumerable<WorkflowInstance> descendants)
+    {
+        var awaited = new Dictionary<string, WorkflowInstance>();
+        foreach (var child in descendants.Where(one => one.ParentActivityInstanceId is not null))
+        {
+            if (child.ParentInstanceId == run.Id || awaited.ContainsKey(child.ParentInstanceId!))
+                awaited[child.Id] = child;
+        }
+
+        return [.. awaited.Values];
+    }
+
     private async Task WriteAsync(string folder, WorkflowInstance run, CancellationToken cancellationToken)
     {
-        var detail = await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken);
+        var detail = await details.ReadAsync(run.Id, cancellationToken);
         var path = Path.Combine(Directory.CreateDirectory(folder).FullName, $"{run.Id}.json");
         var document = JsonSerializer.SerializeToNode(detail, JsonSerializerOptions.Web)!.AsObject();
         document.Insert(0, "format", ArchiveFormat);

@@ -15,10 +15,9 @@ namespace Masterplan.Host.Clusters.Steering;
 internal sealed class RunSummaries(
     IServiceProvider services,
     IWorkflowInstances instances,
-    IRunHistory history,
+    RunDetails details,
     ClusterRegistry registry,
     DrillReports reports,
-    ChangeLog changes,
     WebhookRuns webhooks,
     DataFolder folder,
     RunClouds clouds)
@@ -26,15 +25,14 @@ internal sealed class RunSummaries(
     public async Task<RunSummary> ReadAsync(string id, CancellationToken cancellationToken)
     {
         var run = await instances.GetAsync(id, cancellationToken);
-        var tree = await RunDetail.ReadTreeAsync(history, id, cancellationToken);
-        var detail = await RunDetail.OfAsync(tree, changes, cancellationToken);
-        var count = detail.Changes.Count + await ChangesOfOperationsAsync(tree, cancellationToken);
+        var detail = await details.ReadAsync(id, cancellationToken);
+        var isHalted = !detail.Run.IsOver && (detail.Run.IsPaused || detail.Blocked is not null);
         return new(
             id,
             run.DefinitionId,
             RunLine.ClusterOf(run) ?? "",
-            run.FinishedAt is null ? RunLine.Suspended : detail.Run.Status,
-            count,
+            isHalted ? RunLine.Suspended : detail.Run.Status,
+            detail.Changes.Count,
             0,
             await ChainAsync(run, cancellationToken),
             [.. detail.Open])
@@ -45,6 +43,7 @@ internal sealed class RunSummaries(
                 : null,
             Blocked = detail.Blocked,
             Missed = detail.Missed,
+            Problem = detail.Problem,
             IsIdle = detail.Run.IsIdle,
             Warnings = detail.Warnings,
             Report = Operation.Find(run.DefinitionId) is ReportingOperation reporting
@@ -52,26 +51,6 @@ internal sealed class RunSummaries(
                 : null,
             Webhook = await webhooks.SettleAsync(id, cancellationToken),
         };
-    }
-
-    /// <summary>An operation that a step starts is a run of its own, with that step as its key.</summary>
-    private async Task<int> ChangesOfOperationsAsync(RunTree tree, CancellationToken cancellationToken)
-    {
-        var count = 0;
-        var starts = tree.Executions.Where(execution =>
-            execution.ActivityType == "Masterplan.RunOperation");
-        foreach (var step in starts)
-        {
-            var started = await instances.ListAsync(
-                new() { IdempotencyKey = $"{step.InstanceId}/{step.Id}" }, cancellationToken);
-            if (started.Items is not [var run])
-                continue;
-
-            var detail = await RunDetail.ReadAsync(history, changes, run.Id, cancellationToken);
-            count += detail.Changes.Count;
-        }
-
-        return count;
     }
 
     private async Task<double> ChainAsync(WorkflowInstance run, CancellationToken cancellationToken)

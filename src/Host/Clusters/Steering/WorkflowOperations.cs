@@ -31,6 +31,12 @@ internal sealed class WorkflowOperations(
     public async Task<OperationStart> StartAsync(
         OperationRequest request, CancellationToken cancellationToken)
     {
+        if (request.Step is var (instance, execution))
+        {
+            var key = await StartedOperations.CurrentKeyAsync(instances, instance, execution, cancellationToken);
+            request = request with { Key = key };
+        }
+
         var earlier = await instances.ListAsync(new() { IdempotencyKey = request.Key }, cancellationToken);
         if (earlier.Items is [var known])
             return new(known.Id);
@@ -61,24 +67,10 @@ internal sealed class WorkflowOperations(
 
         var tree = await RunDetail.ReadTreeAsync(history, run, cancellationToken);
         var detail = RunDetail.Of(tree, changes: []);
-        return new(isOver, IsSuspended: !isOver, FailureOf(run, detail));
+        return new(isOver, IsSuspended: !isOver, detail.Problem ?? "");
     }
 
     public bool Disrupts(string operation) => Named(operation).Disrupts;
-
-    private static string FailureOf(string run, RunDetail detail)
-    {
-        if (detail.Run.Status == "succeeded")
-            return "";
-        if (detail.Missed is { } missed)
-            return missed;
-
-        var incident = detail.Open.FirstOrDefault() ?? detail.Incidents.Reverse().FirstOrDefault();
-        if (incident is null)
-            return $"Run '{run}' has ended as {detail.Run.Status}.";
-
-        return $"Step '{incident.DisplayName}' failed: {incident.Message}";
-    }
 
     private async Task<bool> HasOpenIncidentAsync(string run, CancellationToken cancellationToken)
     {

@@ -93,7 +93,7 @@ internal sealed class SupportBundle(IServiceProvider services, string cluster, C
     }
 
     private Task<RunDetail> DetailAsync(WorkflowInstance run) =>
-        RunDetail.ReadAsync(Get<IRunHistory>(), Get<ChangeLog>(), run.Id, cancellationToken);
+        Get<RunDetails>().ReadAsync(run.Id, cancellationToken);
 
     private async Task AddNodesAsync(CleanArchive archive, ClusterPlan plan, IReadOnlyList<ClusterNode> nodes)
     {

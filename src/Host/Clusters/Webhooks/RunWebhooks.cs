@@ -18,7 +18,7 @@ internal sealed class RunWebhooks(IWorkflowInstances instances) : IRunAnnouncer
 
     public async Task<IReadOnlyList<RunAnnouncement>> AnnounceAsync(WorkflowInstance instance, IReadOnlyList<Incident> incidents)
     {
-        var isRoot = instance.ParentInstanceId is null;
+        var isRoot = instance.IsRoot;
         if (instance.Status == WorkflowStatus.Finished && !isRoot)
             return [];
         var run = isRoot ? instance : await instances.GetAsync(instance.RootInstanceId);

@@ -25,18 +25,18 @@ internal static class DefinitionChangeEndpoints
         admin.MapPost("/bulk-actions/retract/workflow-definitions/by-definition-ids", RetractManyAsync);
         admin.MapPost("/actions/workflow-definitions/reload", () => Results.Ok());
         admin.MapPost("/actions/workflow-definitions/refresh", RefreshAsync);
-        MapDeletion(admin);
+        admin.MapDefinitionDeletions();
     }
 
     private static async Task<IResult> SaveAsync(HttpRequest request, DefinitionModel models, ClaimsPrincipal user)
     {
         if (DraftSaves.RearrangedBy(request.HttpContext) is { } unchanged)
-            return Saved(unchanged, alreadyPublished: true, models, user);
+            return await SavedAsync(unchanged, alreadyPublished: true, models, user);
 
         var body = await Body.ReadObjectAsync(request);
         var model = body["model"] as JsonObject ?? throw new RequestRefusedException("model", "The definition is missing.");
         var publishes = References.IsTrue(body["publish"]);
-        return Saved(await models.SaveAsync(model, "model.", publishes), alreadyPublished: false, models, user);
+        return await SavedAsync(await models.SaveAsync(model, "model.", publishes), alreadyPublished: false, models, user);
     }
 
     private static async Task<IResult> ImportAsync(string? definitionId, HttpRequest request, DefinitionModel models, ClaimsPrincipal user)
@@ -68,17 +68,18 @@ internal static class DefinitionChangeEndpoints
     {
         if (await definitions.FindAsync(definitionId, cancellationToken: cancellationToken) is not { } latest)
             return Results.NotFound();
-        return Saved(await definitions.PublishAsync(definitionId, cancellationToken), latest.IsPublished, models, user);
+        return await SavedAsync(await definitions.PublishAsync(definitionId, cancellationToken), latest.IsPublished, models, user);
     }
 
-    private static IResult Saved(WorkflowDefinition definition, bool alreadyPublished, DefinitionModel models,
+    private static async Task<IResult> SavedAsync(WorkflowDefinition definition, bool alreadyPublished, DefinitionModel models,
         ClaimsPrincipal user) => ElsaJson.Json(new
         {
             WorkflowDefinition = models.Of(definition, user),
             AlreadyPublished = alreadyPublished,
             ConsumingWorkflowCount = Updated(definition.Consumers).Count(),
             ValidationErrors = Array.Empty<object>(),
-            Warnings = definition.IsPublished ? models.Warnings(definition.Document) : [],
+            Warnings = definition.IsPublished ? await models.WarningsAsync(definition) : [],
+            Stops = definition.IsPublished ? models.Stops(definition.Document) : [],
         });
 
     private static IEnumerable<string> Updated(IEnumerable<ConsumerUpdate> consumers) =>
@@ -97,12 +98,13 @@ internal static class DefinitionChangeEndpoints
     }
 
     private static async Task<IResult> RetractAsync(string definitionId, IWorkflowDefinitions definitions, DefinitionModel models,
-        ClaimsPrincipal user, CancellationToken cancellationToken)
+        HttpRequest request, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         if (await definitions.FindAsync(definitionId, cancellationToken: cancellationToken) is null)
             return Results.NotFound();
         if (await definitions.FindAsync(definitionId, VersionOptions.Published, cancellationToken) is null)
             throw new RequestRefusedException(RequestRefusedException.General, $"The definition '{definitionId}' is not published.");
+        await CalledWorkflows.GuardAsync(request, one => one.DefinitionId == definitionId);
         await definitions.RetractAsync(definitionId, cancellationToken);
         return ElsaJson.Json(models.Of((await definitions.FindAsync(definitionId, cancellationToken: cancellationToken))!, user));
     }
@@ -131,7 +133,7 @@ internal static class DefinitionChangeEndpoints
                     continue;
                 var published = await definitions.PublishAsync(id, cancellationToken);
                 consumers.AddRange(published.Consumers);
-                if (models.Warnings(published.Document) is { Count: > 0 } found)
+                if (await models.WarningsAsync(published) is { Count: > 0 } found)
                     warnings[id] = found;
             }
             catch (DefinitionException exception)
@@ -159,7 +161,9 @@ internal static class DefinitionChangeEndpoints
         HttpRequest request, IWorkflowDefinitions definitions, CancellationToken cancellationToken)
     {
         List<string> done = [], already = [], notFound = [];
-        foreach (var id in (await Body.ReadAsync<BulkRequest>(request)).DefinitionIds)
+        var ids = (await Body.ReadAsync<BulkRequest>(request)).DefinitionIds;
+        await CalledWorkflows.GuardAsync(request, one => ids.Contains(one.DefinitionId));
+        foreach (var id in ids)
             if (await definitions.FindAsync(id, VersionOptions.Published, cancellationToken) is not null)
             {
                 await definitions.RetractAsync(id, cancellationToken);
@@ -183,33 +187,6 @@ internal static class DefinitionChangeEndpoints
             cancellationToken);
         var refreshed = published.Items.Select(definition => definition.DefinitionId).ToList();
         return ElsaJson.Json(new { Refreshed = refreshed, NotFound = asked.Except(refreshed) });
-    }
-
-    private static void MapDeletion(RouteGroupBuilder admin)
-    {
-        admin.MapDelete("/workflow-definitions/{definitionId}", async (string definitionId, IWorkflowDefinitions definitions) =>
-            await definitions.DeleteAsync(definitionId) ? Results.NoContent() : Results.NotFound());
-        admin.MapDelete("/workflow-definitions/{definitionId}/version/{version:int}",
-            async (string definitionId, int version, IWorkflowDefinitions definitions) =>
-            await definitions.DeleteAsync(definitionId, version) ? Results.Ok() : Results.NotFound());
-        admin.MapDelete("/workflow-definition-versions/{id}", async (string id, IWorkflowDefinitions definitions) =>
-            await DeleteVersionAsync(id, definitions) ? Results.NoContent() : Results.NotFound());
-        admin.MapPost("/bulk-actions/delete/workflow-definitions/by-definition-id",
-            async (HttpRequest request, IWorkflowDefinitions definitions) =>
-            await CountAsync((await Body.ReadAsync<BulkRequest>(request)).DefinitionIds, id => definitions.DeleteAsync(id)));
-        admin.MapPost("/bulk-actions/delete/workflow-definitions/by-id", async (HttpRequest request, IWorkflowDefinitions definitions) =>
-            await CountAsync((await Body.ReadAsync<BulkRequest>(request)).Ids, id => DeleteVersionAsync(id, definitions)));
-    }
-
-    private static async Task<bool> DeleteVersionAsync(string id, IWorkflowDefinitions definitions) =>
-        await definitions.FindByVersionIdAsync(id) is { } version && await definitions.DeleteAsync(version.DefinitionId, version.Version);
-
-    private static async Task<IResult> CountAsync(IReadOnlyList<string> ids, Func<string, Task<bool>> delete)
-    {
-        var deleted = 0;
-        foreach (var id in ids)
-            deleted += await delete(id) ? 1 : 0;
-        return ElsaJson.Json(new { Deleted = deleted });
     }
 }
 

@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Runbooks;
 using Masterplan.Host.Elsa.Descriptors;
 using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Authoring;
@@ -20,7 +21,25 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
     }
 
     public IReadOnlyList<string> Warnings(JsonObject document) =>
-        [.. definitions.Warnings(document), .. TriggerWarnings.Of(document, definitions)];
+    [
+        .. definitions.Warnings(document),
+        .. TriggerWarnings.Of(document, definitions),
+        .. VerdictNotes.Untested(definitions.Verdicts(document)),
+    ];
+
+    /// <summary>Also those about the workflows that a published version calls.</summary>
+    public async Task<IReadOnlyList<string>> WarningsAsync(WorkflowDefinition published)
+    {
+        if (!WorkflowCalls.HasCalls(published.Document))
+            return Warnings(published.Document);
+
+        var all = await definitions.ListAsync(VersionOptions.Published);
+        var calls = new WorkflowCalls(all.Select(one => one.Document));
+        return [.. Warnings(published.Document), .. calls.WarningsFor(published.DefinitionId)];
+    }
+
+    /// <summary>The outcomes that will stop a run.</summary>
+    public IReadOnlyList<string> Stops(JsonObject document) => [.. VerdictNotes.Stops(definitions.Verdicts(document))];
 
     public JsonObject Of(WorkflowDefinition definition, ClaimsPrincipal user)
     {

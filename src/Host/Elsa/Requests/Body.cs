@@ -123,7 +123,8 @@ internal class RefusalFilter : IEndpointFilter
             ConfigurationException refused => Refusal(refused.Faults.Select(fault => (fault.Path, fault.ToString()))),
             DefinitionNotFoundException or RunNotFoundException => Results.NotFound(),
             AlreadyRunningException other => Refusal(StatusCodes.Status409Conflict, other.Message, RunLinks.Of(other.RunningInstanceId)),
-            RunStateException or DefinitionInUseException => Refusal(StatusCodes.Status409Conflict, exception.Message),
+            RunStateException or DefinitionInUseException or WorkflowIsCalledException =>
+                Refusal(StatusCodes.Status409Conflict, exception.Message),
             AdminOnlyException => Refusal(StatusCodes.Status403Forbidden, exception.Message),
             TooManyLoginsException => Refusal(StatusCodes.Status429TooManyRequests, exception.Message),
             InvalidDataException => Refusal(StatusCodes.Status400BadRequest, $"The form cannot be read: {exception.Message}"),

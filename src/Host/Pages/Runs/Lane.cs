@@ -31,6 +31,7 @@ internal sealed record Lane(string Name, IReadOnlyList<RunStep> Steps, Status St
     public static Status StatusOf(RunStep step, DateTimeOffset now) => step switch
     {
         { IsSkipped: true } => Status.Idle("skipped"),
+        { BadOutcome: { } outcome } => Status.Warn(outcome.ToLowerInvariant()),
         { Status: "completed" } => Status.Good(Words.Took((step.CompletedAt ?? now) - step.StartedAt)),
         { Status: "faulted" } => Status.Bad("failed"),
         { IsUnderWay: true, Error: not null } => Status.Warn($"retrying for {Words.Took(now - step.StartedAt)}"),

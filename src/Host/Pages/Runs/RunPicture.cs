@@ -2,6 +2,7 @@ using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Pages.Parts;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
@@ -163,7 +164,9 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     /// <summary>A step that some child runs have passed is running until the others have.</summary>
     private Status StatusOf(List<ActivityExecutionRecord> executions, int coming)
     {
-        var status = executions.Select(StatusOf).MinBy(one => Array.IndexOf(Urgency, one))!;
+        // A bad outcome shows only if no other execution, such as a later round, says more.
+        var states = executions.ConvertAll(StatusOf);
+        var status = Urgency.FirstOrDefault(states.Contains) ?? states[^1];
         if (status != Done && status != Skipped || coming == 0)
             return status;
         return tree.Incidents.Any(incident => incident.ResolvedAt is null) ? PartlyDone : Running;
@@ -173,6 +176,8 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     {
         (_, { Resolution: "Skipped" }) => Skipped,
         (_, { ResolvedAt: null }) => Failed,
+        (ActivityStatus.Completed, _) when RunDetail.Noted(execution, StepVerdict.JournalKey) is { } outcome =>
+            Status.Warn(outcome.ToLowerInvariant()),
         (ActivityStatus.Completed, _) => RunDetail.IsSkipped(execution) ? Skipped : Done,
         (ActivityStatus.Canceled, _) => Cancelled,
         (ActivityStatus.Faulted, { Resolution: "Retried" }) => Running,

@@ -75,7 +75,7 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
 }
 
 internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitions definitions, IActivityRegistry activities,
-    IRunHistory history, ChangeLog changes, ClusterRegistry registry, RunClouds clouds, NamedRuns names, RunStarters starters,
+    IRunHistory history, RunDetails details, ClusterRegistry registry, RunClouds clouds, NamedRuns names, RunStarters starters,
     RunVerdicts verdicts, ApprovalDesk approvals, TimeProvider clock)
 {
     public async Task<LivePage?> FindAsync(string id, CancellationToken cancellationToken)
@@ -94,7 +94,7 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
         if (await FindTreeAsync(id, cancellationToken) is not { } tree)
             return null;
         var now = clock.GetUtcNow();
-        var detail = await RunDetail.OfAsync(tree, changes, cancellationToken);
+        var detail = await details.OfAsync(tree, cancellationToken);
         var run = await names.NameAsync(await clouds.CompleteAsync(detail.Run, cancellationToken), cancellationToken);
         if (run.Cluster is null && detail.Root is not null)
             run = run with { Cluster = RunDetail.Input(tree.Instances[0], "Cluster") };

@@ -34,6 +34,9 @@ internal sealed class RunStarters(IDbContextFactory<ClusterDatabase> databases, 
 
     private async Task<RunOrigin> SearchAsync(WorkflowInstance run, CancellationToken cancellationToken)
     {
+        if (run is { IsRoot: true, ParentInstanceId: { } parent })
+            return new($"run {parent}", null);
+
         var root = run.ParentInstanceId is null ? run : await instances.FindAsync(run.RootInstanceId, cancellationToken);
         if (root is null)
             return new(null, null);

@@ -13,7 +13,7 @@ internal sealed class RunsWithWork(IWorkflowInstances instances, ChangeLog chang
     {
         if (run.IncidentCount > 0 || run.SubStatus is WorkflowSubStatus.Faulted or WorkflowSubStatus.Cancelled)
             return true;
-        if (run.ParentInstanceId is not null)
+        if (!run.IsRoot)
             return await HasWorkedAsync(run, cancellationToken);
         if (run.CorrelationId is not null || !RunLine.MayIdle.Contains(run.DefinitionId))
             return true;

@@ -24,6 +24,8 @@ internal sealed record Promise(string Id, string Text)
 
     public static Promise Foreign { get; } = new("foreign", "Nothing foreign is touched.");
 
+    public static Promise Stop { get; } = new("stop", "A no that nothing handles stops its run.");
+
     public static Promise Successor { get; } = new("successor", "No software is stopped before its successor can work.");
 
     public static Promise Secrets { get; } = new("secrets", "No pasted password reaches the stored spec.");

@@ -19,6 +19,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         VolumeEvents.DataLost,
         .. UsersWorkflowEvents.All,
         RunbookEvents.OnEachNode,
+        RefusalEvents.Unhandled,
         .. SteeringEvents.All,
         .. ClusterEvents.All,
         .. MachineEvents.All,

@@ -173,10 +173,14 @@
     const response = await sending;
     if (run && !response.ok)
       tell('The run was not started', await faults(response));
-    if (options.method === 'POST' && pathname === '/elsa/api/workflow-definitions' && response.ok) {
-      const { workflowDefinition, warnings, alreadyPublished } = await response.clone().json();
+    else if (response.status === 409 && pathname.includes('/workflow-definition'))
+      tell('The workflow is still needed', await faults(response));
+    if (options.method === 'POST' && /^\/elsa\/api\/workflow-definitions(\/[^/]+\/publish)?$/.test(pathname) && response.ok) {
+      const { workflowDefinition, warnings, stops, alreadyPublished } = await response.clone().json();
       if (warnings.length && !alreadyPublished)
-        tell('The workflow is published, but', warnings);
+        tell('The workflow is published, but', [...warnings, ...stops]);
+      else if (stops.length && !alreadyPublished)
+        tell('The workflow is published', stops);
       if (workflowDefinition.isPublished)
         offerShipped();
     }

@@ -29,6 +29,10 @@ public record WorkflowInstance
 
     public required string RootInstanceId { get; init; }
 
+    /// <summary>A child that nobody waits for is a root too.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public bool IsRoot => Id == RootInstanceId;
+
     /// <summary>Open incidents, without those of dispatched runs.</summary>
     public int IncidentCount { get; set; }
 

@@ -55,7 +55,7 @@ public sealed class HttpRequestTests
             return Task.CompletedTask;
         });
         await using var runtime = await TestRuntime.StartAsync();
-        var run = await runtime.RunAsync(Calls(peer, "/", [], ("expectedStatusCodes", Input("Object", "[200,404]"))));
+        var run = await runtime.RunAsync(Calls(peer, "/", ["Done->W"], ("expectedStatusCodes", Input("Object", "[200,404]"))));
         (await OutcomesAsync(runtime, run.Id)).ShouldBe(outcomes.Split(','));
     }
 
@@ -107,7 +107,7 @@ public sealed class HttpRequestTests
             return Task.CompletedTask;
         });
         await using var runtime = await TestRuntime.StartAsync(time);
-        var definition = Calls(peer, "/", []);
+        var definition = Calls(peer, "/", ["Done->W"]);
         definition["root"]!["activities"]![0]!["customProperties"] = new JsonObject { ["resilienceStrategy"] = new JsonObject { ["mode"] = "Identifier", ["strategyId"] = "http-3x" } };
         var run = await runtime.StartRunAsync(definition);
         for (var attempt = 1; attempt <= 3; attempt++)
@@ -139,7 +139,7 @@ public sealed class HttpRequestTests
     {
         await using var silent = await WebPeer.StartAsync((context, _) => Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted));
         await using var impatient = await TestRuntime.StartAsync(options: options => options with { HttpTimeout = TimeSpan.FromMilliseconds(300) });
-        var slow = await impatient.RunAsync(Calls(silent, "/", []));
+        var slow = await impatient.RunAsync(Calls(silent, "/", ["Timeout->W"]));
         (await OutcomesAsync(impatient, slow.Id)).ShouldBe(["Timeout"]);
 
         await using var runtime = await TestRuntime.StartAsync();

@@ -37,9 +37,13 @@ internal sealed class WorkflowSync(
         await definitions.ReviseAsync(ReviseAsync, token);
 
         var stored = await definitions.ListAsync(VersionOptions.Published, token);
-        var known = stored.Select(one => one.DefinitionId).Concat(files.Select(file => file.Id)).ToHashSet();
-        return changes.ConvertAll(one =>
-            new WorkflowFileLine(one.File.Id, one.File.Name, one.Change, Warnings(one.File, known)));
+        var calls = new WorkflowCalls(
+        [
+            .. files.Select(file => file.Document),
+            .. stored.Select(one => one.Document),
+            .. release.Workflows.Select(shipped => shipped.Document),
+        ]);
+        return changes.ConvertAll(change => LineOf(change, calls));
 
         async Task ReviseAsync(IDefinitionRevision revision)
         {
@@ -145,14 +149,11 @@ internal sealed class WorkflowSync(
         return $"Version {published.Version} is newer, from Studio or a release. To keep it, export it.";
     }
 
-    private List<string> Warnings(ParsedFile file, HashSet<string> known)
+    private WorkflowFileLine LineOf(FileChange change, WorkflowCalls calls)
     {
-        var missing =
-            from step in file.Steps
-            let child = DefinitionNodes.Literal(step["workflowDefinitionId"])
-            where child is not null && !known.Contains(child) && release.Find(child) is null
-            select $"The step '{DefinitionNodes.NameOf(step)}' starts '{child}', which is not published.";
-        return [.. models.Warnings(file.Document), .. missing];
+        var file = change.File;
+        List<string> warnings = [.. models.Warnings(file.Document), .. calls.WarningsFor(file.Id)];
+        return new(file.Id, file.Name, change.Change, warnings) { Stops = models.Stops(file.Document) };
     }
 
     private string? ShippedText(string id) =>
@@ -186,6 +187,9 @@ internal sealed record WorkflowFileLine(
     IReadOnlyList<string> Warnings)
 {
     public const string Unchanged = "unchanged";
+
+    [Description("The outcomes that will stop a run.")]
+    public IReadOnlyList<string> Stops { get; init; } = [];
 
     public static string ChangeOf(bool isNew, bool differs) => (isNew, differs) switch
     {

@@ -1,0 +1,36 @@
+using Masterplan.Runtime.Authoring.Verdicts;
+
+namespace Masterplan.Activities.Steps;
+
+/// <summary>A step's no: the port that it takes, and the reason for people.</summary>
+internal sealed record BadOutcome(string Port, string Reason)
+{
+    /// <summary>An input of the step lets the run continue.</summary>
+    public bool IsAccepted { get; init; }
+
+    /// <summary>Whether a run that continues lists the reason among its warnings.</summary>
+    public bool Warns { get; init; }
+
+    /// <summary>The incident if nothing handles the outcome, for a step with a remedy of its own.</summary>
+    public Exception? Fault { get; init; }
+
+    public bool Stops(ActivityExecutionContext context) =>
+        context.GetVerdictHandling().OutcomesAfter(Port, IsAccepted) is null;
+
+    /// <summary>Completes the step, or stops the run.</summary>
+    public ValueTask EndAsync(ActivityExecutionContext context)
+    {
+        var handling = context.GetVerdictHandling();
+        if (handling.OutcomesAfter(Port, IsAccepted) is not { } outcomes)
+        {
+            if (handling.Verdict.IsFinal)
+                context.MakeFaultFinal();
+            throw Fault ?? new UnhandledOutcomeException(Port, Reason);
+        }
+
+        context.JournalData[StepVerdict.JournalKey] = Port;
+        if (Warns)
+            context.AddExecutionLogEntry("Warning", Reason);
+        return context.CompleteActivityWithOutcomesAsync(outcomes);
+    }
+}

@@ -1,0 +1,29 @@
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Runs;
+
+namespace Masterplan.Host.Clusters.Runs;
+
+/// <summary>Reads a run with all its changes: its own, and those of the operations that it has started.</summary>
+internal sealed class RunDetails(IWorkflowInstances instances, IRunHistory history, ChangeLog log)
+{
+    public async Task<RunDetail> ReadAsync(string run, CancellationToken token) =>
+        await OfAsync(await RunDetail.ReadTreeAsync(history, run, token), token);
+
+    public async Task<RunDetail> OfAsync(RunTree tree, CancellationToken token)
+    {
+        var changes = new List<string>();
+        foreach (var run in ClusterWorkflows.WithParts(tree))
+            changes.AddRange(await log.ListAsync(run, token));
+
+        var operations = new List<StartedOperation>();
+        foreach (var run in await StartedOperations.ListAsync(instances, tree, token))
+        {
+            var started = await ReadAsync(run.Id, token);
+            changes.AddRange(started.Changes);
+            operations.Add(new(started.Run, started.Changes.Count, started.Problem));
+        }
+
+        return RunDetail.Of(tree, changes) with { Operations = operations };
+    }
+}

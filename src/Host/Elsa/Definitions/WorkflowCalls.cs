@@ -1,0 +1,60 @@
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Definitions;
+
+namespace Masterplan.Host.Elsa.Definitions;
+
+/// <summary>Which of these workflows starts which. A call whose target is computed is not known.</summary>
+internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
+{
+    /// <summary>Of several documents with one id, the first counts.</summary>
+    private readonly Dictionary<string, JsonObject> _byId = documents.DistinctBy(IdOf).ToDictionary(IdOf);
+
+    public static bool HasCalls(JsonObject document) => CallsOf(document).Any();
+
+    /// <summary>An embedded workflow is pinned to a version, and so needs no published one.</summary>
+    public static bool Starts(JsonObject document, string id) =>
+        CallsOf(document).Any(call => call.Target == id && !call.IsEmbedded);
+
+    public IEnumerable<string> WarningsFor(string id)
+    {
+        foreach (var call in CallsOf(_byId.GetValueOrDefault(id)))
+        {
+            if (!_byId.ContainsKey(call.Target) && !call.IsEmbedded)
+                yield return $"The step '{call.Step}' starts '{call.Target}', which is not published.";
+
+            // The schedule of an operation starts the same workflow once for each cluster.
+            var servesAll = call.Target == id && Operation.Find(id) is not null;
+            if (servesAll || FindWay(call.Target, id, seen: []) is not { } way)
+                continue;
+
+            var circle = string.Join(" → ", way.Prepend(id).Select(one => _byId[one]["name"] ?? one));
+            yield return $"The step '{call.Step}' closes a circle of calls: {circle}. "
+                + "Unless a decision ends it, the run suspends at the limit of its depth.";
+        }
+    }
+
+    private static string IdOf(JsonObject document) => $"{document["definitionId"]}";
+
+    private static IEnumerable<Call> CallsOf(JsonObject? document) =>
+        from step in DefinitionNodes.All(document?["root"])
+        let input = $"{step["type"]}" == "Masterplan.RunOperation" ? "operation" : "workflowDefinitionId"
+        let embedded = References.Text(step[input])
+        let target = embedded ?? DefinitionNodes.Literal(step[input])
+        where target is { Length: > 0 }
+        select new Call(DefinitionNodes.NameOf(step), target, IsEmbedded: embedded is not null);
+
+    private List<string>? FindWay(string from, string to, HashSet<string> seen)
+    {
+        if (from == to)
+            return [to];
+        if (!seen.Add(from))
+            return null;
+
+        var rest = CallsOf(_byId.GetValueOrDefault(from))
+            .Select(call => FindWay(call.Target, to, seen))
+            .FirstOrDefault(way => way is not null);
+        return rest is null ? null : [from, .. rest];
+    }
+
+    private sealed record Call(string Step, string Target, bool IsEmbedded);
+}

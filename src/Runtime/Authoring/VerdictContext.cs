@@ -1,0 +1,20 @@
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
+
+namespace Masterplan.Runtime.Authoring;
+
+/// <summary>What a verdict needs from the engine. The module for Elsa has its own version.</summary>
+public static class VerdictContext
+{
+    public static VerdictHandling GetVerdictHandling(this ActivityExecutionContext context) =>
+        context.ActivityNode.Handling
+        ?? throw new InvalidOperationException($"Activity '{context.Activity.Id}' gives no verdict.");
+
+    /// <summary>The fault that the step throws next ends the run, whatever the incident strategy is.</summary>
+    public static void MakeFaultFinal(this ActivityExecutionContext context)
+    {
+        var workflow = context.WorkflowExecutionContext;
+        workflow.Checkpoint.Resolved.Add((context.Id, "Faulted"));
+        workflow.FinishReason = FinishReason.Faulted;
+    }
+}

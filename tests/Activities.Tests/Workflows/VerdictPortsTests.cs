@@ -1,0 +1,68 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Masterplan.Activities.Tests.Workflows;
+
+public sealed class VerdictPortsTests
+{
+    /// <summary>These outputs say what to do next, or carry data. None says that its step has not succeeded.</summary>
+    private const string Data = """
+        AssessMasters.IsDamaged BeginRollback.MaxUnavailable BeginRollback.NodesFirst BeginSoak.Baseline
+        BulkDispatchWorkflows.Result CheckInputs.Checked ChooseBackup.Chosen ChooseBackup.Revision
+        ChooseFirstMaster.Master ChooseFirstWorker.Worker ChooseNewestData.Backup ChooseNextOperation.Inputs
+        ChooseNextOperation.Operation ChoosePatch.Chosen ChoosePatch.Previous ChoosePatch.Watch
+        ChooseWorkerToRepair.Worker DecideReplacement.Replace FindMissedVersion.Missed GetObjects.Count
+        GetObjects.Objects LetSoak.Plan LetSoak.Time LetSoak.WasRejected ListNodes.Count ListNodes.First
+        NextNodeToReboot.IsMaster NextNodeToReboot.Next PlanCluster.KubernetesVersion PlanCluster.MaxUnavailable
+        PlanRollback.NeedsProof PlanRollback.Target RebootInstance.Rebooted RejectPatch.MustRollBack
+        RestartKubelet.Restarted ReviveMasters.NeedsRestore TestAccount.FirstSpec TestAccount.LastSpec TestAccount.Target
+        If.Result Switch.Output Event.Result RunTask.TaskId RunTask.Result For.CurrentValue ForEach.CurrentValue
+        RunCSharp.Result RunJavaScript.Result DispatchWorkflow.Result ExecuteWorkflow.Result HttpEndpoint.Files
+        HttpEndpoint.File HttpEndpoint.ParsedContent HttpEndpoint.RouteData HttpEndpoint.QueryStringData
+        HttpEndpoint.Headers HttpEndpoint.Result
+        BeginRollback.Masters BeginRollback.Workers ChooseNodesToRenew.Masters ChooseNodesToRenew.Workers
+        FindAddedWorkers.Added FindChangedMasters.Changed FindChangedWorkers.Changed FindClustersToCompare.Clusters
+        FindClustersToDrill.Clusters FindClustersToPatch.Clusters FindClustersToRepair.Clusters
+        FindDueBackups.Clusters FindEndingCertificates.Clusters FindMastersToLaunch.Masters FindOpenWindows.Clusters
+        FindSpareWorkers.Spares GetObjects.Names ListNodes.Nodes PlanCluster.AntiAffinityGroups
+        PlanCluster.MasterNames PlanCluster.WorkerNames PlanMasterRemoval.Leaving PlanMasterRemoval.Staying
+        PlanMasterRemoval.WorkerNames PlanRotation.Stages PlanSpareWorkers.Pending PlanSpareWorkers.Spares
+        PlanWorkerRemoval.Surplus ReviveMasters.Dead ReviveMasters.Lost ReviveMasters.Survivors
+        """;
+
+    [Fact]
+    public async Task No_activity_hides_a_verdict_in_an_output()
+    {
+        var outputs =
+            from activity in await ActivitiesAsync()
+            where activity.Create() is not IGivesVerdict
+            from output in activity.Outputs
+            select $"{activity.Name}.{output.Name}";
+
+        var unknown = outputs.Except(Data.Split([' ', '\n']));
+
+        string.Join(' ', unknown).ShouldBeEmpty("If an output can say no, implement IGivesVerdict. Otherwise, list it as data.");
+    }
+
+    [Fact]
+    public async Task Designer_shows_each_outcome_of_a_verdict_as_a_port()
+    {
+        var judging = (await ActivitiesAsync()).FindAll(one => one.Namespace == "Masterplan" && one.Create() is IGivesVerdict);
+
+        judging.ShouldNotBeEmpty();
+        foreach (var activity in judging)
+        {
+            var verdict = ((IGivesVerdict)activity.Create()).Verdict;
+            activity.Ports.Select(port => port.Name).ShouldBe([verdict.Good, .. verdict.Bad, "Done"], activity.Name);
+            verdict.Outputs.ShouldBeSubsetOf(activity.Outputs.Select(output => output.Name));
+        }
+    }
+
+    private static async Task<List<ActivityDescriptor>> ActivitiesAsync()
+    {
+        await using var host = await TestHost.StartAsync();
+        return [.. host.Services.GetRequiredService<IActivityRegistry>().Descriptors.Where(one => one.Namespace is "Masterplan" or "Elsa")];
+    }
+}
