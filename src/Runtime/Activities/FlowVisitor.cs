@@ -2,112 +2,161 @@ using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Runtime.Activities;
 
-internal sealed class FlowVisitor(
-    Flowchart flowchart, ActivityExecutionContext context, FlowScope scope, FlowGraph graph, Action<Activity, bool> schedule)
+/// <summary>Moves the tokens of a flowchart, by the rules in docs/reference/flowcharts.md.</summary>
+internal sealed class FlowVisitor(Flowchart flowchart, ActivityExecutionContext context, FlowState state, FlowGraph graph)
 {
-    public void Leave(string activity, IReadOnlyCollection<string> outcomes)
+    /// <summary>As in Elsa, steps that were queued before a race have had their turn by now.</summary>
+    public void Enter(ActivityExecutionContext step)
     {
-        foreach (var connection in graph.Outbound(activity))
-            Visit(connection, outcomes.Contains(connection.SourcePort));
+        var token = TokenOf(step);
+        if (token.Fault is { } fault)
+            throw new FaultException("Drawing", "Flowchart", "Definition", fault);
+        if (!token.WonRace)
+            return;
+        Cancel(other => TokenOf(other).IsBefore(token, graph));
+        state.Joins.RemoveAll(join => join.IsWaiting() && join.Token.IsBefore(token, graph));
+        Settle();
     }
 
-    private void Visit(Connection connection, bool followed)
+    public void Leave(ActivityExecutionContext step, IReadOnlyCollection<string> outcomes)
     {
-        var round = scope.Visit(connection, followed);
-        var target = flowchart.Find(connection.Target);
-        if (graph.IsBackward(connection))
+        var token = TokenOf(step);
+        state.Tokens.Remove(step.Id);
+        var taken = graph.Outbound(token.Step).Where(connection => outcomes.Contains(connection.SourcePort)).ToList();
+        foreach (var region in graph.Joins.Values)
+            if (region.Steps.Contains(token.Step) && flowchart.Bypasses(taken, region, graph))
+                RoundOf(token with { Step = region.Join }).IsBypassed = true;
+        foreach (var connection in taken.Where(LeadsToJoin))
+            Arrive(Move(token, connection), connection);
+
+        // Steps start in the order of their connections. A join must see the tokens that have not started yet.
+        var moves = taken.DistinctBy(connection => connection.Target).ToList();
+        var starting = moves.Where(connection => !LeadsToJoin(connection)).Select(connection => Move(token, connection)).ToList();
+        foreach (var connection in moves)
         {
-            if (followed)
-                GoBack(connection, target);
-            return;
+            var next = Move(token, connection);
+            if (!LeadsToJoin(connection))
+                Start(next, connection);
+            else if (RoundOf(next) is { Mode: not MergeMode.Race } join && IsReady(join, starting))
+                Run(join);
         }
 
-        var mode = Mode(target);
-        if (mode == FlowJoinMode.WaitAny)
-            Race(target, round, followed);
-        else
-            Join(target, mode);
+        Settle();
     }
 
-    private void GoBack(Connection connection, Activity target)
+    /// <summary>End cancels the other branches, but does not hide a join that can never run.</summary>
+    public void End()
     {
-        if (!graph.IsValidLoop(connection))
-            throw new InvalidOperationException(
-                $"The connection {connection} goes back to an activity that is not on every path from the start. Connect it to "
-                    + "one that is.");
-        schedule(target, true);
+        var stuck = InOrder().Where(IsStuck).ToList();
+        Cancel(_ => true);
+        state.Joins.Clear();
+        stuck.ForEach(Report);
     }
 
-    private void Join(Activity target, FlowJoinMode mode)
+    private FlowToken TokenOf(ActivityExecutionContext step) => state.Tokens.GetValueOrDefault(step.Id) ?? new(step.Activity.Id, []);
+
+    private IEnumerable<FlowToken> Tokens() =>
+        context.Children.Select(TokenOf).Concat(state.Joins.Where(join => join.IsWaiting()).Select(join => join.Token));
+
+    private bool LeadsToJoin(Connection connection) => graph.IsForward(connection) && graph.Joins.ContainsKey(connection.Target);
+
+    private FlowToken Move(FlowToken token, Connection connection) =>
+        new(connection.Target, token.Rounds.Where(round => graph.Joins[round.Key].Branches.Contains(connection)).ToDictionary());
+
+    private JoinRound RoundOf(FlowToken token)
     {
-        var inbound = graph.ForwardInbound(target.Id);
-        if (inbound.Any(connection => scope.Visits(connection) <= scope.Visits(target.Id)))
+        var step = token.Step;
+        var join = state.Joins.Find(join => join.Token.Step == step && join.Token.RoundOf(step) == token.RoundOf(step));
+        if (join is null)
+            state.Joins.Add(join = new() { Token = token });
+        return join;
+    }
+
+    private void Arrive(FlowToken token, Connection connection)
+    {
+        var join = RoundOf(token);
+        join.Token = token;
+        join.Mode = MergeModes.Of(flowchart.Find(token.Step), context);
+        join.Arrived.Add(connection.ToString());
+    }
+
+    private void Settle()
+    {
+        while (InOrder().FirstOrDefault(join => IsReady(join, [])) is { } ready)
+            Run(ready);
+        if (context.Children.Count == 0 && InOrder().FirstOrDefault(IsStuck) is { } stuck)
+            Report(stuck);
+        foreach (var join in state.Joins.FindAll(IsOver))
+            state.Joins.Remove(join);
+    }
+
+    /// <summary>Races come last, so that the order of connections does not decide which steps they cancel.</summary>
+    private IEnumerable<JoinRound> InOrder() => state.Joins
+        .OrderBy(join => join.Mode == MergeMode.Race)
+        .ThenBy(join => join.Token.Step, StringComparer.Ordinal)
+        .ThenBy(join => join.Token.RoundOf(join.Token.Step));
+
+    private bool IsReady(JoinRound join, List<FlowToken> starting)
+    {
+        if (!join.IsWaiting())
+            return false;
+        if (join.Mode is MergeMode.Race or MergeMode.Cascade)
+            return true;
+        return (join.IsBypassed || !Missing(join).Any()) && !Expects(join, Tokens().Concat(starting));
+    }
+
+    private bool IsStuck(JoinRound join) => join.IsWaiting() && Missing(join).Any() && !Expects(join, Tokens());
+
+    private bool IsOver(JoinRound join) => !join.IsWaiting() && !Tokens().Any(token => token.IsBefore(join.Token, graph));
+
+    private bool Expects(JoinRound join, IEnumerable<FlowToken> tokens)
+    {
+        var region = graph.Joins[join.Token.Step];
+        return tokens
+            .Where(token => token.IsBefore(join.Token, graph))
+            .Any(token => state.WaysAhead(token, region, graph).Exists(connection => connection.Target == region.Join));
+    }
+
+    private IEnumerable<Connection> Missing(JoinRound join) =>
+        graph.Joins[join.Token.Step].Inbound.Where(one => join.Mode == MergeMode.Merge && !join.Arrived.Contains(one.ToString()));
+
+    private void Run(JoinRound join)
+    {
+        join.IsClosed = true;
+        if (Missing(join).Any())
             return;
-        var runs = mode == FlowJoinMode.WaitAll ? inbound.All(scope.LastFollowed) : inbound.Any(scope.LastFollowed);
-        scope.Visit(target.Id);
-        if (runs)
-            schedule(target, false);
-        else
-            Leave(target.Id, []);
+        var isRace = join.Mode == MergeMode.Race;
+        if (isRace)
+            Cancel(other => other.Status != ActivityStatus.Pending && TokenOf(other).IsBefore(join.Token, graph));
+        Start(join.Token with { WonRace = isRace }, graph.Joins[join.Token.Step].Inbound[0]);
     }
 
-    // The first connection that is taken triggers the join. Later ones of the same round are ignored.
-    private void Race(Activity target, int round, bool followed)
+    private void Report(JoinRound join)
     {
-        if (round <= scope.Visits(target.Id))
-            return;
-        if (followed)
-        {
-            scope.Visit(target.Id);
-            if (MergeMode(target) != "cascade")
-                CancelLosers(target.Id);
-            schedule(target, false);
-        }
-        else if (graph.ForwardInbound(target.Id).All(connection => scope.Visits(connection) >= round))
-        {
-            scope.Visit(target.Id);
-            Leave(target.Id, []);
-        }
+        join.IsClosed = true;
+        var missing = Missing(join).ToList();
+        Start(join.Token with { Fault = new FlowFaults(flowchart).OfStuckJoin(missing) }, missing[0]);
     }
 
-    private void CancelLosers(string join)
+    private void Start(FlowToken token, Connection by)
     {
-        var ancestors = graph.Ancestors(join);
-        foreach (var loser in context.Children.Where(child => ancestors.Contains(child.Activity.Id) && !child.IsCompleted).ToList())
+        var goesBack = !graph.IsForward(by);
+        if (goesBack && !graph.ClosesLoop(by))
+            token = token with { Fault = new FlowFaults(flowchart).OfSecondEntry(by) };
+        if (graph.Backward.Count > 0)
+            foreach (var region in graph.Joins.Values.Where(region => region.BeginsRound(by)))
+                token = token with { Rounds = new(token.Rounds) { [region.Join] = ++state.LastRound } };
+        var step = flowchart.Schedule(context, token.Step, goesBack);
+        if (token is not { Rounds.Count: 0, Fault: null, WonRace: false })
+            state.Tokens[step.Id] = token;
+    }
+
+    private void Cancel(Func<ActivityExecutionContext, bool> isLoser)
+    {
+        foreach (var loser in context.Children.Where(isLoser).ToList())
         {
             context.WorkflowExecutionContext.Cancel(loser);
-            Leave(loser.Activity.Id, []);
+            state.Tokens.Remove(loser.Id);
         }
     }
-
-    private FlowJoinMode Mode(Activity target) => (target, MergeMode(target)) switch
-    {
-        (FlowJoin join, _) => (FlowJoinMode)(context.Evaluate(join.Mode.Expression, typeof(FlowJoinMode)) ?? FlowJoinMode.WaitAny),
-        (_, "merge" or "converge") => FlowJoinMode.WaitAll,
-        (_, "race" or "cascade") => FlowJoinMode.WaitAny,
-        _ => FlowJoinMode.WaitAllActive,
-    };
-
-    /// <summary>In Elsa's token-based flowcharts, every activity can be a join.</summary>
-    private static string? MergeMode(Activity target) =>
-        target.CustomProperties.TryGetValue("mergeMode", out var mode) ? mode.ToString()?.ToLowerInvariant() : null;
-}
-
-public enum FlowJoinMode
-{
-    /// <summary>Waits until every incoming connection was taken.</summary>
-    WaitAll,
-
-    /// <summary>Waits until every incoming connection was taken or skipped.</summary>
-    WaitAllActive,
-
-    /// <summary>Continues with the first connection that is taken, and cancels the activities on the other paths.</summary>
-    WaitAny,
-}
-
-[Activity("Elsa", "Branching", "Merge multiple branches into a single branch of execution.", DisplayName = "Join (flow)")]
-public sealed class FlowJoin : CodeActivity, IRoutes
-{
-    [Input(UIHint = InputUIHints.DropDown, DefaultValue = FlowJoinMode.WaitAny)]
-    public Input<FlowJoinMode> Mode { get; set; } = new(FlowJoinMode.WaitAny);
 }

@@ -6,10 +6,11 @@ namespace Masterplan.Runtime.Activities;
 /// <summary>A join runs once per round. Paths that are not taken do not delay it.</summary>
 [Activity("Elsa", "Flow", "A flowchart is a collection of activities and connections between them.")]
 [HiddenPort("Start")]
-public sealed class Flowchart : Activity, IVariableContainer, IRoutes, IScope, IHidden, IReadsDefinition
+public sealed class Flowchart : Activity, IVariableContainer, IRoutes, IScope, IHidden, IReadsDefinition, IChecksPublishing
 {
-    private const string ScopeKey = "FlowScope";
-    private readonly Dictionary<string, FlowGraph> _graphs = [];
+    private const string StateKey = "Flow";
+    private const string StartKey = "Start";
+    private readonly ConcurrentDictionary<string, FlowGraph> _graphs = new();
     private string? _startId;
 
     public ICollection<Variable> Variables { get; set; } = [];
@@ -28,61 +29,77 @@ public sealed class Flowchart : Activity, IVariableContainer, IRoutes, IScope, I
             builder.Scope.Fault($"{path}.start", $"The flowchart has no activity '{_startId}'.");
     }
 
+    IEnumerable<(string ActivityId, string Reason)> IChecksPublishing.FindFaults()
+    {
+        var faults = new FlowFaults(this);
+        var starts = Activities.Where(activity => activity.CanStartWorkflow).Prepend(DefaultStart()).OfType<Activity>();
+        return starts.SelectMany(start => faults.OfLoops(GraphFrom(start.Id))).Union(faults.OfMergeModes());
+    }
+
     protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
-        if (FindStart(context) is not { } start)
+        if ((Activities.FirstOrDefault(context.WorkflowExecutionContext.IsTrigger) ?? DefaultStart()) is not { } start)
         {
             await context.CompleteActivityAsync();
             return;
         }
 
-        var scope = new FlowScope();
-        scope.Visit(start.Id);
-        context.SetProperty(ScopeKey, scope);
-        context.SetProperty("Start", start.Id);
-        context.Schedule(start, OnChildCompletedAsync);
+        context.SetProperty(StateKey, new FlowState());
+        context.SetProperty(StartKey, start.Id);
+        Schedule(context, start.Id, goesBack: false);
+    }
+
+    internal override void OnChildStarting(ActivityExecutionContext context, ActivityExecutionContext child) =>
+        Visit(context, child).Enter(child);
+
+    internal ActivityExecutionContext Schedule(ActivityExecutionContext context, string step, bool goesBack)
+    {
+        Dictionary<string, object?>? input = goesBack ? new() { ["BackwardConnection"] = true } : null;
+        return context.WorkflowExecutionContext.Schedule(context, Find(step), OnChildCompletedAsync, [], input);
+    }
+
+    /// <summary>True if a step leaves the branches of a join for a way that leads behind the join, or ends the flowchart.</summary>
+    internal bool Bypasses(List<Connection> taken, JoinRegion region, FlowGraph graph)
+    {
+        if (taken.Exists(region.Branches.Contains))
+            return false;
+        var behind = graph.Walk([region.Join], _ => true).Select(connection => connection.Target).Append(region.Join).ToHashSet();
+        var ways = taken.Concat(graph.Walk(taken.Select(connection => connection.Target), _ => true));
+        return ways.Any(way => behind.Contains(way.Target) || Find(way.Target) is ITerminal);
     }
 
     private async ValueTask OnChildCompletedAsync(ActivityCompletedContext completed)
     {
-        var context = completed.TargetContext;
-        if (completed.ChildContext.ActivityDescriptor.IsTerminal)
-        {
-            await context.CompleteActivityAsync();
-            return;
-        }
-
-        var scope = context.GetProperty<FlowScope>(ScopeKey)!;
-        var outcomes = (completed.Result as Outcomes ?? Outcomes.Default).Names;
-        var visitor = new FlowVisitor(
-            this, context, scope, GraphFrom(context.GetProperty<string>("Start")!),
-            (activity, goesBack) => Schedule(context, activity, goesBack));
-        visitor.Leave(completed.ChildContext.Activity.Id, outcomes);
-        context.SetProperty(ScopeKey, scope);
-        if (context.Children.Count == 0)
+        var (context, child, result) = completed;
+        var endsAtOnce = child.ActivityDescriptor.IsTerminal && child.Activity is not End;
+        if (child.Activity is End)
+            Visit(context, child).End();
+        else if (!endsAtOnce)
+            Visit(context, child).Leave(child, (result as Outcomes ?? Outcomes.Default).Names);
+        if (endsAtOnce || context.Children.Count == 0)
             await context.CompleteActivityAsync();
     }
 
-    private void Schedule(ActivityExecutionContext context, Activity activity, bool goesBack) =>
-        context.Schedule(activity, OnChildCompletedAsync, input: goesBack ? new() { ["BackwardConnection"] = true } : null);
+    private FlowVisitor Visit(ActivityExecutionContext context, ActivityExecutionContext child)
+    {
+        var graph = GraphFrom(context.GetProperty<string>(StartKey)!);
+        var state = context.GetProperty<FlowState>(StateKey)
+            ?? context.GetProperty<FlowCounters>(FlowCounters.Key)!.ToState(this, context, graph, child.Activity.Id);
+        context.SetProperty(StateKey, state);
+        context.State.Properties!.Remove(FlowCounters.Key);
+        return new FlowVisitor(this, context, state, graph);
+    }
 
-    private Activity? FindStart(ActivityExecutionContext context) =>
-        Activities.FirstOrDefault(context.WorkflowExecutionContext.IsTrigger)
-        ?? Activities.FirstOrDefault(activity => activity.Id == _startId)
+    private Activity? DefaultStart() =>
+        Activities.FirstOrDefault(activity => activity.Id == _startId)
         ?? Activities.FirstOrDefault(activity => activity is Start)
         ?? Activities.FirstOrDefault(activity => activity.CanStartWorkflow)
         ?? Activities.FirstOrDefault(activity => Connections.All(connection => connection.Target != activity.Id))
         ?? Activities.FirstOrDefault();
 
-    private FlowGraph GraphFrom(string start)
-    {
-        lock (_graphs)
-        {
-            if (!_graphs.TryGetValue(start, out var graph))
-                _graphs[start] = graph = new FlowGraph(start, Connections);
-            return graph;
-        }
-    }
+    private FlowGraph GraphFrom(string start) => _graphs.GetOrAdd(start, id => new FlowGraph(id, Connections, IsFork));
+
+    private bool IsFork(string step) => Find(step) is FlowFork or FlowSwitch { Mode.Expression.Value: nameof(SwitchMode.MatchAny) };
 }
 
 [Activity("Elsa", "Flow", "A milestone activity that marks the start of a flowchart.")]

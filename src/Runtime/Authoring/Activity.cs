@@ -37,6 +37,11 @@ public abstract class Activity
 
     internal virtual ValueTask InvokeAsync(ActivityExecutionContext context) => ExecuteAsync(context);
 
+    /// <summary>An exception becomes an incident of the child.</summary>
+    internal virtual void OnChildStarting(ActivityExecutionContext context, ActivityExecutionContext child)
+    {
+    }
+
     protected virtual ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
         Execute(context);

@@ -63,7 +63,7 @@ public sealed partial class WorkflowExecutionContext
         return context;
     }
 
-    internal void Schedule(
+    internal ActivityExecutionContext Schedule(
         ActivityExecutionContext owner,
         Activity activity,
         ActivityCompletionCallback callback,
@@ -82,6 +82,7 @@ public sealed partial class WorkflowExecutionContext
         context.MarkChanged();
         foreach (var variable in variables)
             Declare(context, variable);
+        return context;
     }
 
     internal void Requeue(ActivityExecutionContext context)

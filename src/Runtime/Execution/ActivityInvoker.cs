@@ -20,6 +20,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         LogStart(context);
         await InvokeAsync(context, "execute", async () =>
         {
+            if (context.ParentActivityExecutionContext is { } owner)
+                owner.Activity.OnChildStarting(owner, context);
             InputEvaluation.DeclareVariables(context);
             InputEvaluation.Evaluate(context);
             await (StandIn ?? context.Activity.InvokeAsync)(context);

@@ -11,7 +11,7 @@ public sealed class FlowchartTests
     [InlineData("WaitAll", false)]
     [InlineData("WaitAllActive", true)]
     [InlineData("WaitAny", true)]
-    public async Task Branch_that_is_not_taken_does_not_hold_up_the_join(string? mode, bool joinRuns)
+    public async Task Branch_that_is_not_taken_holds_up_only_a_join_that_waits_for_all(string? mode, bool joinRuns)
     {
         await using var runtime = await TestRuntime.StartAsync();
         var meeting = mode is null ? Write("M", "joined") : Join("M", mode);
@@ -19,7 +19,7 @@ public sealed class FlowchartTests
             [Activity("Elsa.Start", "S"), Decision("D", "true"), Write("A", "a"), Write("B", "b"), meeting, Write("After", "after")],
             "S->D", "D:True->A", "D:False->B", "A->M", "B->M", "M->After")));
 
-        run.SubStatus.ShouldBe(WorkflowSubStatus.Finished);
+        run.SubStatus.ShouldBe(joinRuns ? WorkflowSubStatus.Finished : WorkflowSubStatus.Suspended);
         runtime.Lines.ShouldBe(joinRuns ? mode is null ? ["a", "joined", "after"] : ["a", "after"] : ["a"]);
     }
 
