@@ -1,0 +1,85 @@
+namespace Masterplan.Runtime.Tests.Activities.Drawings;
+
+/// <summary>Nests decisions, forks and loops, then adds connections across them. Each loop takes the port Again, so it ends.</summary>
+internal sealed class DrawingGenerator(Random random, string prefix)
+{
+    private readonly List<Step> _steps = [];
+    private readonly List<Line> _lines = [];
+
+    private bool IsBody => prefix.Length > 1;
+
+    public static Drawing Of(int seed) => new DrawingGenerator(new Random(seed), "s").Draw(size: 4 + (seed % 6));
+
+    private Drawing Draw(int size)
+    {
+        Add(Block([], size), Pick(Kind.Work, Kind.Work, Kind.End));
+        for (var i = random.Next(4); i > 0; i--)
+            AddCrossing();
+        return new(_steps, [.. _lines.Distinct().OrderBy(_ => random.Next())]);
+    }
+
+    /// <summary>Takes and returns connections that have no target yet.</summary>
+    private List<Line> Block(List<Line> open, int size)
+    {
+        if (size <= 0)
+            return open;
+        if (size == 1)
+            return Port(Add(open, Pick(Kind.Work, Kind.Work, Kind.Wait, Kind.Wait, Kind.Join, Kind.Fault, Kind.Child)));
+        var part = random.Next(1, size);
+        return random.Next(12) switch
+        {
+            0 or 1 => Block(Block(open, part), size - part),
+            2 or 3 => Branches(Add(open, Kind.Work, Choices()), "Yes", "No"),
+            4 => Branches(Add(open, Kind.Fork, "Yes+No"), "Yes", "No"),
+            5 or 6 => Branches(Add(open, Kind.Work), "Done", "Done"),
+            7 => SideBranch(open, size),
+            8 when !IsBody => Port(Add(open, Kind.ForEach, body: new DrawingGenerator(random, $"s{_steps.Count}b").Draw(size - 1))),
+            8 => SideBranch(open, size),
+            _ => Loop(open, size),
+        };
+
+        List<Line> Branches(string split, string left, string right) =>
+            [.. Block(Port(split, left), part - random.Next(2)), .. Block(Port(split, right), size - part)];
+    }
+
+    private List<Line> Loop(List<Line> open, int size)
+    {
+        var entry = $"{prefix}{_steps.Count}";
+        var plan = Pick("Again,Yes", "Again,Again,Yes", "Again,Yes,Again,Yes", "Yes,Again,Yes", "Again+Yes,Yes");
+        var decision = Add(Block(open, size - random.Next(1, 3)), Kind.Work, plan);
+        Connect(Block(Port(decision, "Again"), random.Next(2)), entry);
+        return Port(decision, "Yes");
+    }
+
+    private List<Line> SideBranch(List<Line> open, int size)
+    {
+        var split = Add(open, Kind.Work, Choices());
+        Add(Block(Port(split, Pick("Yes", "No")), size - 1), Pick(Kind.Work, IsBody ? Kind.Break : Kind.Work, Kind.End));
+        return Port(split, "Yes");
+    }
+
+    private void AddCrossing()
+    {
+        var from = Pick([.. _lines]);
+        var later = _steps.SkipWhile(step => step.Id != from.From).Skip(1).ToArray();
+        _lines.Add(from with { To = Pick(from.Port == "Again" ? [.. _steps] : later).Id });
+        if (!new Paths(new(_steps, _lines)).HasMeaning())
+            _lines.RemoveAt(_lines.Count - 1);
+    }
+
+    private string Add(List<Line> open, Kind kind, string plan = "Done", Drawing? body = null)
+    {
+        var id = $"{prefix}{_steps.Count}";
+        _steps.Add(new(id, kind, Pick("None", "None", "Stream", "Merge", "Converge", "Race", "Race", "Cascade", "Cascade"), plan, body));
+        Connect(open, id);
+        return id;
+    }
+
+    private static List<Line> Port(string step, string port = "Done") => [new(step, port, "")];
+
+    private void Connect(List<Line> open, string target) => _lines.AddRange(open.Select(line => line with { To = target }));
+
+    private string Choices() => Pick("Yes", "No", "Yes,No", "No,Yes", "Yes,No,Yes", "Yes+No", "Yes+No,Yes", "Yes,,No");
+
+    private T Pick<T>(params T[] choices) => choices[random.Next(choices.Length)];
+}

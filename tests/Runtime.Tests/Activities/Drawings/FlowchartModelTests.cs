@@ -1,0 +1,63 @@
+using static Masterplan.Runtime.Tests.Flow;
+
+namespace Masterplan.Runtime.Tests.Activities.Drawings;
+
+public sealed class FlowchartModelTests
+{
+    private const int Batch = 500;
+
+    private static readonly double[] CrashChances = [0, 0.05, 0, 0.2, 1];
+
+    public static TheoryData<int> FirstSeeds => [.. Enumerable.Range(0, 20_000 / Batch).Select(batch => batch * Batch)];
+
+    [Fact]
+    [Trait("Length", "short")]
+    public Task Runtime_matches_the_model_in_500_drawings() => CompareAsync(0);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [MemberData(nameof(FirstSeeds))]
+    public Task Runtime_matches_the_model_in_20000_drawings(int firstSeed) => CompareAsync(firstSeed);
+
+    [Fact]
+    public async Task Failure_shrinks_to_a_small_drawing()
+    {
+        static bool Fails(Drawing drawing) => HasMeaning(drawing) && new RunModel(drawing, 0).Marks.Contains("stuck");
+        var large = Enumerable.Range(0, Batch).Select(DrawingGenerator.Of).First(drawing => drawing.Steps.Count > 12 && Fails(drawing));
+
+        var small = await large.ShrinkAsync(drawing => Task.FromResult(Fails(drawing)));
+
+        small.Steps.Count.ShouldBeLessThan(5);
+    }
+
+    private static async Task CompareAsync(int firstSeed)
+    {
+        await using var runtime = await TestRuntime.StartAsync(works: false);
+        var child = Definition(Drawing.ChildId, Activity("Elsa.Start", "Start"));
+        await runtime.Definitions.ImportAsync(child.ToJsonString(), TestContext.Current.CancellationToken);
+        var marks = new HashSet<string>();
+        foreach (var seed in Enumerable.Range(firstSeed, Batch))
+        {
+            var drawing = DrawingGenerator.Of(seed);
+            if (await DifferenceAsync(drawing, seed) is null)
+                continue;
+            var small = await drawing.ShrinkAsync(async one => HasMeaning(one) && await DifferenceAsync(one, seed) is not null);
+            Assert.Fail($"Seed {seed}: {small}\n{await DifferenceAsync(small, seed)}");
+        }
+
+        string[] situations = [.. Enum.GetNames<Kind>(), "None", "Stream", "Merge", "Converge", "Race", "Cascade", "stuck", "bypassed"];
+        situations.ShouldBeSubsetOf(marks);
+
+        async Task<string?> DifferenceAsync(Drawing drawing, int seed)
+        {
+            var model = new RunModel(drawing, seed);
+            marks.UnionWith(model.Marks);
+            var id = await runtime.StartRunAsync(Definition($"drawing-{Guid.NewGuid():n}", drawing.ToJson()));
+            var trace = await new DrawingRun(runtime, id, seed, CrashChances[seed % CrashChances.Length]).TraceAsync();
+            return trace.SequenceEqual(model.Trace) ? null : $"model:   {string.Join(' ', model.Trace)}\nruntime: {string.Join(' ', trace)}";
+        }
+    }
+
+    private static bool HasMeaning(Drawing drawing) =>
+        new Paths(drawing).HasMeaning() && drawing.Steps.TrueForAll(step => step.Body is null || HasMeaning(step.Body));
+}
