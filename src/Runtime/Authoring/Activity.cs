@@ -30,7 +30,7 @@ public abstract class Activity
 
     public Dictionary<string, object> Metadata { get; set; } = [];
 
-    internal bool CanStartWorkflow => CustomProperties.GetValueOrDefault("canStartWorkflow") is true;
+    internal bool CanStartWorkflow { get; set; }
 
     internal static string NameOf(Type type) =>
         $"{type.GetCustomAttribute<ActivityAttribute>()?.Namespace ?? type.Namespace}.{type.Name.Split('`')[0]}";

@@ -80,6 +80,7 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         activity.Name = References.Text(json["name"]);
         activity.Metadata = Map(json["metadata"]);
         activity.CustomProperties = Map(json["customProperties"]);
+        activity.CanStartWorkflow = TriggerFlag.IsSet(json);
     }
 
     public static Dictionary<string, object> Map(JsonNode? node) =>

@@ -40,7 +40,7 @@ public static class UnreachableSteps
         var start = End(chart["start"]);
         var named =
             activities.Where(activity => Id(activity) == start || References.Text(activity["type"]) == "Elsa.Start"
-                || References.IsTrue((activity["customProperties"] as JsonObject)?["canStartWorkflow"]))
+                || TriggerFlag.IsSet(activity))
             .Select(Id).ToList();
         return named.Count > 0 ? named : [.. activities.Select(Id).OrderBy(targets.Contains).Take(1)];
     }

@@ -112,7 +112,8 @@ internal sealed class ScheduleBoard(
 
         return (root?["activities"] as JsonArray ?? [])
             .Where(step => $"{step?["type"]}" is HttpEndpoint.TypeName or "Elsa.Event")
-            .Any(step => References.IsTrue((step?["customProperties"] as JsonObject)?["canStartWorkflow"]));
+            .OfType<JsonObject>()
+            .Any(TriggerFlag.IsSet);
     }
 
     private static List<string> AfterStart(WorkflowDefinition workflow)

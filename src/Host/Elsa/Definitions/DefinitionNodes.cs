@@ -27,8 +27,7 @@ internal static class DefinitionNodes
     public static string NameOf(JsonObject activity) =>
         References.Text((activity["metadata"] as JsonObject)?["displayText"]) ?? $"{activity["id"]}";
 
-    public static bool IsTrigger(JsonObject activity) =>
-        References.IsTrue((activity["customProperties"] as JsonObject)?["canStartWorkflow"]);
+    public static bool IsTrigger(JsonObject activity) => TriggerFlag.IsSet(activity);
 
     /// <summary>Null if the input is unset or computed.</summary>
     public static string? Literal(JsonNode? input)
@@ -59,7 +58,6 @@ internal static class ActivityCompletion
 {
     public const string Workflow = "Workflow1";
     private static readonly string[] Maps = ["metadata", "customProperties"];
-    private static readonly string[] Flags = ["canStartWorkflow", "runAsynchronously"];
     private static readonly Dictionary<string, string[]> Lists = new(StringComparer.Ordinal)
     {
         ["Elsa.Flowchart"] = ["activities", "connections", "variables"],
@@ -74,8 +72,8 @@ internal static class ActivityCompletion
             activity["version"] = registry.Find(References.Text(activity["type"]) ?? "")?.Version ?? 1;
         foreach (var map in Maps.Where(map => activity[map] is not JsonObject))
             activity[map] = new JsonObject();
-        foreach (var flag in Flags)
-            activity["customProperties"]![flag] = References.IsTrue(activity["customProperties"]![flag]);
+        TriggerFlag.Normalize(activity);
+        activity["customProperties"]!["runAsynchronously"] = References.IsTrue(activity["customProperties"]!["runAsynchronously"]);
         if (Lists.TryGetValue(References.Text(activity["type"]) ?? "", out var lists))
             foreach (var list in lists.Where(list => activity[list] is not JsonArray))
                 activity[list] = new JsonArray();

@@ -73,6 +73,7 @@ internal sealed class StableForm(IActivityRegistry registry)
         step["authorize"] ??= defaults["authorize"]?.DeepClone();
         ((step["metadata"] as JsonObject)?["designer"] as JsonObject)?.Remove("size");
         RemoveAll(step["metadata"], IsBlank);
+        TriggerFlag.Normalize(step);
         RemoveBlank(step["customProperties"], "canStartWorkflow", "runAsynchronously", "notFoundConnections");
         Items(step["variables"]).ForEach(ReduceVariable);
         RemoveBlank(step, "metadata", "customProperties", "variables");
