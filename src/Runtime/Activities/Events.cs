@@ -17,6 +17,8 @@ public sealed class Event : Activity<object?>, ITrigger
     {
         if (context.IsTriggerOfWorkflow)
             return OnEventAsync(context);
+        if (context.WorkflowExecutionContext.Inbox.Take(EventName.Get(context)) is { } early)
+            return CompleteAsync(context, early.GetValueOrDefault(EventStimulus.InputKey));
         context.CreateBookmark(new CreateBookmarkArgs
         {
             Stimulus = new EventStimulus(EventName.Get(context)),
@@ -26,9 +28,12 @@ public sealed class Event : Activity<object?>, ITrigger
         return ValueTask.CompletedTask;
     }
 
-    private ValueTask OnEventAsync(ActivityExecutionContext context)
+    private ValueTask OnEventAsync(ActivityExecutionContext context) =>
+        CompleteAsync(context, context.GetWorkflowInput<object>(EventStimulus.InputKey));
+
+    private ValueTask CompleteAsync(ActivityExecutionContext context, object? payload)
     {
-        context.Set(Result, context.GetWorkflowInput<object>(EventStimulus.InputKey));
+        context.Set(Result, payload);
         return context.CompleteActivityAsync();
     }
 }

@@ -18,6 +18,7 @@ public sealed partial class WorkflowExecutionContext
         CancellationToken = cancellationToken;
         _time = services.GetRequiredService<TimeProvider>();
         Checkpoint = new Checkpoint(instance) { StoredParts = StoredParts };
+        Inbox = new EventInbox(this);
     }
 
     public string Id => Instance.Id;
@@ -39,6 +40,8 @@ public sealed partial class WorkflowExecutionContext
     internal SortedDictionary<long, ActivityExecutionContext> Pending { get; } = [];
 
     internal List<Bookmark> BookmarkList { get; } = [];
+
+    internal EventInbox Inbox { get; }
 
     internal HashSet<ActivityExecutionContext> Changed { get; } = [];
 

@@ -14,6 +14,7 @@ internal static class InstanceEnding
         CancelBelow(workflow, workflow.RootContext);
         workflow.RemoveBookmarks(_ => true);
         workflow.Pending.Clear();
+        workflow.Inbox.Close();
         EndRoot(workflow, now);
         instance.Status = WorkflowStatus.Finished;
         instance.SubStatus = workflow.FinishReason switch

@@ -1,6 +1,7 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution;
 
@@ -96,6 +97,9 @@ internal sealed class InstanceExecution(
         workflow.Checkpoint.DoneWorkItems.Add(item.Id);
         switch (item.Kind)
         {
+            case WorkItemKind.ResumeBookmark when AddressedEvents.NameOf(item) is { } name:
+                await EventDelivery.DeliverAsync(workflow, invoker, name, item);
+                break;
             case WorkItemKind.ResumeBookmark:
                 await ResumeAsync(bookmark => bookmark.Id == item.TargetId, item.Payload);
                 break;

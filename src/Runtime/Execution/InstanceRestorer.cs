@@ -19,6 +19,8 @@ internal static class InstanceRestorer
                 contexts.Add(RuntimeJson.Deserialize<ContextState>(part.Json)!);
             else if (part.Key.StartsWith(PartKeys.VariablePrefix, StringComparison.Ordinal))
                 variables.Add(part);
+            else if (part.Key.StartsWith(EventInbox.PartPrefix, StringComparison.Ordinal))
+                workflow.Inbox.Restore(part.Key, part.Json);
             else
                 RestoreValues(workflow, part);
         }

@@ -55,7 +55,7 @@ internal static class Announcements
         foreach (var announcer in workflow.ServiceProvider.GetServices<IRunAnnouncer>())
             foreach (var announcement in await announcer.AnnounceAsync(instance, checkpoint.NewIncidents))
                 checkpoint.PublishedEvents.Add(
-                    EventPublication.Of(announcement.EventName, announcement.Payload, announcement.CorrelationId));
+                    EventPublication.Of(announcement.EventName, announcement.Payload, announcement.CorrelationId) with { IsKept = false });
     }
 }
 

@@ -43,7 +43,8 @@ public interface IWorkflowRuntime
 
     /// <summary>
     /// Resumes activities that wait for the event, and starts workflows with the correlation id. With an instance id, only that run is
-    /// resumed. Returns the number of both.
+    /// resumed. Returns the number of both. An event with either id waits for the runs that have this id.
+    /// Throws <see cref="RunStateException"/> if the named run has ended, or has too many unused events.
     /// </summary>
     Task<int> PublishEventAsync(
         string eventName, object? payload = null, string? correlationId = null, string? instanceId = null,

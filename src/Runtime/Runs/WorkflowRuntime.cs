@@ -48,8 +48,15 @@ internal sealed partial class WorkflowRuntime(
         CancellationToken cancellationToken = default)
     {
         var (published, now) = (EventPublication.Of(eventName, payload, correlationId, instanceId), time.GetUtcNow());
-        var outcome = await store.WriteAsync(session => EventPublication.Publish(session, published, now));
+        var outcome = await store.WriteAsync(session =>
+        {
+            AddressedEvents.CheckRun(session, published);
+            return EventPublication.Publish(session, published, now);
+        });
         notifications.Notify(outcome);
+        if (outcome is { Resumed: [], Started: [], Early: [], Full: [var full, ..] })
+            throw new RunStateException(full, $"The event '{eventName}' was not delivered: run '{full}' has too many unused events. "
+                + "Send it again when the run waits for it.");
         return outcome.Resumed.Count + outcome.Started.Count;
     }
 

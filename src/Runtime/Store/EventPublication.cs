@@ -16,39 +16,49 @@ internal static class EventPublication
 
     /// <summary>With an instance id, the event is for that run only.</summary>
     public static PublishedEvent Of(string eventName, object? payload, string? correlationId, string? instanceId = null) => new(
-        EventStimulus.BookmarkName,
-        Bookmark.HashOf(EventStimulus.BookmarkName, new EventStimulus(eventName)),
+        eventName,
         string.IsNullOrEmpty(correlationId) ? null : correlationId,
         instanceId,
         RuntimeJson.Serialize(new Dictionary<string, object?> { [EventStimulus.InputKey] = payload }));
 
+    public static string HashOf(string eventName) => Bookmark.HashOf(EventStimulus.BookmarkName, new EventStimulus(eventName));
+
     public static EventOutcome Publish(WriteSession session, PublishedEvent published, DateTimeOffset now)
     {
-        // Read before any run starts, so that the event does not also resume the runs that it starts.
-        var waiting = session.Rows(
-            Waiting, row => (Bookmark: row.GetString(0), Instance: row.GetString(1)), published.BookmarkName, published.Hash,
-            published.CorrelationId, published.InstanceId);
-        foreach (var (bookmark, instance) in waiting)
-            session.Add(new SqlStatement(
-                Sql.InsertWorkItem, InstanceFactory.Hash($"{published.Id}|{bookmark}"), instance, WorkItemKind.ResumeBookmark, bookmark,
-                published.Input, now));
+        // Before any run starts, so that the event does not also resume the runs that it starts.
+        var outcome = Resume(session, published, now);
         var started = new List<InstanceRow>();
         var refused = new List<(string, string)>();
-        foreach (var trigger in published.InstanceId is null ? Triggers(session, published) : [])
+        foreach (var trigger in published.InstanceId is null ? Triggers(session, HashOf(published.Name)) : [])
             if (ActivationRule.FindBlocking(session, trigger.Activation, trigger.DefinitionId, published.CorrelationId) is { } running)
                 refused.Add((trigger.DefinitionId, running));
             else
                 started.Add(Start(session, trigger, published, now));
-        return new EventOutcome(waiting.ConvertAll(found => found.Instance), started, refused);
+        return outcome with { Started = started, Refused = refused };
     }
 
-    private static List<TriggerRow> Triggers(WriteSession session, PublishedEvent published) => session.Rows(
+    private static EventOutcome Resume(WriteSession session, PublishedEvent published, DateTimeOffset now)
+    {
+        var waiting = session.Rows(
+            Waiting, row => (Bookmark: row.GetString(0), Instance: row.GetString(1)), EventStimulus.BookmarkName, HashOf(published.Name),
+            published.CorrelationId, published.InstanceId);
+        var runs = waiting.ConvertAll(found => found.Instance);
+        if (published.IsKept)
+            return AddressedEvents.Send(session, published, runs, now);
+        foreach (var (bookmark, instance) in waiting)
+            session.Add(new SqlStatement(
+                Sql.InsertWorkItem, InstanceFactory.Hash($"{published.Id}|{bookmark}"), instance, WorkItemKind.ResumeBookmark, bookmark,
+                published.Input, now));
+        return new EventOutcome(runs, [], []);
+    }
+
+    private static List<TriggerRow> Triggers(WriteSession session, string hash) => session.Rows(
         Starting,
         row => new TriggerRow(
-            row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt32(3), row.GetString(4), published.BookmarkName, published.Hash,
+            row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt32(3), row.GetString(4), EventStimulus.BookmarkName, hash,
             Payload: null, (ActivationStrategy)row.GetInt32(5), DueAt: null),
-        published.BookmarkName,
-        published.Hash);
+        EventStimulus.BookmarkName,
+        hash);
 
     private static InstanceRow Start(WriteSession session, TriggerRow trigger, PublishedEvent published, DateTimeOffset now)
     {

@@ -58,7 +58,14 @@ internal sealed class Checkpoint(InstanceRow instance)
 
 /// <summary><c>Resumed</c> has one run per bookmark. <c>Refused</c> has workflows that an unfinished run prevented from starting.</summary>
 internal sealed record EventOutcome(
-    IReadOnlyList<string> Resumed, IReadOnlyList<InstanceRow> Started, IReadOnlyList<(string DefinitionId, string Running)> Refused);
+    IReadOnlyList<string> Resumed, IReadOnlyList<InstanceRow> Started, IReadOnlyList<(string DefinitionId, string Running)> Refused)
+{
+    /// <summary>Runs that got the event before they wait for it.</summary>
+    public IReadOnlyList<string> Early { get; init; } = [];
+
+    /// <summary>Runs that did not get the event, because they have too many unused ones.</summary>
+    public IReadOnlyList<string> Full { get; init; } = [];
+}
 
 internal enum FinishReason
 {

@@ -61,10 +61,16 @@ internal sealed record NewInstance(InstanceRow Row, IReadOnlyDictionary<string, 
     public ActivationStrategy Activation { get; init; }
 }
 
-internal sealed record PublishedEvent(string BookmarkName, string Hash, string? CorrelationId, string? InstanceId, string Input)
+internal sealed record PublishedEvent(string Name, string? CorrelationId, string? InstanceId, string Input)
 {
-    /// <summary>The ids of work items and runs derive from this one, so that a repeated write creates no duplicates.</summary>
-    public string Id { get; } = IdentityGenerator.LongId();
+    /// <summary>
+    /// The ids of work items and runs derive from this one, so that a repeated write creates no duplicates.
+    /// It also orders the events of one instant.
+    /// </summary>
+    public string Id { get; } = IdentityGenerator.NextId() + IdentityGenerator.GenerateId();
+
+    /// <summary>If true, runs with the event's address keep it until they wait for it.</summary>
+    public bool IsKept { get; init; } = (InstanceId ?? CorrelationId) is not null;
 }
 
 /// <summary>UTC ticks sort correctly in both databases.</summary>
@@ -83,7 +89,7 @@ internal sealed record PausedSchedule(string DefinitionId, string ActivityId, Da
 
 internal enum WorkItemKind
 {
-    /// <summary>Resumes the bookmark <c>TargetId</c>.</summary>
+    /// <summary>Resumes the bookmark <c>TargetId</c>, or delivers the event that it names.</summary>
     ResumeBookmark,
 
     /// <summary>A dispatched run has ended. Resumes the activity execution <c>TargetId</c>.</summary>

@@ -144,8 +144,10 @@ internal sealed class TriggerNotifications(RunQueue queue, RunEventHub events, I
 {
     public void Notify(EventOutcome outcome)
     {
-        foreach (var instance in outcome.Resumed)
+        foreach (var instance in outcome.Resumed.Concat(outcome.Early))
             queue.Signal(instance);
+        foreach (var instance in outcome.Full)
+            log.LogWarning("An event was not delivered, because run '{InstanceId}' has too many unused events.", instance);
         foreach (var run in outcome.Started)
             Started(run);
         foreach (var (definition, running) in outcome.Refused)
