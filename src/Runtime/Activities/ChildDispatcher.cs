@@ -30,7 +30,7 @@ internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, Runtim
         if (waits && options.InheritedInput is { } inherit)
             foreach (var (name, value) in inherit(context, child.Inputs.Select(declared => declared.Name), values.Keys))
                 values.TryAdd(name, value);
-        workflow.Checkpoint.Children.Add(InstanceFactory.Create(new InstanceRow
+        var row = new InstanceRow
         {
             Id = id,
             DefinitionId = definition.DefinitionId,
@@ -43,9 +43,9 @@ internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, Runtim
             RootInstanceId = workflow.Instance.RootInstanceId,
             ChildIndex = index,
             CreatedAt = workflow.Now,
-        },
-            values) with
-        { Activation = activation });
+        };
+        var run = InstanceFactory.Create(row, values) with { Activation = activation };
+        workflow.Checkpoint.Children.Add(Lineage.Below(workflow, waits).AddTo(run));
         return id;
     }
 

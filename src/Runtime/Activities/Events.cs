@@ -1,4 +1,5 @@
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Activities;
@@ -53,8 +54,9 @@ public sealed class PublishEvent : CodeActivity
     protected override void Execute(ActivityExecutionContext context)
     {
         var workflow = context.WorkflowExecutionContext;
-        workflow.Checkpoint.PublishedEvents.Add(EventPublication.Of(
-            EventName.Get(context), context.Get(Payload), context.Get(CorrelationId), context.Get(IsLocalEvent) ? workflow.Id : null));
+        var published = EventPublication.Of(
+            EventName.Get(context), context.Get(Payload), context.Get(CorrelationId), context.Get(IsLocalEvent) ? workflow.Id : null);
+        workflow.Checkpoint.PublishedEvents.Add(published with { Lineage = Lineage.Below(workflow, waits: false) });
     }
 }
 

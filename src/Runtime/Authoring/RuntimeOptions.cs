@@ -11,6 +11,15 @@ public sealed record RuntimeOptions
     /// <summary>Activities mostly wait for I/O, so this exceeds the number of cores.</summary>
     public int MaxConcurrency { get; init; } = 64;
 
+    /// <summary>The levels of workflows that start each other.</summary>
+    public int MaxDepth { get; init; } = 100;
+
+    /// <summary>The runs that follow from one start.</summary>
+    public int MaxRuns { get; init; } = 100_000;
+
+    /// <summary>The steps of all runs that follow from one start. Attempts of a waiting step do not count.</summary>
+    public int MaxSteps { get; init; } = 1_000_000;
+
     public string HostName { get; init; } = $"{Environment.MachineName}:{Environment.ProcessId}";
 
     /// <summary>Leases are renewed after a third of this time.</summary>

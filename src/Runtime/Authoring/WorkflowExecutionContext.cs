@@ -19,6 +19,7 @@ public sealed partial class WorkflowExecutionContext
         _time = services.GetRequiredService<TimeProvider>();
         Checkpoint = new Checkpoint(instance) { StoredParts = StoredParts };
         Inbox = new EventInbox(this);
+        Lineage = new Lineage(instance.RootInstanceId, Depth: 0);
     }
 
     public string Id => Instance.Id;
@@ -40,6 +41,8 @@ public sealed partial class WorkflowExecutionContext
     internal SortedDictionary<long, ActivityExecutionContext> Pending { get; } = [];
 
     internal List<Bookmark> BookmarkList { get; } = [];
+
+    internal Lineage Lineage { get; set; }
 
     internal EventInbox Inbox { get; }
 

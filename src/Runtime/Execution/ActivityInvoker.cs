@@ -47,12 +47,16 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         workflow.ResumeInput = null;
     }
 
-    public async Task SuspendAfterHostDeathsAsync(ActivityExecutionContext context)
-    {
-        workflow.Pending.Remove(context.State.Sequence);
-        context.Fault(new FaultException("HostDied", "Runtime", "Host",
+    public Task SuspendAfterHostDeathsAsync(ActivityExecutionContext context) =>
+        RefuseAsync(context, new FaultException("HostDied", "Runtime", "Host",
             "The host died three times while it executed this step, the last time with no other step running. Check the host's log and "
                 + "memory, then retry or skip the step."));
+
+    /// <summary>Gives a step an incident without executing it.</summary>
+    public async Task RefuseAsync(ActivityExecutionContext context, Exception cause)
+    {
+        workflow.Pending.Remove(context.State.Sequence);
+        context.Fault(cause);
         Settle(context);
         await CompleteOwnersAsync();
     }
@@ -166,6 +170,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.AddExecutionLogEntry("Faulted", error.Message);
         workflow.Checkpoint.Executions[context.Id] = context;
         workflow.Checkpoint.NewIncidents.Add(IncidentOf(context, error));
+        if (error is RunLimitException)
+            return;
         var suspends = workflow.Graph.Nodes.Any(node => options.SuspendsWith(node.Descriptor.ClrType));
         if (workflow.Graph.Workflow.FaultsOnIncident ?? (options.FaultOnIncident && !suspends))
         {

@@ -46,7 +46,7 @@ internal sealed class InstanceExecution(
             }
 
             for (var i = 0; i < MostRouted && NextRouting() is { } routing; i++)
-                await invoker.ExecuteAsync(routing);
+                await ExecuteAsync(routing);
         }
         catch (OperationCanceledException) when (workflow.CancellationToken.IsCancellationRequested)
         {
@@ -66,10 +66,18 @@ internal sealed class InstanceExecution(
         else if (NextDue() is { } bookmark)
             await invoker.ResumeAsync(bookmark, null);
         else if (NextPending() is { } context)
-            await invoker.ExecuteAsync(context);
+            await ExecuteAsync(context);
         else
             return false;
         return true;
+    }
+
+    private async Task ExecuteAsync(ActivityExecutionContext step)
+    {
+        if (await services.Limits.CountAsync(step) is { } limit)
+            await invoker.RefuseAsync(step, limit);
+        else
+            await invoker.ExecuteAsync(step);
     }
 
     /// <summary>An activity stopped because the run was cancelled or the host stops. In the second case, it runs again later.</summary>

@@ -50,6 +50,9 @@ internal static class InstanceRestorer
             case PartKeys.Properties:
                 workflow.PropertyData = RuntimeJson.Deserialize<Dictionary<string, object?>>(part.Json)!;
                 break;
+            case Lineage.PartKey:
+                workflow.Lineage = RuntimeJson.Deserialize<Lineage>(part.Json)!;
+                break;
             case PartKeys.Outputs:
                 workflow.Outputs = RuntimeJson.Deserialize<OutputRegister>(part.Json)!;
                 break;

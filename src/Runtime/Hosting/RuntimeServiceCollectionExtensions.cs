@@ -82,6 +82,7 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<IHostMessageReceiver, HostMessageReceiver>();
         services.AddSingleton<ExecutionServices>();
         services.AddSingleton<ConcurrencyLimit>();
+        services.AddSingleton<RunLimits>();
         services.AddSingleton<InstanceRunner>();
         services.AddSingleton<ChildDispatcher>();
         services.AddSingleton<HttpSender>();

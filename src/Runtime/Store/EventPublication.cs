@@ -65,7 +65,7 @@ internal static class EventPublication
         var input = RuntimeJson.Deserialize<Dictionary<string, object?>>(published.Input)!;
         var run = InstanceFactory.Create(
             trigger, InstanceFactory.Hash($"{published.Id}|{trigger.Id}"), published.CorrelationId, input, now);
-        session.Add(CheckpointStatements.Of(run));
+        session.Add(CheckpointStatements.Of(published.Lineage?.AddTo(run) ?? run));
         return run.Row;
     }
 }

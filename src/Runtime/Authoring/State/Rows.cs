@@ -71,6 +71,9 @@ internal sealed record PublishedEvent(string Name, string? CorrelationId, string
 
     /// <summary>If true, runs with the event's address keep it until they wait for it.</summary>
     public bool IsKept { get; init; } = (InstanceId ?? CorrelationId) is not null;
+
+    /// <summary>For the runs that the event starts, if a step has published it.</summary>
+    public Lineage? Lineage { get; init; }
 }
 
 /// <summary>UTC ticks sort correctly in both databases.</summary>
