@@ -44,9 +44,10 @@ public sealed class For : Activity, ILoop
 }
 
 [Activity("Elsa", "Looping", "Iterate over a set of values.")]
-public sealed class ForEach : Activity, ILoop
+public sealed class ForEach : Activity, ILoop, IReadsInputsOnce
 {
     private const string NextKey = "CurrentIndex";
+    private const string OffsetKey = "Offset";
 
     private string ItemsName => $"{Id}.Items";
 
@@ -69,16 +70,20 @@ public sealed class ForEach : Activity, ILoop
     private async ValueTask NextAsync(ActivityExecutionContext context)
     {
         var index = context.GetProperty<int>(NextKey);
-        var items = context.GetVariable<List<object?>>(ItemsName) ?? [];
-        if (Body is null || index >= items.Count || context.IsBreaking)
+        var items = context.VisibleBlocks().First(block => block.Variable.Name == ItemsName).Json;
+        var start = context.GetProperty<int?>(OffsetKey) ?? ArrayText.StartOf(items, index);
+        var end = ArrayText.EndOf(items, start);
+        if (Body is null || end == start || context.IsBreaking)
         {
             await context.CompleteActivityAsync();
             return;
         }
 
+        var item = RuntimeJson.Deserialize<object>(items[start..end]);
         context.SetProperty(NextKey, index + 1);
-        context.Set(CurrentValue, items[index]);
-        context.Schedule(Body, OnBodyCompletedAsync, ForEach.Variables(items[index], index));
+        context.SetProperty(OffsetKey, end + 1);
+        context.Set(CurrentValue, item);
+        context.Schedule(Body, OnBodyCompletedAsync, ForEach.Variables(item, index));
     }
 
     internal static IEnumerable<Variable> Variables(object? value, int index) =>
@@ -86,7 +91,7 @@ public sealed class ForEach : Activity, ILoop
 }
 
 [Activity("Elsa", "Looping", "Schedule an activity for each item in parallel.", DisplayName = "Parallel For Each")]
-public sealed class ParallelForEach : Activity, ILoop
+public sealed class ParallelForEach : Activity, ILoop, IReadsInputsOnce
 {
     public Input<object> Items { get; set; } = new(new List<object?>());
 

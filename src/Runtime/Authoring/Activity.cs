@@ -124,6 +124,9 @@ internal interface IOffersOutcomes
     IReadOnlyCollection<string>? OfferedOutcomes { get; }
 }
 
+/// <summary>Needs its inputs only at its start and for its final record, so they are not evaluated after each wait.</summary>
+internal interface IReadsInputsOnce;
+
 /// <summary>Users can choose a retry strategy for HTTP.</summary>
 internal interface IResilient;
 

@@ -143,10 +143,12 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         {
             if (ended.State.CompletionCallback is { } callback)
             {
-                if (owner.Activity is not IComposite)
+                if (owner.Activity is not (IComposite or IReadsInputsOnce))
                     InputEvaluation.Evaluate(owner);
                 await ActivityMethods.Bind<ActivityCompletionCallback>(owner.Activity, callback)(
                     new ActivityCompletedContext(owner, ended, ended.Result));
+                if (owner is { Activity: IReadsInputsOnce, IsCompleted: true })
+                    InputEvaluation.Evaluate(owner);
             }
             else
                 await owner.CompleteUnlessWaitingAsync();
