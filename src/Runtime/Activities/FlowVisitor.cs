@@ -5,6 +5,9 @@ namespace Masterplan.Runtime.Activities;
 /// <summary>Moves the tokens of a flowchart, by the rules in docs/reference/flowcharts.md.</summary>
 internal sealed class FlowVisitor(Flowchart flowchart, ActivityExecutionContext context, FlowState state, FlowGraph graph)
 {
+    /// <summary>The round of a token that has reached the origin of a join, until that step starts.</summary>
+    private const int NextRound = -1;
+
     /// <summary>As in Elsa, steps that were queued before a race have had their turn by now.</summary>
     public void Enter(ActivityExecutionContext step)
     {
@@ -60,8 +63,17 @@ internal sealed class FlowVisitor(Flowchart flowchart, ActivityExecutionContext 
 
     private bool LeadsToJoin(Connection connection) => graph.IsForward(connection) && graph.Joins.ContainsKey(connection.Target);
 
-    private FlowToken Move(FlowToken token, Connection connection) =>
-        new(connection.Target, token.Rounds.Where(round => graph.Joins[round.Key].Branches.Contains(connection)).ToDictionary());
+    private FlowToken Move(FlowToken token, Connection connection)
+    {
+        var rounds = token.Rounds.Where(round => graph.Joins[round.Key].Branches.Contains(connection)).ToDictionary();
+        foreach (var region in RoundsBegunBy(connection))
+            rounds[region.Join] = NextRound;
+        return new(connection.Target, rounds);
+    }
+
+    /// <summary>Without a loop, everything is in round 0.</summary>
+    private IEnumerable<JoinRegion> RoundsBegunBy(Connection connection) =>
+        graph.Backward.Count == 0 ? [] : graph.Joins.Values.Where(region => region.BeginsRound(connection));
 
     private JoinRound RoundOf(FlowToken token)
     {
@@ -143,9 +155,8 @@ internal sealed class FlowVisitor(Flowchart flowchart, ActivityExecutionContext 
         var goesBack = !graph.IsForward(by);
         if (goesBack && !graph.ClosesLoop(by))
             token = token with { Fault = new FlowFaults(flowchart).OfSecondEntry(by) };
-        if (graph.Backward.Count > 0)
-            foreach (var region in graph.Joins.Values.Where(region => region.BeginsRound(by)))
-                token = token with { Rounds = new(token.Rounds) { [region.Join] = ++state.LastRound } };
+        foreach (var region in RoundsBegunBy(by))
+            token = token with { Rounds = new(token.Rounds) { [region.Join] = ++state.LastRound } };
         var step = flowchart.Schedule(context, token.Step, goesBack);
         if (token is not { Rounds.Count: 0, Fault: null, WonRace: false })
             state.Tokens[step.Id] = token;
