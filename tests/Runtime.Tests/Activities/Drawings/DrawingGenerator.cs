@@ -60,9 +60,9 @@ internal sealed class DrawingGenerator(Random random, string prefix)
 
     private void AddCrossing()
     {
-        var from = Pick([.. _lines]);
-        var later = _steps.SkipWhile(step => step.Id != from.From).Skip(1).ToArray();
-        _lines.Add(from with { To = Pick(from.Port == "Again" ? [.. _steps] : later).Id });
+        var line = Pick([.. _lines]);
+        var later = _steps.SkipWhile(step => step.Id != line.From).Skip(1).ToArray();
+        _lines.Add(line with { To = Pick(line.Port == "Again" ? [.. _steps] : later).Id });
         if (!new Paths(new(_steps, _lines)).HasMeaning())
             _lines.RemoveAt(_lines.Count - 1);
     }

@@ -5,32 +5,30 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Runtime.Tests.Activities.Drawings;
 
 /// <summary>
-/// Drives a run on a runtime without workers, with the same choices and trace as <see cref="RunModel"/>.
+/// Drives a run through the database, on a runtime without workers.
 /// A crash drops the run from memory, either after a checkpoint or in the middle of a step.
 /// </summary>
 internal sealed class DrawingRun(TestRuntime runtime, string id, int seed, double crashChance)
 {
-    private const int LongestTrace = 5_000;
-    private readonly Random _choices = new(seed);
     private readonly Random _crashes = new(seed);
-    private readonly List<RunEvent> _waiting = [];
-    private readonly List<string> _trace = [];
+    private readonly RunTrace _trace = new(seed);
     private bool _isIdle;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private InstanceRunner Runner => runtime.Services.GetRequiredService<InstanceRunner>();
 
-    public async Task<List<string>> TraceAsync()
+    /// <summary>Returns at the end of the run, or when it waits after this many resumptions.</summary>
+    public async Task<List<string>> TraceAsync(int resumptions = int.MaxValue)
     {
-        while (_trace.Count < LongestTrace && !(_isIdle && _waiting.Count == 0))
+        while (!_trace.IsEndless && !(_isIdle && (!_trace.HasWaiting || resumptions-- == 0)))
         {
             if (_isIdle)
-                await ContinueAsync(_waiting[_choices.Next(_waiting.Count)]);
+                await ContinueAsync(_trace.ChooseWaiting());
             await ExecuteUntilCrashAsync();
         }
 
-        return _trace;
+        return _trace.Entries;
     }
 
     private async Task ExecuteUntilCrashAsync()
@@ -39,8 +37,9 @@ internal sealed class DrawingRun(TestRuntime runtime, string id, int seed, doubl
         using var stopping = new CancellationTokenSource();
         using var subscription = runtime.Services.GetRequiredService<IRunEvents>().Subscribe(happened =>
         {
-            Note(happened);
-            if (_crashes.NextDouble() < crashChance || _trace.Count >= LongestTrace)
+            _trace.Note(happened);
+            _isIdle = happened.ActivityId is null;
+            if (_crashes.NextDouble() < crashChance || _trace.IsEndless)
                 stopping.Cancel();
             if (stopping.IsCancellationRequested && happened.EventName == "Started" && _crashes.Next(4) == 0)
                 slot.Cancellation.Cancel();
@@ -51,28 +50,8 @@ internal sealed class DrawingRun(TestRuntime runtime, string id, int seed, doubl
         runtime.Services.GetRequiredService<StoreHealth>().StuckBy(id).ShouldBeNull();
     }
 
-    private void Note(RunEvent happened)
-    {
-        _isIdle = happened.ActivityId is null;
-        _waiting.RemoveAll(other => other.ActivityInstanceId == happened.ActivityInstanceId);
-        switch (happened.EventName)
-        {
-            case "Suspended" or "Faulted":
-                _waiting.Add(happened);
-                _trace.Add(happened.ActivityId + (happened.EventName == "Faulted" ? '!' : '?'));
-                break;
-            case "Completed" when happened.ActivityType is not ("Elsa.Flowchart" or "Elsa.Workflow"):
-                _trace.Add(happened.ActivityId!);
-                break;
-            case "WorkflowFinished":
-                _trace.Add("finished");
-                break;
-        }
-    }
-
     private async Task ContinueAsync(RunEvent step)
     {
-        _waiting.Remove(step);
         if (step.EventName == "Faulted")
             await ResolveAsync(step);
         else if (step.Data?.GetValueOrDefault("childInstanceId") is string child)

@@ -6,7 +6,10 @@ public sealed class FlowchartModelTests
 {
     private const int Batch = 500;
 
-    private static readonly double[] CrashChances = [0, 0.05, 0, 0.2, 1];
+    /// <summary>One of so many drawings runs through the database.</summary>
+    private const int Stored = 49;
+
+    private static readonly double[] CrashChances = [0, 0.1, 1, 0.3, 1];
 
     public static TheoryData<int> FirstSeeds => [.. Enumerable.Range(0, 20_000 / Batch).Select(batch => batch * Batch)];
 
@@ -52,8 +55,11 @@ public sealed class FlowchartModelTests
         {
             var model = new RunModel(drawing, seed);
             marks.UnionWith(model.Marks);
-            var id = await runtime.StartRunAsync(Definition($"drawing-{Guid.NewGuid():n}", drawing.ToJson()));
-            var trace = await new DrawingRun(runtime, id, seed, CrashChances[seed % CrashChances.Length]).TraceAsync();
+            var definition = Definition($"drawing-{Guid.NewGuid():n}", drawing.ToJson());
+            var crashChance = CrashChances[seed % CrashChances.Length];
+            var trace = seed % Stored == 0
+                ? await new DrawingRun(runtime, await runtime.StartRunAsync(definition), seed, crashChance).TraceAsync()
+                : await new MemoryRun(runtime.Services, definition).TraceAsync(seed, crashChance);
             return trace.SequenceEqual(model.Trace) ? null : $"model:   {string.Join(' ', model.Trace)}\nruntime: {string.Join(' ', trace)}";
         }
     }

@@ -4,6 +4,7 @@ namespace Masterplan.Runtime.Tests.Activities.Drawings;
 internal sealed class Paths
 {
     private readonly Drawing _drawing;
+    private readonly ILookup<string, Line> _outgoing;
     private readonly HashSet<string> _reached;
     private readonly HashSet<Line> _back;
     private readonly Dictionary<string, (string Step, bool IsLoop)> _origins = [];
@@ -11,6 +12,7 @@ internal sealed class Paths
     public Paths(Drawing drawing)
     {
         _drawing = drawing;
+        _outgoing = drawing.Lines.ToLookup(line => line.From);
         _reached = From(Start, _ => true);
         _back = [.. Lines.Where(line => IsOnEveryPath(line.To, line.From))];
     }
@@ -19,7 +21,7 @@ internal sealed class Paths
 
     private IEnumerable<Line> Lines => _drawing.Lines.Where(line => _reached.Contains(line.From));
 
-    public IEnumerable<Line> Outgoing(string step) => _drawing.Lines.Where(line => line.From == step);
+    public IEnumerable<Line> Outgoing(string step) => _outgoing[step];
 
     public List<Line> Incoming(string step) => [.. Lines.Where(line => line.To == step && !_back.Contains(line))];
 
@@ -84,10 +86,11 @@ internal sealed class Paths
     private HashSet<string> From(string step, Func<Line, bool> isOpen)
     {
         HashSet<string> found = [step];
-        while (_drawing.Lines.Count(line => found.Contains(line.From) && isOpen(line) && found.Add(line.To)) is not 0)
-        {
-        }
-
+        var pending = new Stack<string>(found);
+        while (pending.TryPop(out var next))
+            foreach (var line in _outgoing[next])
+                if (isOpen(line) && found.Add(line.To))
+                    pending.Push(line.To);
         return found;
     }
 }

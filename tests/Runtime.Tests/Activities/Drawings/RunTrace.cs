@@ -1,0 +1,41 @@
+using Masterplan.Runtime.Authoring.State;
+
+namespace Masterplan.Runtime.Tests.Activities.Drawings;
+
+/// <summary>Turns the events of a run into a trace like that of <see cref="RunModel"/>, and makes the same choices.</summary>
+internal sealed class RunTrace(int seed)
+{
+    private readonly Random _choices = new(seed);
+    private readonly List<RunEvent> _waiting = [];
+
+    public List<string> Entries { get; } = [];
+
+    public bool IsEndless => Entries.Count > 5_000;
+
+    public bool HasWaiting => _waiting.Count > 0;
+
+    public RunEvent ChooseWaiting()
+    {
+        var chosen = _waiting[_choices.Next(_waiting.Count)];
+        _waiting.Remove(chosen);
+        return chosen;
+    }
+
+    public void Note(RunEvent happened)
+    {
+        _waiting.RemoveAll(other => other.ActivityInstanceId == happened.ActivityInstanceId);
+        switch (happened.EventName)
+        {
+            case "Suspended" or "Faulted":
+                _waiting.Add(happened);
+                Entries.Add(happened.ActivityId + (happened.EventName == "Faulted" ? '!' : '?'));
+                break;
+            case "Completed" when happened.ActivityType is not ("Elsa.Flowchart" or "Elsa.Workflow"):
+                Entries.Add(happened.ActivityId!);
+                break;
+            case "WorkflowFinished":
+                Entries.Add("finished");
+                break;
+        }
+    }
+}
