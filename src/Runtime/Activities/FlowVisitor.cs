@@ -52,7 +52,7 @@ internal sealed class FlowVisitor(Flowchart flowchart, ActivityExecutionContext 
     {
         var stuck = InOrder().Where(IsStuck).ToList();
         Cancel(_ => true);
-        state.Joins.Clear();
+        state.Joins.RemoveAll(join => join.IsWaiting() && !stuck.Contains(join));
         stuck.ForEach(Report);
     }
 

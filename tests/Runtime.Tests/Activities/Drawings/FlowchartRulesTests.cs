@@ -67,6 +67,10 @@ public sealed class FlowchartRulesTests
     }
 
     [Fact]
+    public Task Skipping_a_join_after_the_end_repeats_no_step() =>
+        CheckAsync("if:Yes>join if:No>join if:Yes>a join>a a>end", "if=Yes join=Merge a=Cascade end=End", "if a end join! join");
+
+    [Fact]
     public async Task Mode_that_cannot_be_evaluated_is_an_incident_of_the_join()
     {
         await using var runtime = await TestRuntime.StartAsync();
