@@ -26,12 +26,14 @@ internal sealed record FlowCounters(
             var arrived = region.Inbound.Except(ahead).Where(WasTaken).ToList();
             var passed = region.Steps.Except(ahead.Select(connection => connection.Source));
             var mode = MergeModes.Of(flowchart.Find(region.Join), context);
+            var hasOneRound = !graph.Walk([region.Origin], _ => true).Exists(region.BeginsRound);
+            var hasWinner = mode is MergeMode.Race or MergeMode.Cascade && hasOneRound && region.Inbound.Exists(WasTaken);
             state.Joins.Add(new()
             {
                 Token = new(region.Join, []),
                 Mode = mode,
                 Arrived = [.. arrived.Select(connection => connection.ToString())],
-                IsClosed = mode != MergeMode.Merge && arrived.Exists(WasUsed),
+                IsClosed = hasWinner || (mode != MergeMode.Merge && arrived.Exists(WasUsed)),
                 IsBypassed = passed.Any(step => flowchart.Bypasses([.. graph.Outbound(step).Where(WasTaken)], region, graph)),
             });
         }
