@@ -52,7 +52,8 @@ internal sealed class FlowVisitor(Flowchart flowchart, ActivityExecutionContext 
     {
         var stuck = InOrder().Where(IsStuck).ToList();
         Cancel(_ => true);
-        state.Joins.RemoveAll(join => join.IsWaiting() && !stuck.Contains(join));
+        foreach (var join in state.Joins.Except(stuck))
+            join.Arrived.Clear();
         stuck.ForEach(Report);
     }
 
