@@ -10,6 +10,7 @@ using Masterplan.Bench.Serving;
 var root = new RootCommand("Measures Masterplan on this machine.")
 {
     BootstrapBench.Create(), UpgradeBench.Create(), RuntimeBench.Create(), PkiBench.Create(),
+    CheckpointsBench.Create(), ForEachBench.Create(),
     HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(),
     IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(),
     SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(),

@@ -9,6 +9,7 @@ internal static class BenchDefinitions
     public const string Events = "bench-events";
     public const string Waits = "bench-waits";
     public const string EventName = "bench";
+    public const int StepsOfChart = 11;
 
     /// <summary>Small activities one after the other: each is a checkpoint.</summary>
     public static JsonObject ManySteps(int count) => Definition(Steps, Enumerable.Range(0, count).Select(index =>
@@ -21,6 +22,32 @@ internal static class BenchDefinitions
     /// <summary>Short waits one after the other.</summary>
     public static JsonObject ManyWaits(int count, TimeSpan wait) => Definition(Waits, Enumerable.Range(0, count).Select(index =>
         Activity("Elsa.Delay", $"Delay{index}", "timeSpan", wait.ToString())));
+
+    /// <summary>For Each with one small activity.</summary>
+    public static JsonObject ManyItems(int count)
+    {
+        var items = string.Join(',', Enumerable.Range(0, count).Select(index => $"\"worker-{index}\""));
+        var loop = Activity("Elsa.ForEach", "Each", "items", $"[{items}]");
+        loop["body"] = Activity("Elsa.SetName", "Name", "value", "item");
+        return Definition($"bench-items-{count}", [loop]);
+    }
+
+    /// <summary>Repeats a flowchart that splits and joins three times.</summary>
+    public static JsonObject ManyCharts(int count)
+    {
+        var steps = "abcdefghij".Select(id => Activity("Elsa.SetName", $"{id}", "value", "step"));
+        var connections = "ab ac bd cd de df eg fg gh gi hj ij".Split(' ')
+            .Select(ends => new JsonObject { ["source"] = ends[..1], ["target"] = ends[1..] });
+        var loop = Activity("Elsa.For", "Repeat", "end", $"{count - 1}");
+        loop["body"] = new JsonObject
+        {
+            ["id"] = "Chart",
+            ["type"] = "Elsa.Flowchart",
+            ["activities"] = new JsonArray([.. steps]),
+            ["connections"] = new JsonArray([.. connections]),
+        };
+        return Definition("bench-charts", [loop]);
+    }
 
     private static JsonObject Definition(string id, IEnumerable<JsonObject> activities) => new()
     {

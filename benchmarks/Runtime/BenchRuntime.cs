@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
@@ -43,6 +44,17 @@ internal sealed class BenchRuntime : IAsyncDisposable
         Task.WhenAll(Enumerable.Range(0, instances).Select(_ => Runs.StartAsync(new StartRequest(definition))));
 
     public Task WaitAsync(IEnumerable<string> runs) => Task.WhenAll(runs.Select(run => Runs.WaitAsync(run)));
+
+    /// <summary>Publishes a workflow, and returns the seconds that its runs take.</summary>
+    public async Task<(double Wall, double Cpu)> TimeAsync(JsonObject definition, int instances)
+    {
+        await PublishAsync(definition);
+        var (started, cpu) = (Stopwatch.GetTimestamp(), Environment.CpuUsage.TotalTime);
+        foreach (var run in await StartAsync((string)definition["definitionId"]!, instances))
+            if ((await Runs.WaitAsync(run)).SubStatus != WorkflowSubStatus.Finished)
+                throw new InvalidOperationException($"The measured run '{run}' did not succeed.");
+        return (Stopwatch.GetElapsedTime(started).TotalSeconds, (Environment.CpuUsage.TotalTime - cpu).TotalSeconds);
+    }
 
     public async ValueTask DisposeAsync()
     {

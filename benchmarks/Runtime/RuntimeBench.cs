@@ -13,7 +13,7 @@ internal static class RuntimeBench
     private const int EventsEach = 250;
     private const int Waits = 200;
     private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(10);
-    private static readonly Option<string> Folder = new("--folder") { Description = "Where the database goes; a real disk.", DefaultValueFactory = _ => Environment.CurrentDirectory };
+    public static readonly Option<string> Folder = new("--folder") { Description = "Where the database goes; a real disk.", DefaultValueFactory = _ => Environment.CurrentDirectory };
 
     public static Command Create()
     {
