@@ -1,4 +1,5 @@
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Activities;
@@ -17,6 +18,8 @@ public sealed class Event : Activity<object?>, ITrigger
     {
         if (context.IsTriggerOfWorkflow)
             return OnEventAsync(context);
+        if (context.WorkflowExecutionContext.Inbox.Take(EventName.Get(context)) is { } early)
+            return CompleteAsync(context, early.GetValueOrDefault(EventStimulus.InputKey));
         context.CreateBookmark(new CreateBookmarkArgs
         {
             Stimulus = new EventStimulus(EventName.Get(context)),
@@ -26,9 +29,12 @@ public sealed class Event : Activity<object?>, ITrigger
         return ValueTask.CompletedTask;
     }
 
-    private ValueTask OnEventAsync(ActivityExecutionContext context)
+    private ValueTask OnEventAsync(ActivityExecutionContext context) =>
+        CompleteAsync(context, context.GetWorkflowInput<object>(EventStimulus.InputKey));
+
+    private ValueTask CompleteAsync(ActivityExecutionContext context, object? payload)
     {
-        context.Set(Result, context.GetWorkflowInput<object>(EventStimulus.InputKey));
+        context.Set(Result, payload);
         return context.CompleteActivityAsync();
     }
 }
@@ -48,8 +54,9 @@ public sealed class PublishEvent : CodeActivity
     protected override void Execute(ActivityExecutionContext context)
     {
         var workflow = context.WorkflowExecutionContext;
-        workflow.Checkpoint.PublishedEvents.Add(EventPublication.Of(
-            EventName.Get(context), context.Get(Payload), context.Get(CorrelationId), context.Get(IsLocalEvent) ? workflow.Id : null));
+        var published = EventPublication.Of(
+            EventName.Get(context), context.Get(Payload), context.Get(CorrelationId), context.Get(IsLocalEvent) ? workflow.Id : null);
+        workflow.Checkpoint.PublishedEvents.Add(published with { Lineage = Lineage.Below(workflow, waits: false) });
     }
 }
 

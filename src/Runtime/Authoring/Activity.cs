@@ -30,12 +30,17 @@ public abstract class Activity
 
     public Dictionary<string, object> Metadata { get; set; } = [];
 
-    internal bool CanStartWorkflow => CustomProperties.GetValueOrDefault("canStartWorkflow") is true;
+    internal bool CanStartWorkflow { get; set; }
 
     internal static string NameOf(Type type) =>
         $"{type.GetCustomAttribute<ActivityAttribute>()?.Namespace ?? type.Namespace}.{type.Name.Split('`')[0]}";
 
     internal virtual ValueTask InvokeAsync(ActivityExecutionContext context) => ExecuteAsync(context);
+
+    /// <summary>An exception becomes an incident of the child.</summary>
+    internal virtual void OnChildStarting(ActivityExecutionContext context, ActivityExecutionContext child)
+    {
+    }
 
     protected virtual ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
@@ -118,6 +123,9 @@ internal interface IOffersOutcomes
     /// <summary>Null if they are known only at run time.</summary>
     IReadOnlyCollection<string>? OfferedOutcomes { get; }
 }
+
+/// <summary>Needs its inputs only at its start and for its final record, so they are not evaluated after each wait.</summary>
+internal interface IReadsInputsOnce;
 
 /// <summary>Users can choose a retry strategy for HTTP.</summary>
 internal interface IResilient;

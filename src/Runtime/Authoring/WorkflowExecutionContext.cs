@@ -18,6 +18,8 @@ public sealed partial class WorkflowExecutionContext
         CancellationToken = cancellationToken;
         _time = services.GetRequiredService<TimeProvider>();
         Checkpoint = new Checkpoint(instance) { StoredParts = StoredParts };
+        Inbox = new EventInbox(this);
+        Lineage = new Lineage(instance.RootInstanceId, Depth: 0);
     }
 
     public string Id => Instance.Id;
@@ -39,6 +41,10 @@ public sealed partial class WorkflowExecutionContext
     internal SortedDictionary<long, ActivityExecutionContext> Pending { get; } = [];
 
     internal List<Bookmark> BookmarkList { get; } = [];
+
+    internal Lineage Lineage { get; set; }
+
+    internal EventInbox Inbox { get; }
 
     internal HashSet<ActivityExecutionContext> Changed { get; } = [];
 
@@ -63,7 +69,7 @@ public sealed partial class WorkflowExecutionContext
         return context;
     }
 
-    internal void Schedule(
+    internal ActivityExecutionContext Schedule(
         ActivityExecutionContext owner,
         Activity activity,
         ActivityCompletionCallback callback,
@@ -82,6 +88,7 @@ public sealed partial class WorkflowExecutionContext
         context.MarkChanged();
         foreach (var variable in variables)
             Declare(context, variable);
+        return context;
     }
 
     internal void Requeue(ActivityExecutionContext context)

@@ -20,6 +20,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         LogStart(context);
         await InvokeAsync(context, "execute", async () =>
         {
+            if (context.ParentActivityExecutionContext is { } owner)
+                owner.Activity.OnChildStarting(owner, context);
             InputEvaluation.DeclareVariables(context);
             InputEvaluation.Evaluate(context);
             await (StandIn ?? context.Activity.InvokeAsync)(context);
@@ -45,12 +47,16 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         workflow.ResumeInput = null;
     }
 
-    public async Task SuspendAfterHostDeathsAsync(ActivityExecutionContext context)
-    {
-        workflow.Pending.Remove(context.State.Sequence);
-        context.Fault(new FaultException("HostDied", "Runtime", "Host",
+    public Task SuspendAfterHostDeathsAsync(ActivityExecutionContext context) =>
+        RefuseAsync(context, new FaultException("HostDied", "Runtime", "Host",
             "The host died three times while it executed this step, the last time with no other step running. Check the host's log and "
                 + "memory, then retry or skip the step."));
+
+    /// <summary>Gives a step an incident without executing it.</summary>
+    public async Task RefuseAsync(ActivityExecutionContext context, Exception cause)
+    {
+        workflow.Pending.Remove(context.State.Sequence);
+        context.Fault(cause);
         Settle(context);
         await CompleteOwnersAsync();
     }
@@ -137,10 +143,12 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         {
             if (ended.State.CompletionCallback is { } callback)
             {
-                if (owner.Activity is not IComposite)
+                if (owner.Activity is not (IComposite or IReadsInputsOnce))
                     InputEvaluation.Evaluate(owner);
                 await ActivityMethods.Bind<ActivityCompletionCallback>(owner.Activity, callback)(
                     new ActivityCompletedContext(owner, ended, ended.Result));
+                if (owner is { Activity: IReadsInputsOnce, IsCompleted: true })
+                    InputEvaluation.Evaluate(owner);
             }
             else
                 await owner.CompleteUnlessWaitingAsync();
@@ -164,6 +172,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.AddExecutionLogEntry("Faulted", error.Message);
         workflow.Checkpoint.Executions[context.Id] = context;
         workflow.Checkpoint.NewIncidents.Add(IncidentOf(context, error));
+        if (error is RunLimitException)
+            return;
         var suspends = workflow.Graph.Nodes.Any(node => options.SuspendsWith(node.Descriptor.ClrType));
         if (workflow.Graph.Workflow.FaultsOnIncident ?? (options.FaultOnIncident && !suspends))
         {

@@ -1,6 +1,7 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution;
 
@@ -45,7 +46,7 @@ internal sealed class InstanceExecution(
             }
 
             for (var i = 0; i < MostRouted && NextRouting() is { } routing; i++)
-                await invoker.ExecuteAsync(routing);
+                await ExecuteAsync(routing);
         }
         catch (OperationCanceledException) when (workflow.CancellationToken.IsCancellationRequested)
         {
@@ -65,10 +66,18 @@ internal sealed class InstanceExecution(
         else if (NextDue() is { } bookmark)
             await invoker.ResumeAsync(bookmark, null);
         else if (NextPending() is { } context)
-            await invoker.ExecuteAsync(context);
+            await ExecuteAsync(context);
         else
             return false;
         return true;
+    }
+
+    private async Task ExecuteAsync(ActivityExecutionContext step)
+    {
+        if (await services.Limits.CountAsync(step) is { } limit)
+            await invoker.RefuseAsync(step, limit);
+        else
+            await invoker.ExecuteAsync(step);
     }
 
     /// <summary>An activity stopped because the run was cancelled or the host stops. In the second case, it runs again later.</summary>
@@ -96,6 +105,9 @@ internal sealed class InstanceExecution(
         workflow.Checkpoint.DoneWorkItems.Add(item.Id);
         switch (item.Kind)
         {
+            case WorkItemKind.ResumeBookmark when AddressedEvents.NameOf(item) is { } name:
+                await EventDelivery.DeliverAsync(workflow, invoker, name, item);
+                break;
             case WorkItemKind.ResumeBookmark:
                 await ResumeAsync(bookmark => bookmark.Id == item.TargetId, item.Payload);
                 break;

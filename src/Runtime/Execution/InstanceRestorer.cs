@@ -19,6 +19,8 @@ internal static class InstanceRestorer
                 contexts.Add(RuntimeJson.Deserialize<ContextState>(part.Json)!);
             else if (part.Key.StartsWith(PartKeys.VariablePrefix, StringComparison.Ordinal))
                 variables.Add(part);
+            else if (part.Key.StartsWith(EventInbox.PartPrefix, StringComparison.Ordinal))
+                workflow.Inbox.Restore(part.Key, part.Json);
             else
                 RestoreValues(workflow, part);
         }
@@ -47,6 +49,9 @@ internal static class InstanceRestorer
                 break;
             case PartKeys.Properties:
                 workflow.PropertyData = RuntimeJson.Deserialize<Dictionary<string, object?>>(part.Json)!;
+                break;
+            case Lineage.PartKey:
+                workflow.Lineage = RuntimeJson.Deserialize<Lineage>(part.Json)!;
                 break;
             case PartKeys.Outputs:
                 workflow.Outputs = RuntimeJson.Deserialize<OutputRegister>(part.Json)!;
