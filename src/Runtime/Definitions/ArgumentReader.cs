@@ -65,7 +65,7 @@ internal static class ArgumentReader
         // Defaults are texts. For untyped variables, objects and arrays are parsed as JSON.
         if (type != typeof(object) || References.Text(value) is not { } text)
             return Values.To(value, type);
-        return text.TrimStart().StartsWith('{') || text.TrimStart().StartsWith('[') ? Values.To<System.Text.Json.JsonElement>(text) : text;
+        return text.TrimStart().StartsWith('{') || text.TrimStart().StartsWith('[') ? Values.Parse(text) : text;
     }
 
     private static Type? Type(JsonObject json, string member, string path, DefinitionScope scope)

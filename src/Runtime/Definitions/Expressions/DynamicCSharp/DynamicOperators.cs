@@ -17,15 +17,7 @@ internal static class DynamicOperators
         "&&" => globals => IsTrue(left(globals)) && IsTrue(right(globals)),
         "==" => globals => AreEqual(left(globals), right(globals)),
         "!=" => globals => !AreEqual(left(globals), right(globals)),
-        "<" => globals => (dynamic?)left(globals) < (dynamic?)right(globals),
-        ">" => globals => (dynamic?)left(globals) > (dynamic?)right(globals),
-        "<=" => globals => (dynamic?)left(globals) <= (dynamic?)right(globals),
-        ">=" => globals => (dynamic?)left(globals) >= (dynamic?)right(globals),
-        "+" => globals => Add(left(globals), right(globals)),
-        "-" => globals => (dynamic?)left(globals) - (dynamic?)right(globals),
-        "*" => globals => (dynamic?)left(globals) * (dynamic?)right(globals),
-        "/" => globals => (dynamic?)left(globals) / (dynamic?)right(globals),
-        _ => globals => (dynamic?)left(globals) % (dynamic?)right(globals),
+        _ => globals => Calculate(name, left(globals), right(globals)),
     };
 
     public static DynamicValue Not(DynamicValue operand) => globals => !IsTrue(operand(globals));
@@ -38,6 +30,7 @@ internal static class DynamicOperators
     {
         IDictionary<string, object?> map when map.TryGetValue(name, out var value) => value,
         IDictionary<string, object?> map => throw new ExpressionException($"'{name}' is unknown. Known: {string.Join(", ", map.Keys)}."),
+        IDictionary map when map.Contains(name) => map[name],
         string text when name == "Length" => text.Length,
         ICollection list when name is "Count" or "Length" => list.Count,
         _ => throw new ExpressionException($"{target?.GetType().Name ?? "Null"} has no member '{name}'."),
@@ -45,7 +38,7 @@ internal static class DynamicOperators
 
     public static object? Item(object? target, object? index) => (target, index) switch
     {
-        (IDictionary<string, object?>, string name) => Member(target, name),
+        (IDictionary<string, object?> or IDictionary, string name) => Member(target, name),
         (IList list, int or long) => list[Convert.ToInt32(index)],
         (string text, int or long) => text[Convert.ToInt32(index)].ToString(),
         _ => throw new ExpressionException($"{target?.GetType().Name ?? "Null"} has no item '{index}'."),
@@ -56,9 +49,10 @@ internal static class DynamicOperators
     {
         if (left is null || right is null)
             return left is null && right is null;
+        (left, right) = Alike(left, right);
         try
         {
-            return (bool)((dynamic)left == (dynamic)right);
+            return (bool)((dynamic?)left == (dynamic?)right);
         }
         catch (RuntimeBinderException)
         {
@@ -68,6 +62,29 @@ internal static class DynamicOperators
 
     public static string Bounded(string text) =>
         text.Length <= LongestText ? text : throw new ExpressionException($"Its text would exceed {LongestText} characters.");
+
+    /// <summary>C# has no operator for a decimal and a double.</summary>
+    private static (object? Left, object? Right) Alike(object? left, object? right) =>
+        (left, right) is (decimal, double) or (double, decimal)
+            ? (Json.Values.To<double>(left), Json.Values.To<double>(right))
+            : (left, right);
+
+    private static object? Calculate(string name, object? left, object? right)
+    {
+        (dynamic? a, dynamic? b) = Alike(left, right);
+        return name switch
+        {
+            "<" => a < b,
+            ">" => a > b,
+            "<=" => a <= b,
+            ">=" => a >= b,
+            "+" => Add((object?)a, (object?)b),
+            "-" => a - b,
+            "*" => a * b,
+            "/" => a / b,
+            _ => a % b,
+        };
+    }
 
     private static object? Add(object? left, object? right)
     {
