@@ -107,13 +107,13 @@ public sealed partial class ActivityExecutionContext
 
     public T? GetVariable<T>(string name) => Values.To<T>(GetVariable(name));
 
-    /// <summary>Sets the innermost variable with this name, or declares one on this execution.</summary>
+    /// <summary>Sets the innermost variable with this name, or declares one in the innermost container, as Elsa does.</summary>
     internal void SetVariable(string name, object? value)
     {
         if (FindBlock(name) is { } block)
             WorkflowExecutionContext.SetBlock(block, value);
         else
-            DeclareVariable(name, value);
+            (Scopes().FirstOrDefault(scope => scope.Activity is IVariableContainer) ?? this).DeclareVariable(name, value);
     }
 
     internal void DeclareVariable(string name, object? value) => WorkflowExecutionContext.Declare(this, new Variable(name, value));
@@ -135,5 +135,5 @@ public sealed partial class ActivityExecutionContext
         Scopes().Select(context => context.Blocks.GetValueOrDefault(variable.Id)).FirstOrDefault(block => block is not null)
             ?? FindBlock(variable.Name);
 
-    private VariableBlock? FindBlock(string name) => VisibleBlocks().FirstOrDefault(block => block.Variable.Name == name);
+    internal VariableBlock? FindBlock(string name) => VisibleBlocks().FirstOrDefault(block => block.Variable.Name == name);
 }

@@ -15,6 +15,9 @@ public sealed partial class WorkflowExecutionContext
 
     internal OutputRegister Outputs { get; set; } = new();
 
+    /// <summary>Grows with each change of a variable.</summary>
+    internal long VariableChanges { get; private set; }
+
     /// <summary>The input of the bookmark whose callback is running.</summary>
     internal IDictionary<string, object?>? ResumeInput { get; set; }
 
@@ -58,6 +61,7 @@ public sealed partial class WorkflowExecutionContext
 
     private void Keep(VariableBlock block)
     {
+        VariableChanges++;
         if (!block.Variable.IsInMemory)
             Checkpoint.Parts[block.Key] = block.Json;
     }

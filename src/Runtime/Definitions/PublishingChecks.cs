@@ -9,6 +9,7 @@ internal static class PublishingChecks
     public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, RuntimeOptions options)
     {
         var faults = AmbiguousDurations.In(document["root"]).ToList();
+        faults.AddRange(new UnknownVariables(document).Faults);
         faults.AddRange(
             from node in graph.OwnNodes
             from reason in options.DocumentCheck?.Invoke(document, node.Activity.Id, node.Descriptor) ?? []

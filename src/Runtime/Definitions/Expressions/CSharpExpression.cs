@@ -17,8 +17,6 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
     private static readonly string[] Methods =
         ["Concat", "Contains", "EndsWith", "IsNullOrEmpty", "Parse", "StartsWith", "Substring", "ToLower", "ToUpper", "Trim"];
 
-    /// <summary>Loops and dispatching steps declare these for their children.</summary>
-    private static readonly string[] Implicit = ["CurrentValue", "CurrentIndex", "Item", "ChildInstanceId"];
     private int _cost;
 
     public static void Check(string script, string path, DefinitionScope scope)
@@ -29,7 +27,7 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
         }
         catch (Exception e)
         {
-            var known = scope.Variables.Select(variable => variable.Name).Concat(Implicit);
+            var known = scope.Variables.Select(variable => variable.Name).Concat(UnknownVariables.Implicit);
             if (DynamicCSharpParser.TryParse(script) is { Variables: var used } && !used.Except(known).Any())
                 return;
             scope.Fault(path, $"This C# is not supported: {e.Message.TrimEnd('.')}. Write one simple expression, or use JavaScript.");
@@ -78,7 +76,7 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
         }
         catch (Exception) when (DynamicCSharpParser.TryParse(script) is { Value: var value })
         {
-            return () => value(ExpressionGlobals.Of(context));
+            return () => value(ExpressionGlobals.Of(context, script));
         }
     }
 

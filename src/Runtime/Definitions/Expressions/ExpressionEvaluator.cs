@@ -16,7 +16,7 @@ internal sealed class ExpressionEvaluator(JavaScriptEngine javaScript, RuntimeOp
                 "Variable" => Values.To(context.Get((Variable)expression.Value!), returnType),
                 "Input" =>
                     Values.To(context.ExpressionInput.TryGetValue((string)expression.Value!, out var value) ? value : null, returnType),
-                "JavaScript" => Values.To(javaScript.Evaluate((string)expression.Value!, context), returnType),
+                "JavaScript" => Values.To(RunScript(expression, context), returnType),
                 "CSharp" => Values.To(CSharpExpression.Evaluate((string)expression.Value!, context), returnType),
                 "Liquid" => Values.To(LiquidTemplate.Render((string)expression.Value!, context, options), returnType),
                 _ => throw new ExpressionException($"The expression type '{expression.Type}' is unknown."),
@@ -29,6 +29,22 @@ internal sealed class ExpressionEvaluator(JavaScriptEngine javaScript, RuntimeOp
         }
     }
 
+    /// <summary>Inputs are evaluated again after each wait. One such as queue.shift() must take effect once.</summary>
+    private object? RunScript(Expression expression, ActivityExecutionContext context)
+    {
+        var input = context.ActivityDescriptor.Inputs.FirstOrDefault(
+            one => one.AutoEvaluate && ReferenceEquals((one.Of(context.Activity) as Input)?.Expression, expression));
+        var key = $"Evaluated{input?.Name}";
+        if (context.State.Properties?.TryGetValue(key, out var first) == true)
+            return first;
+
+        var changes = context.WorkflowExecutionContext.VariableChanges;
+        var result = javaScript.Evaluate((string)expression.Value!, context);
+        if (input is not null && context.WorkflowExecutionContext.VariableChanges != changes)
+            context.SetProperty(key, result);
+        return result;
+    }
+
     private static string Shown(Expression expression) =>
         expression is { Type: "JavaScript", Value: string text } ? $" `{(text.Length > 120 ? text[..120] + "…" : text)}`" : "";
 }
@@ -36,16 +52,17 @@ internal sealed class ExpressionEvaluator(JavaScriptEngine javaScript, RuntimeOp
 /// <summary>What Liquid and dynamic C# can read.</summary>
 internal static class ExpressionGlobals
 {
-    public static Dictionary<string, object?> Of(ActivityExecutionContext context)
+    public static Dictionary<string, object?> Of(ActivityExecutionContext context, string text)
     {
         var variables = new Dictionary<string, object?>();
         foreach (var block in context.VisibleBlocks())
             variables.TryAdd(block.Variable.Name, block.Get());
+        var inputs = context.ExpressionInput.Where(one => one.Value is not RawJson || text.Contains(one.Key));
         var instance = context.WorkflowExecutionContext.Instance;
         return new()
         {
             ["Variables"] = variables,
-            ["Input"] = context.ExpressionInput.ToDictionary(),
+            ["Input"] = inputs.ToDictionary(one => one.Key, one => Values.To<object>(one.Value)),
             ["WorkflowInstanceId"] = instance.Id,
             ["WorkflowDefinitionId"] = instance.DefinitionId,
             ["CorrelationId"] = instance.CorrelationId,
@@ -88,12 +105,15 @@ internal sealed class ExpressionChecker(JavaScriptEngine javaScript)
     }
 
     /// <summary>An empty text means no value, except for texts.</summary>
-    public static object? LiteralValue(object? value, Type type) =>
-        value is "" && type != typeof(string) && type != typeof(object) ? null : Values.To(value, type);
+    public static object? LiteralValue(object? value, Type type) => value switch
+    {
+        "" when type != typeof(string) && type != typeof(object) => null,
+        string address when type == typeof(Uri) && ValueReference.In(address).Any() => ValueReference.Outline(address),
+        _ => Values.To(value, type),
+    };
 
     public static object? ObjectValue(string text, Type type) =>
-        string.IsNullOrWhiteSpace(text) ? null : type == typeof(string) ? text : Values.To(
-            Values.To<System.Text.Json.JsonElement>(text), type);
+        string.IsNullOrWhiteSpace(text) ? null : type == typeof(string) ? text : Values.To(Values.Parse(text), type);
 
     private static void Try(Func<object?> convert, string path, DefinitionScope scope)
     {

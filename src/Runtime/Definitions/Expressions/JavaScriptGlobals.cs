@@ -13,13 +13,14 @@ namespace Masterplan.Runtime.Definitions.Expressions;
 /// <summary>Elsa's functions for scripts.</summary>
 internal static partial class JavaScriptGlobals
 {
-    public static void Define(Engine engine, ActivityExecutionContext activity, string script)
+    public static void Define(
+        Engine engine, ScriptValues values, ScriptVariables variables, ActivityExecutionContext activity, string script)
     {
         DefineHelpers(engine);
         DefineEncodings(engine);
-        DefineVariables(engine, activity);
-        DefineInputs(engine, activity);
-        DefineOutputs(engine, activity, script);
+        DefineVariables(engine, variables);
+        DefineInputs(engine, values, activity);
+        DefineOutputs(engine, values, activity, script);
         var workflow = activity.WorkflowExecutionContext.Instance;
         Function(engine, "getWorkflowInstanceId", _ => workflow.Id);
         Function(engine, "getWorkflowDefinitionId", _ => workflow.DefinitionId);
@@ -49,58 +50,41 @@ internal static partial class JavaScriptGlobals
     /// <summary>Scripts see bytes as an array of numbers.</summary>
     private static void DefineEncodings(Engine engine)
     {
-        JsValue Numbers(byte[] bytes) => new JsArray(engine, Array.ConvertAll(bytes, value => (JsValue)(int)value));
+        JsValue Numbers(byte[] bytes) => ScriptValues.NumbersOf(engine, bytes);
         Function(engine, "stringToBase64", arguments => Convert.ToBase64String(Encoding.UTF8.GetBytes(Text(arguments, 0) ?? "")));
         Function(engine, "stringFromBase64", arguments => Encoding.UTF8.GetString(Convert.FromBase64String(Text(arguments, 0) ?? "")));
         Function(engine, "bytesFromString", arguments => Numbers(Encoding.UTF8.GetBytes(Text(arguments, 0) ?? "")));
         Function(engine, "bytesFromBase64", arguments => Numbers(Convert.FromBase64String(Text(arguments, 0) ?? "")));
-        Function(engine, "bytesToString", arguments => Encoding.UTF8.GetString(Bytes(arguments.At(0))));
-        Function(engine, "bytesToBase64", arguments => Convert.ToBase64String(Bytes(arguments.At(0))));
+        Function(engine, "bytesToString", arguments => Encoding.UTF8.GetString(ScriptValues.BytesOf(arguments.At(0))));
+        Function(engine, "bytesToBase64", arguments => Convert.ToBase64String(ScriptValues.BytesOf(arguments.At(0))));
     }
 
-    private static byte[] Bytes(JsValue value) =>
-        value is JsArray items && items.All(item => item.IsNumber() && item.AsNumber() is >= 0 and <= 255)
-            ? [.. items.Select(item => (byte)item.AsNumber())]
-            : throw new ExpressionException("Bytes are an array of numbers from 0 to 255.");
-
-    public static void DefineOutcomes(Engine engine, Action<List<string>> set)
+    public static void DefineOutcomes(Engine engine, ScriptValues values, Action<List<string>> set)
     {
         Function(engine, "setOutcome", arguments => Do(() => set([Text(arguments, 0) ?? ""])));
         Function(engine, "setOutcomes", arguments => Do(
-            () => set([.. Json.Values.Items(JavaScriptEngine.ToPlain(engine, arguments.At(0))).Select(name => name?.ToString() ?? "")])));
+            () => set([.. Json.Values.Items(values.ToPlain(arguments.At(0))).Select(name => name?.ToString() ?? "")])));
     }
 
-    private static void DefineVariables(Engine engine, ActivityExecutionContext activity)
+    private static void DefineVariables(Engine engine, ScriptVariables variables)
     {
-        var variables = new JsObject(engine);
-        var seen = new HashSet<string>();
-        foreach (var variable in activity.VisibleBlocks().Select(block => block.Variable).Where(variable => seen.Add(variable.Name)))
+        foreach (var name in variables.Define())
         {
-            JsValue Get() => JavaScriptEngine.FromPlain(engine, Json.Values.Plain(activity.Get(variable)));
-            void Set(JsValue value) => activity.Set(variable, JavaScriptEngine.ToPlain(engine, value));
-            Accessor(engine, variables, variable.Name, Get, Set);
-            Function(engine, "get" + Pascal(variable.Name), _ => Get());
-            Function(engine, "set" + Pascal(variable.Name), arguments => Do(() => Set(arguments.At(0))));
+            Function(engine, "get" + Pascal(name), _ => variables.Get(name));
+            Function(engine, "set" + Pascal(name), arguments => Do(() => variables.Set(name, arguments.At(0))));
         }
 
-        engine.SetValue("variables", variables);
-        Function(
-            engine, "getVariable",
-            arguments => JavaScriptEngine.FromPlain(engine, Json.Values.Plain(activity.GetVariable(Text(arguments, 0) ?? ""))));
-        Function(
-            engine, "setVariable",
-            arguments => Do(() => activity.SetVariable(Text(arguments, 0) ?? "", JavaScriptEngine.ToPlain(engine, arguments.At(1)))));
+        Function(engine, "getVariable", arguments => variables.Get(Text(arguments, 0) ?? ""));
+        Function(engine, "setVariable", arguments => Do(() => variables.Set(Text(arguments, 0) ?? "", arguments.At(1))));
     }
 
-    private static void DefineInputs(Engine engine, ActivityExecutionContext activity)
+    private static void DefineInputs(Engine engine, ScriptValues values, ActivityExecutionContext activity)
     {
         var input = new JsObject(engine);
         var declared = ((Workflow)activity.WorkflowContext.Activity).Inputs.Select(argument => argument.Name);
         foreach (var name in activity.ExpressionInput.Keys.Union(declared))
         {
-            JsValue Get() =>
-                JavaScriptEngine.FromPlain(
-                    engine, Json.Values.Plain(activity.ExpressionInput.TryGetValue(name, out var value) ? value : null));
+            JsValue Get() => Read(name);
             Accessor(engine, input, name, Get, _ => throw new ExpressionException($"The workflow input '{name}' cannot be set."));
             var function = "get" + Pascal(name);
             if (!engine.Global.HasOwnProperty(function))
@@ -108,24 +92,24 @@ internal static partial class JavaScriptGlobals
         }
 
         engine.SetValue("input", input);
-        Function(engine, "getInput", arguments =>
-            JavaScriptEngine.FromPlain(
-                engine, Json.Values.Plain(activity.ExpressionInput.TryGetValue(Text(arguments, 0) ?? "", out var value) ? value : null)));
+        Function(engine, "getInput", arguments => Read(Text(arguments, 0) ?? ""));
+
+        JsValue Read(string name) => values.CopyOf(activity.ExpressionInput.TryGetValue(name, out var value) ? value : null);
     }
 
-    private static void DefineOutputs(Engine engine, ActivityExecutionContext activity, string script)
+    private static void DefineOutputs(Engine engine, ScriptValues values, ActivityExecutionContext activity, string script)
     {
         var workflow = activity.WorkflowExecutionContext;
         Function(
             engine, "getOutputFrom",
-            arguments => JavaScriptEngine.FromPlain(engine, OutputOf(activity, Text(arguments, 0) ?? "", Text(arguments, 1) ?? "Result")));
+            arguments => values.CopyOf(OutputOf(activity, Text(arguments, 0) ?? "", Text(arguments, 1) ?? "Result")));
         var calls = OutputCall().Matches(script).Select(call => call.Value).ToHashSet();
         if (calls.Count > 0)
             foreach (var node in WorkflowGraph.Below(activity.WorkflowContext.ActivityNode))
                 foreach (var output in node.Descriptor.Outputs)
                     if ($"get{Words(output.Name)}From{Words(node.Activity.Name ?? node.Activity.Id)}" is var name && calls.Remove(name))
-                        Function(engine, name, _ => JavaScriptEngine.FromPlain(engine, OutputOf(activity, node.Activity.Id, output.Name)));
-        Function(engine, "getLastResult", _ => JavaScriptEngine.FromPlain(engine, workflow.Outputs.LastResult));
+                        Function(engine, name, _ => values.CopyOf(OutputOf(activity, node.Activity.Id, output.Name)));
+        Function(engine, "getLastResult", _ => values.CopyOf(workflow.Outputs.LastResult));
     }
 
     private static object? OutputOf(ActivityExecutionContext activity, string idOrName, string output)
@@ -146,7 +130,7 @@ internal static partial class JavaScriptGlobals
     private static void Function(Engine engine, string name, Func<JsValue[], JsValue> body) =>
         engine.SetValue(name, new ClrFunction(engine, name, (_, arguments) => body(arguments)));
 
-    private static void Accessor(Engine engine, ObjectInstance target, string name, Func<JsValue> get, Action<JsValue> set) =>
+    internal static void Accessor(Engine engine, ObjectInstance target, string name, Func<JsValue> get, Action<JsValue> set) =>
         target.FastSetProperty(name, new GetSetPropertyDescriptor(
             new ClrFunction(engine, name, (_, _) => get()),
             new ClrFunction(engine, name, (_, arguments) => Do(() => set(arguments.At(0)))),
@@ -162,7 +146,7 @@ internal static partial class JavaScriptGlobals
     private static JsValue FromNullable(string? text) => text is null ? JsValue.Null : text;
 
     private static string? Text(JsValue[] arguments, int index) =>
-        index < arguments.Length && !arguments[index].IsNull() && !arguments[index].IsUndefined() ? arguments[index].ToString() : null;
+        arguments.At(index) is JsNull or JsUndefined ? null : TypeConverter.ToString(arguments[index]);
 
     private static string Words(string name) => string.Concat(name.Split(' ', '_', '-').Select(Pascal));
 

@@ -25,6 +25,12 @@ internal static partial class LiquidTemplate
         }
     }
 
+    public static IEnumerable<string> VariablesOf(string template) =>
+        from markup in Markup().Matches(template)
+        from use in Variable().Matches(markup.Groups["code"].Value)
+        where use.Groups["name"].Success
+        select use.Groups["name"].Value;
+
     private static Template Parse(string template)
     {
         var depth = 0;
@@ -41,13 +47,19 @@ internal static partial class LiquidTemplate
     [GeneratedRegex(@"\{%-?\s*(end|(if|ifchanged|unless|for|case|tablerow|capture|block|comment|raw)\b)")]
     private static partial Regex Tag();
 
+    [GeneratedRegex(@"\{%-?\s*(raw|comment)\b.*?\bend\1|\{[{%](?<code>.*?)[%}]\}", RegexOptions.Singleline)]
+    private static partial Regex Markup();
+
+    [GeneratedRegex("""(?<![\w.])Variables(\.(?<name>\w+(-\w+)*)|\[['"](?<name>[^'"]*)['"])|"[^"]*"|'[^']*'""")]
+    private static partial Regex Variable();
+
     public static string Render(string template, ActivityExecutionContext context, RuntimeOptions options)
     {
         try
         {
             return Parse(template).Render(new RenderParameters(CultureInfo.InvariantCulture)
             {
-                LocalVariables = GlobalsOf(context),
+                LocalVariables = GlobalsOf(context, template),
                 ErrorsOutputMode = ErrorsOutputMode.Rethrow,
                 MaxIterations = MaxIterations,
                 Timeout = (int)options.ScriptTimeout.TotalMilliseconds,
@@ -59,10 +71,10 @@ internal static partial class LiquidTemplate
         }
     }
 
-    private static Hash GlobalsOf(ActivityExecutionContext context)
+    private static Hash GlobalsOf(ActivityExecutionContext context, string template)
     {
         var globals = new Hash();
-        foreach (var (name, value) in ExpressionGlobals.Of(context))
+        foreach (var (name, value) in ExpressionGlobals.Of(context, template))
             globals[name] = Json.Values.Plain(value);
         return globals;
     }
