@@ -1,16 +1,11 @@
 using System.Net.Http.Headers;
 using Masterplan.Runtime.Authoring;
-using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Activities.Http;
 
 internal sealed record HttpCall(Uri Url, string Method)
 {
-    private const string Form = "application/x-www-form-urlencoded";
-
-    public object? Content { get; init; }
-
-    public string? ContentType { get; init; }
+    public HttpBody? Body { get; init; }
 
     public string? Authorization { get; init; }
 
@@ -29,9 +24,7 @@ internal sealed record HttpCall(Uri Url, string Method)
     {
         if (!Url.IsAbsoluteUri || (Url.Scheme != Uri.UriSchemeHttp && Url.Scheme != Uri.UriSchemeHttps))
             throw new FaultException("BadUrl", "HTTP", "Request", $"'{Shown}' is not an http or https URL.");
-        var message = new HttpRequestMessage(new HttpMethod(Method), Url);
-        if (Content is not null && ContentType is { Length: > 0 })
-            message.Content = Body(Content, ContentType);
+        var message = new HttpRequestMessage(new HttpMethod(Method), Url) { Content = Body?.ToContent() };
         foreach (var (name, value) in Headers)
             if (!message.Headers.TryAddWithoutValidation(name, value))
                 message.Content?.Headers.TryAddWithoutValidation(name, value);
@@ -40,19 +33,9 @@ internal sealed record HttpCall(Uri Url, string Method)
         return message;
     }
 
-    private static HttpContent Body(object content, string contentType)
-    {
-        if (contentType == Form && Values.Plain(content) is Dictionary<string, object?> fields)
-            return new FormUrlEncodedContent(fields.ToDictionary(field => field.Key, field => Values.To<string>(field.Value)));
-        HttpContent body = content is byte[] bytes
-            ? new ByteArrayContent(bytes)
-            : new ByteArrayContent(Encoding.UTF8.GetBytes(content as string ?? Values.JsonOf(content)));
-        body.Headers.TryAddWithoutValidation("Content-Type", contentType);
-        return body;
-    }
-
     private void Authorize(HttpRequestMessage message)
     {
+        HttpHeader.Check(nameof(Authorization), Authorization!);
         if (!ChecksAuthorization)
             message.Headers.TryAddWithoutValidation("Authorization", Authorization);
         else if (AuthenticationHeaderValue.TryParse(Authorization, out var header))

@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Masterplan.Runtime.Activities.Http;
@@ -149,7 +150,7 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
 
     private async ValueTask OnRequestAsync(ActivityExecutionContext context)
     {
-        var request = context.GetWorkflowInput<HttpRequestData>(HttpRequestData.InputKey)
+        var request = HttpRequestData.Of(context)
             ?? throw new FaultException(
                 "NoRequest", "HTTP", "Resume", $"'{context.Activity.Id}' waits for a request, but was resumed in another way.");
         context.WorkflowExecutionContext.SetProperty(HttpRequestData.PropertyKey, request.Id);
@@ -174,6 +175,13 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
         context.Set(RouteData, Map(request.RouteData));
         context.Set(QueryStringData, Map(request.Query));
         context.Set(Headers, Map(request.Headers));
+
+        // The step's record would have two more copies of a large body.
+        if (context.OutputValues[nameof(Result)] is RawJson)
+        {
+            context.OutputValues[nameof(Result)] = request with { Content = null };
+            context.OutputValues[nameof(ParsedContent)] = $"{request.Size} bytes, which this record omits";
+        }
     }
 
     private static Dictionary<string, object?> Map(IReadOnlyDictionary<string, string> values) =>

@@ -1,4 +1,5 @@
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Activities.Http;
 
@@ -36,7 +37,7 @@ public sealed record HttpFileData(string Name, string FileName, string ContentTy
 /// <summary>The input of runs that a request starts. It is stored, so headers with credentials are omitted.</summary>
 public sealed record HttpRequestData
 {
-    public const string InputKey = "HttpRequest";
+    public const string InputKey = RuntimeJson.RequestInput;
 
     /// <summary>The name of the run's property with the id of the request to answer.</summary>
     internal const string PropertyKey = "HttpRequestId";
@@ -60,4 +61,18 @@ public sealed record HttpRequestData
 
     /// <summary>Parsed if it is JSON or a form, otherwise text. Null without a body.</summary>
     public object? Content { get; init; }
+
+    public Dictionary<string, object?> ToInput() =>
+        new() { [InputKey] = Size > RawJson.Large ? RawJson.Of(this) : this };
+
+    internal static HttpRequestData? Of(ActivityExecutionContext context)
+    {
+        context.WorkflowInput.TryGetValue(InputKey, out var input);
+        if (input is not RawJson large)
+            return Values.To<HttpRequestData>(input);
+
+        var fields = RawJson.ReadFields(large.Utf8, kept: "content");
+        fields.Remove("content", out var content);
+        return Values.To<HttpRequestData>(fields)! with { Content = content };
+    }
 }

@@ -21,10 +21,10 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
         Options = new[] { "GET", "POST", "PUT", "DELETE", "PATCH", "OPTIONS", "HEAD" }, DefaultValue = "GET", Order = 1)]
     public Input<string> Method { get; set; } = new("GET");
 
-    [Input(Description = "The request body. Text is sent as it is, other values as JSON. It requires a content type.", Order = 2)]
+    [Input(Description = "The request body. Text is sent as it is, other values as JSON.", Order = 2)]
     public Input<object?> Content { get; set; } = new(new Expression("Literal", null));
 
-    [Input(Description = "The content type.", UIHint = InputUIHints.DropDown, Order = 3, Options = new[]
+    [Input(Description = "The content type; empty lets the content decide.", UIHint = InputUIHints.DropDown, Order = 3, Options = new[]
     {
         "", "application/json", "application/soap+xml", "application/x-www-form-urlencoded", "application/xml", "text/html", "text/json",
         "text/plain", "text/richtext", "text/xml",
@@ -69,9 +69,9 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
     private async ValueTask SendAsync(ActivityExecutionContext context)
     {
         var strategy = Strategy(context);
-        var secrets = new RequestSecrets(context);
+        var values = new HttpValues(context, context.GetService<IStepSecrets>());
         var sender = context.GetRequiredService<HttpSender>();
-        var reply = secrets.Hide(await sender.SendAsync(Call(context, secrets), context.CancellationToken));
+        var reply = values.Hide(await sender.SendAsync(Call(context, values), context.CancellationToken));
         var attempt = context.UpdateProperty<int>(AttemptKey, last => last + 1);
         if (reply.IsTransient && strategy.Retries(attempt))
         {
@@ -90,15 +90,20 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
         await EndAsync(context, reply);
     }
 
-    private HttpCall Call(ActivityExecutionContext context, RequestSecrets secrets) => new(Url.Get(context)!, Method.Get(context))
+    private HttpCall Call(ActivityExecutionContext context, HttpValues values)
     {
-        Url = secrets.Expand(Url, Url.Get(context))!,
-        Content = secrets.Expand(Content, context.Get(Content)),
-        ContentType = context.Get(ContentType),
-        Authorization = secrets.Expand(Authorization, context.Get(Authorization)),
-        ChecksAuthorization = !context.Get(DisableAuthorizationHeaderValidation),
-        Headers = secrets.Expand(RequestHeaders, context.Get(RequestHeaders))?.ToDictionary() ?? [],
-    };
+        var headers = values.Headers(RequestHeaders, ContentType);
+        headers.Remove(HttpHeader.ContentType, out var type);
+        var url = values.Address(Url);
+        return new(HttpValues.NamesSecret(Url) ? Url.Get(context)! : url, values.Text(Method!) ?? Method.Get(context))
+        {
+            Url = url,
+            Body = values.Body(Content, type),
+            Authorization = values.Text(Authorization),
+            ChecksAuthorization = !context.Get(DisableAuthorizationHeaderValidation),
+            Headers = headers,
+        };
+    }
 
     private HttpCallStrategy Strategy(ActivityExecutionContext context)
     {

@@ -1,6 +1,5 @@
 using System.Net;
 using Masterplan.Runtime.Authoring;
-using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Activities.Http;
 
@@ -23,16 +22,17 @@ public sealed class WriteHttpResponse : CodeActivity
 
     protected override void Execute(ActivityExecutionContext context)
     {
-        var content = context.Get(Content);
-        var type = context.Get(
-            ContentType) is { Length: > 0 } asked ? asked : content is null ? null : content is string ? "text/plain" : "application/json";
-        var answer = new HttpAnswer(
-            (int)context.Get(StatusCode),
-            type,
-            content as string ?? (content is null ? "" : Values.JsonOf(content)),
-            new Dictionary<string, string>(context.Get(ResponseHeaders) ?? new Dictionary<string, string>()));
+        // A secret never goes to a caller.
+        var values = new HttpValues(context, secrets: null);
+        var headers = values.Headers(ResponseHeaders, ContentType);
+        headers.Remove(HttpHeader.ContentType, out var type);
+        var body = values.Body(Content, type);
+        if (body is not null)
+            type ??= body.IsText ? "text/plain" : "application/json";
+
+        var answer = new HttpAnswer((int)context.Get(StatusCode), type, body?.Text ?? "", headers);
         var request = context.WorkflowExecutionContext.GetProperty<string>(HttpRequestData.PropertyKey)
-            ?? context.GetWorkflowInput<HttpRequestData>(HttpRequestData.InputKey)?.Id;
+            ?? HttpRequestData.Of(context)?.Id;
         if (request is null || !context.GetRequiredService<IHttpAnswers>().Give(request, answer))
             context.AddExecutionLogEntry("Unanswered", "No request waits for this response.");
     }
