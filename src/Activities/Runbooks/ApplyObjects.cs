@@ -78,6 +78,7 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges
         if (!Manifest.IsWritten())
             return items;
 
-        return items.ConvertAll(item => values.ExpandManifest(item)!.AsObject());
+        var manifest = new ManifestValues(values.ValueOf);
+        return items.ConvertAll(item => manifest.Expand(item)!.AsObject());
     }
 }

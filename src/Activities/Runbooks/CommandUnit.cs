@@ -15,12 +15,13 @@ internal sealed class CommandUnit(INode node, string id, CancellationToken cance
         return Convert.ToHexStringLower(hash)[..20];
     }
 
-    /// <summary>Every value is quoted, so bash never interprets it.</summary>
+    /// <summary>Every value is quoted, so bash never interprets it. All values are in the first line.</summary>
     public static string ScriptOf(
         string command, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables)
     {
         var assignments = Shell.Join(variables.Select(variable => $"{variable.Key}={variable.Value}"));
-        return $"export {assignments}; set -- {Shell.Join(arguments)}\n{command.ReplaceLineEndings("\n")}\n";
+        var values = $"export {assignments}; set -- {Shell.Join(arguments)}".Replace("\n", @"'$'\n''");
+        return $"{values}\n{command.ReplaceLineEndings("\n")}\n";
     }
 
     /// <summary>The script may contain secrets, so it stays in the node's memory.</summary>

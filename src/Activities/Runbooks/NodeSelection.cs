@@ -45,7 +45,7 @@ public abstract class NodeSelection : ClusterActivity
             .IntersectBy(built.Select(node => node.Name), node => node.Name);
         if (values.GetName(Pool, "Pool") is { Length: > 0 } pool)
             nodes = nodes.Intersect(scope.Plan.WorkersOf(pool));
-        if (values.GetName(Label, "Label") is { Length: > 0 } label)
+        if (values.GetSelector(Label, "Label") is { Length: > 0 } label)
             nodes = nodes.IntersectBy(await LabelledAsync(scope, label), node => node.Name);
         if (context.Get(OlderThanDays) > 0)
             nodes = await OldestAsync(scope, nodes, context.Get(OlderThanDays));

@@ -43,11 +43,13 @@ public abstract class ObjectSelection : ClusterActivity
         };
 
         var name = values.GetName(ObjectName, "Object name");
-        var fields = values.GetName(Field, "Field");
+        var fields = values.GetSelector(Field, "Field");
+        if (name.Contains(','))
+            throw new StepInputException("'Object name' takes one name, without a comma.");
         if (name.Length > 0)
             fields = $"metadata.name={name},{fields}".TrimEnd(',');
 
-        var labels = Uri.EscapeDataString(values.GetName(Label, "Label"));
+        var labels = Uri.EscapeDataString(values.GetSelector(Label, "Label"));
         var query = $"limit={MostObjects + 1}&labelSelector={labels}&fieldSelector={Uri.EscapeDataString(fields)}";
         var items = await api.ItemsAsync($"{kind.PathIn(space)}?{query}", scope.CancellationToken);
         if (items.Count > MostObjects)

@@ -143,12 +143,8 @@ public sealed class RunCommand : NodeActivity, IPreviewed
         var variables = values.GetEnvironment(Environment);
         variables["MASTERPLAN_NODE"] = name;
 
-        var command = values.Expand(scope.Context.Get(Command)!, value =>
-        {
-            var variable = $"MASTERPLAN_VALUE_{variables.Count}";
-            variables[variable] = value;
-            return "${" + variable + "}";
-        });
+        var written = scope.Context.Get(Command)!.ReplaceLineEndings("\n");
+        var command = ShellScript.Expand(written, values.TextOf, value => StepValues.Export(variables, value), value => value);
         return CommandUnit.ScriptOf(command, values.Get(Arguments), variables);
     }
 

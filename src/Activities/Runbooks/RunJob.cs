@@ -162,18 +162,22 @@ public sealed class RunJob : ClusterActivity, IPreviewed
             ServiceAccount = values.GetName(ServiceAccount, "Service account"),
             RunAsUser = context.Get(RunAsUser),
             TimeoutSeconds = (int)context.Get(Timeout).TotalSeconds,
-            Command = (context.Get(Command) ?? []).ConvertAll(Word),
+            Command = CommandOf(context, values, variables),
         };
         return (spec, variables);
+    }
 
-        string Word(string word) => Command.IsWritten() ? values.Expand(word, Place) : Place(word ?? "");
+    private List<string> CommandOf(ActivityExecutionContext context, StepValues values, Dictionary<string, string> variables)
+    {
+        var words = (context.Get(Command) ?? []).ConvertAll(word => word ?? "");
+        var command = new ContainerCommand(values.TextOf, Paste)
+        {
+            Export = value => StepValues.Export(variables, value),
+            Environment = Environment.IsWritten() ? context.Get(Environment) ?? [] : [],
+        };
+        return Command.IsWritten() ? command.Expand(words) : words.ConvertAll(Paste);
 
         // The kubelet replaces $(NAME) once, so the Job has no secret, and a value cannot refer to one.
-        string Place(string value)
-        {
-            var variable = $"MASTERPLAN_VALUE_{variables.Count}";
-            variables[variable] = value;
-            return $"$({variable})";
-        }
+        string Paste(string value) => $"$({StepValues.Export(variables, value)})";
     }
 }

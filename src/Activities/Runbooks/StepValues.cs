@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Json;
 
 namespace Masterplan.Activities.Runbooks;
 
@@ -13,9 +14,6 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
 {
     private const int LongestOutput = 16 * 1024;
 
-    private static readonly string[] TextFields =
-        ["metadata", "selector", "data", "stringData", "env", "command", "args"];
-
     private readonly ClusterSecrets _secrets = context.GetRequiredService<ClusterSecrets>();
 
     /// <summary>It knows all secrets of the cluster, because an earlier step may have left one in a file.</summary>
@@ -23,7 +21,13 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
 
     public static bool NamesSecret(string text) => text.Contains("${secret:", StringComparison.Ordinal);
 
-    public static bool IsReference(string text) => text.Length > 0 && Reference().Match(text).Value == text;
+    /// <summary>Adds the value to an environment, and returns the name of its variable.</summary>
+    public static string Export(Dictionary<string, string> variables, string value)
+    {
+        var name = $"MASTERPLAN_VALUE_{variables.Count}";
+        variables[name] = ForProgram(value);
+        return name;
+    }
 
     public static JsonNode? Map(JsonNode? node, Func<string, string> change) => node switch
     {
@@ -33,28 +37,26 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
         _ => node?.DeepClone(),
     };
 
-    public string Expand(string text) => Expand(text, value => value);
+    public string Expand(string text) => ValueReference.Replace(text, TextOf);
 
-    /// <summary>Each reference becomes the text that <paramref name="place"/> returns for its value.</summary>
-    public string Expand(string text, Func<string, string> place) =>
-        Reference().Replace(text, match => place(ValueOf(match.Groups[1].Value, match.Groups[2].Value)));
+    public string TextOf(ValueReference reference) => ValueOf(reference).ToString();
 
-    /// <summary>A lone reference to a number or Boolean keeps its type, unless Kubernetes wants a string there.</summary>
-    public JsonNode? ExpandManifest(JsonNode? node) => node switch
+    public JsonNode ValueOf(ValueReference reference)
     {
-        { Parent: JsonObject } when TextFields.Contains(node.GetPropertyName()) => Map(node, Expand),
-        JsonObject fields => new JsonObject(fields.ToDictionary(one => one.Key, one => ExpandManifest(one.Value))),
-        JsonArray items => new JsonArray([.. items.Select(ExpandManifest)]),
-        _ => FindTyped($"{node}") ?? Map(node, Expand),
-    };
+        var (source, name) = (reference.Source, reference.Name);
+        if (!reference.IsSecret)
+            return Find(source, name) ?? throw new StepInputException($"The {source} '{name}' has no value in this run.");
 
-    public string ExpandSecrets(string text) =>
-        Reference().Replace(text, match => NamesSecret(match.Value) ? Expand(match.Value) : match.Value);
+        var remedy = $"Store it with `masterplan secrets set {cluster} {name}`.";
+        var secret = SecretReferences.IsName(name) ? _secrets.FindOwn(cluster, name) : null;
+        return secret ?? throw new RunbookException($"Cluster '{cluster}' has no secret '{name}'. {remedy}");
+    }
 
+    /// <summary>For the arguments or the environment of a program.</summary>
     public List<string> Get(Input<List<string>> input)
     {
         var texts = (context.Get(input) ?? []).ConvertAll(text => text ?? "");
-        return input.IsWritten() ? texts.ConvertAll(Expand) : texts;
+        return texts.ConvertAll(text => ForProgram(input.IsWritten() ? Expand(text) : text));
     }
 
     /// <summary>For a name or a selector. Journals show it, and an empty one would select too much.</summary>
@@ -67,7 +69,26 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
             throw new StepInputException($"'{title}' appears in journals, so it cannot take a secret.");
 
         var name = input.IsWritten() ? Expand(text).Trim() : text;
+        if (name is "." or "..")
+            throw new StepInputException($"The value of '{title}' has only dots, so it is no name.");
+
         return name.Length > 0 ? name : throw new StepInputException($"The value of '{title}' is empty.");
+    }
+
+    /// <summary>A value inside a condition must not end that condition.</summary>
+    public string GetSelector(Input<string> input, string title)
+    {
+        var selector = GetName(input, title);
+        foreach (var reference in ValueReference.In(input.IsWritten() ? context.Get(input) ?? "" : ""))
+        {
+            var before = reference.Before;
+            var isInSet = before.LastIndexOf('(') > before.LastIndexOf(')');
+            var isCompared = before.LastIndexOf('=') > before.LastIndexOf(',');
+            if ((isInSet || isCompared) && TextOf(reference).Contains(isInSet ? ')' : ','))
+                throw new StepInputException($"The value of {reference} would add a condition to '{title}'.");
+        }
+
+        return selector;
     }
 
     /// <summary>Reads entries such as NAME=value.</summary>
@@ -100,8 +121,9 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
         return string.Concat(plain.EnumerateRunes().TakeLast(LongestOutput));
     }
 
-    [GeneratedRegex(@"\$\{(secret|input|variable):(\w[\w .-]*)\}")]
-    private static partial Regex Reference();
+    private static string ForProgram(string value) => value.Contains('\0')
+        ? throw new StepInputException("A value has a zero byte, which no program can receive. Encode it as Base64.")
+        : value;
 
     [GeneratedRegex(@"\A[A-Za-z_][A-Za-z0-9_]*=")]
     private static partial Regex Assignment();
@@ -113,29 +135,6 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
     {
         var secret = _secrets.FindOwn(cluster, name) ?? "";
         return secret.Split('\n', StringSplitOptions.TrimEntries).Append(secret);
-    }
-
-    private string ValueOf(string source, string name)
-    {
-        if (source == "secret")
-        {
-            var remedy = $"Store it with `masterplan secrets set {cluster} {name}`.";
-            var secret = SecretReferences.IsName(name) ? _secrets.FindOwn(cluster, name) : null;
-            return secret ?? throw new RunbookException($"Cluster '{cluster}' has no secret '{name}'. {remedy}");
-        }
-
-        return Find(source, name)?.ToString()
-            ?? throw new StepInputException($"The {source} '{name}' has no value in this run.");
-    }
-
-    private JsonNode? FindTyped(string text)
-    {
-        if (!IsReference(text) || NamesSecret(text))
-            return null;
-
-        var parts = Reference().Match(text).Groups;
-        var value = Find(parts[1].Value, parts[2].Value);
-        return value is JsonValue ? value : null;
     }
 
     /// <summary>After a wait, an Elsa server returns a variable as JSON, whatever its type was.</summary>

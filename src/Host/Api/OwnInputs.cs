@@ -56,7 +56,7 @@ internal static class OwnInputs
                 values[$"{input["name"]}"] = value;
         }
 
-        var missing = RunbookChecks.NeededInputs(workflow.Document)
+        var missing = ReferenceChecks.NeededInputs(workflow.Document)
             .Except([.. texts.Keys, .. faults.Select(fault => fault.Path)], StringComparer.OrdinalIgnoreCase);
         foreach (var input in declared.IntersectBy(missing, input => $"{input["name"]}"))
         {

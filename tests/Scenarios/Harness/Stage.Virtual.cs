@@ -1,4 +1,5 @@
 using Masterplan.Rehearsal;
+using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Nodes;
 using Masterplan.Rehearsal.Processes;
 using Masterplan.Rehearsal.Virtual;
@@ -126,6 +127,13 @@ public sealed partial class Stage
 
     public async Task<SimulatedMachine> MachineAsync(string node) =>
         new SimulatedWorld(await StartRehearsalAsync()).Nodes().Single(one => one.Name == node).Machine;
+
+    public async Task<ApiCluster> ApiClusterAsync()
+    {
+        var world = new SimulatedWorld(await StartRehearsalAsync());
+        await UntilAsync(() => Task.FromResult(world.Nodes().Count > 0 && world.Cluster is not null));
+        return world.Cluster!;
+    }
 
     public async Task ChangeAddressAsync(string node)
     {

@@ -9,8 +9,7 @@ namespace Masterplan.Host.Clusters.Runbooks;
 /// <summary>Gives Elsa's HTTP requests the secrets of their run's cluster.</summary>
 internal sealed class StepSecrets : IStepSecrets
 {
-    public string Expand(ActivityExecutionContext context, string text) =>
-        StepValues.NamesSecret(text) ? ValuesOf(context).ExpandSecrets(text) : text;
+    public string Expand(ActivityExecutionContext context, string text) => ValuesOf(context).Expand(text);
 
     public Func<string, string> MaskOf(ActivityExecutionContext context) => ValuesOf(context).Hide;
 

@@ -20,7 +20,7 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
     }
 
     public IReadOnlyList<string> Warnings(JsonObject document) =>
-        [.. definitions.Warnings(document), .. TriggerWarnings.Of(document, definitions)];
+        [.. definitions.Warnings(document), .. TriggerWarnings.Of(document, definitions), .. ReferenceChecks.Warnings(document, registry)];
 
     public JsonObject Of(WorkflowDefinition definition, ClaimsPrincipal user)
     {

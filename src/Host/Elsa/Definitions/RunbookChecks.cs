@@ -23,25 +23,16 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
             .SelectMany(step => new RunbookChecks(document, step, kind).Faults());
     }
 
-    /// <summary>The inputs that a workflow's steps refer to.</summary>
-    public static IEnumerable<string> NeededInputs(JsonObject document) =>
-        from step in DefinitionNodes.All(document["root"])
-        where $"{step["type"]}".StartsWith("Masterplan.", StringComparison.Ordinal)
-        from member in step
-        from reference in Reference().Matches(WrittenText(member.Value) ?? "")
-        where reference.Groups["source"].Value == "input"
-        select reference.Groups["name"].Value;
-
     private static JsonObject? ExpressionOf(JsonNode? input) => (input as JsonObject)?["expression"] as JsonObject;
 
     /// <summary>Null if the input is unset or computed.</summary>
-    private static string? WrittenText(JsonNode? input)
+    public static string? WrittenText(JsonNode? input)
     {
         var expression = ExpressionOf(input);
         return $"{expression?["type"]}" is "Literal" or "Object" ? $"{expression!["value"]}" : null;
     }
 
-    private static IEnumerable<string> TextsOf(JsonNode? list, string field) =>
+    public static IEnumerable<string> TextsOf(JsonNode? list, string field) =>
         (list as JsonArray ?? []).OfType<JsonObject>().Select(item => $"{item[field]}");
 
     private static bool IsOpenEndpoint(JsonObject step) =>
@@ -50,10 +41,6 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
     private static bool NeedsLock(JsonObject step) =>
         $"{step["type"]}" == "Masterplan.RunOperation"
         && Operation.Find(WrittenText(step["operation"]) ?? "") is not { Disrupts: false };
-
-    /// <summary>It also finds near misses, but not the shell's ${input:-default}.</summary>
-    [GeneratedRegex(@"\$\{(?<source>\s*(secret|input|variable)s?)[:.](?<name>\s*\w[^}]*)\}", RegexOptions.IgnoreCase)]
-    private static partial Regex Reference();
 
     [GeneratedRegex("""\\.|"(\\.|[^"\\\n])*"|'[^'\n]*'""")]
     private static partial Regex Quoted();
@@ -101,21 +88,16 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
         if (input.Type == typeof(TimeSpan) && text.All(char.IsAsciiDigit) && $"{value!["typeName"]}" != "TimeSpan")
             yield return $"The duration '{text}' has no unit. Write it as 90s, 1h30m or 2d.";
 
-        foreach (var fault in Reference().Matches(text).Select(one => OfReference(one, input)).OfType<string>())
+        foreach (var fault in ReferenceChecks.Reference().Matches(text).Select(one => OfReference(one, input)).OfType<string>())
             yield return fault;
     }
 
     private string? OfReference(Match reference, InputDescriptor input)
     {
-        var (source, name) = (reference.Groups["source"].Value, reference.Groups["name"].Value);
-        if (!StepValues.IsReference(reference.Value))
-            return $"'{reference}' is misspelt. Write ${{secret:NAME}}, ${{input:NAME}} or ${{variable:NAME}}.";
         if (input.Name is nameof(NodeActivity.Node) or nameof(NodeActivity.Cluster))
             return $"'{input.DisplayName}' takes no reference. Give it the expression type Input or Variable.";
-        if (source == "input" && !TextsOf(document["inputs"], "name").Contains(name))
-            return $"The workflow declares no input '{name}'.";
 
-        return null;
+        return ReferenceChecks.FaultOf(reference, document);
     }
 
     private IEnumerable<string> OfOutputs()
@@ -149,7 +131,7 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
         return
             from quoted in Quoted().Matches(command)
             where quoted.Value.StartsWith('\'')
-            from reference in Reference().Matches(quoted.Value)
+            from reference in ReferenceChecks.Reference().Matches(quoted.Value)
             select $"{reference} is in single quotes, where bash does not expand it. Use double quotes.";
     }
 }
