@@ -2,10 +2,11 @@ using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Api;
 
-/// <summary>Kestrel refuses a large body while it is read. The check of a signature reads it before any endpoint runs.</summary>
+/// <summary>Kestrel refuses a large or incomplete body while it is read, which may be before any endpoint runs.</summary>
 internal static class BodyLimit
 {
-    private const int Status = StatusCodes.Status413PayloadTooLarge;
+    /// <summary>In bytes. A definition of 1,000 activities has a tenth of it.</summary>
+    public const int Largest = 8 * 1024 * 1024;
 
     public static void UseBodyLimit(this IApplicationBuilder app) => app.Use(async (context, next) =>
     {
@@ -13,9 +14,9 @@ internal static class BodyLimit
         {
             await next(context);
         }
-        catch (BadHttpRequestException exception) when (exception.StatusCode == Status && !context.Response.HasStarted)
+        catch (BadHttpRequestException exception) when (!context.Response.HasStarted)
         {
-            await Problems.Of(Status, exception.Message, exitCode: ExitCodes.BadInput).ExecuteAsync(context);
+            await Problems.Of(exception.StatusCode, exception.Message, exitCode: ExitCodes.BadInput).ExecuteAsync(context);
         }
     });
 }

@@ -6,6 +6,8 @@ using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Json;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.AspNetCore.Routing.Template;
 using Microsoft.Extensions.Primitives;
@@ -98,21 +100,41 @@ internal static partial class RequestReader
         RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex CredentialName();
 
+    /// <summary>GitHub sends its whole body as one field.</summary>
+    private static async Task<Dictionary<string, string>> FormAsync(HttpRequest request)
+    {
+        try
+        {
+            var options = new FormOptions { ValueLengthLimit = BodyLimit.Largest };
+            var form = await request.ReadFormAsync(options, request.HttpContext.RequestAborted);
+            return form.ToDictionary(pair => pair.Key, pair => pair.Value.ToString());
+        }
+        catch (InvalidDataException exception)
+        {
+            throw new RequestRefusedException(RequestRefusedException.General, $"The form cannot be read: {exception.Message}", exception);
+        }
+    }
+
     private static async Task<object?> ContentAsync(HttpRequest request)
     {
         request.EnableBuffering();
         if (request.HasFormContentType)
-            return (await request.ReadFormAsync(request.HttpContext.RequestAborted))
-                .ToDictionary(pair => pair.Key, pair => pair.Value.ToString());
-        using var content = new MemoryStream();
+            return await FormAsync(request);
+        using var content = new MemoryStream((int)Math.Min(request.ContentLength ?? 0, BodyLimit.Largest));
         await request.Body.CopyToAsync(content, request.HttpContext.RequestAborted);
-        var text = SpecText.Decode(content.ToArray());
+        var text = SpecText.Decode(content.GetBuffer().AsSpan(0, (int)content.Length));
         if (text.Length == 0 || !request.HasJsonContentType())
             return text.Length == 0 ? null : text;
-        JsonBody.Check(Encoding.UTF8.GetBytes(text));
+        return await LargeBodies.ParseAsync(text.Length, () => JsonOf(text));
+    }
+
+    private static object? JsonOf(string text)
+    {
+        var json = Encoding.UTF8.GetBytes(text);
+        JsonBody.Check(json);
         try
         {
-            return JsonNode.Parse(text);
+            return RawJson.IfLarge(json) ?? (object?)JsonNode.Parse(json);
         }
         catch (JsonException exception)
         {

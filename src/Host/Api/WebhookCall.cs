@@ -25,6 +25,9 @@ internal sealed class WebhookCall(HttpRequestData request, IHeaderDictionary hea
     private bool IsAlert =>
         Text("groupKey") is not null && Find(Body, "alerts").ValueKind == JsonValueKind.Array;
 
+    public static Task<WebhookCall> OfAsync(HttpRequestData request, HttpContext context) =>
+        LargeBodies.ParseAsync(request.Size, () => new WebhookCall(request, context.Request.Headers));
+
     /// <summary>The path is as in alerts[0].labels.node. Objects and lists are returned as JSON.</summary>
     public string? Text(string path) => TextOf(Find(Body, path.Replace('[', '.').Replace("]", "")));
 
@@ -77,6 +80,11 @@ internal sealed class WebhookCall(HttpRequestData request, IHeaderDictionary hea
     /// <summary>By default, GitHub sends its JSON as the only field of a form.</summary>
     private static JsonElement BodyOf(object? content)
     {
+        if (content is RawJson large)
+            return JsonDocument.Parse(large.Utf8).RootElement;
+        if (content is string)
+            return default;
+
         var form = content as Dictionary<string, string>;
         if (form is { Count: 1 } && form.TryGetValue("payload", out var json))
             content = References.Parse(json) ?? content;

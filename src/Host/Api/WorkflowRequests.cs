@@ -8,6 +8,7 @@ using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Api;
@@ -15,7 +16,7 @@ namespace Masterplan.Host.Api;
 internal sealed class WorkflowRequests(
     HttpRoutes routes, FirstExecution first, WaitingRuns waiting, RunAnswers answers, ClusterRequests clusters)
 {
-    private const string Base = "/workflows";
+    public const string Base = "/workflows";
 
     public static void Map(IEndpointRouteBuilder app) =>
         app.Map(Base + "/{**path}", (HttpContext context, WorkflowRequests requests) => requests.AnswerAsync(context))
@@ -49,9 +50,11 @@ internal sealed class WorkflowRequests(
         if (Refusal(context.User, found.Route.Role, found.Start.DefinitionId) is { } refusal)
             return refusal;
         var request = await RequestReader.ReadAsync(context.Request, found.Values, IdentityGenerator.GenerateId());
-        if (Operation.Find(found.Start.DefinitionId) is { } workflow)
-            return await clusters.AnswerAsync(workflow, Start(found.Start, request, context.Request), request, context);
-        return await StartOwnAsync(found.Start, new(request, context.Request.Headers), context);
+        if (Operation.Find(found.Start.DefinitionId) is not { } workflow)
+            return await StartOwnAsync(found.Start, await WebhookCall.OfAsync(request, context), context);
+        if (request.Content is RawJson large)
+            request = request with { Content = JsonNode.Parse(large.Utf8.Span) };
+        return await clusters.AnswerAsync(workflow, Start(found.Start, request, context.Request), request, context);
     }
 
     private async Task<IResult> StartOwnAsync(HttpStart trigger, WebhookCall call, HttpContext context)
@@ -102,7 +105,7 @@ internal sealed class WorkflowRequests(
         TriggerActivityId = start.ActivityId,
         CorrelationId = Named(request, "X-Correlation-ID", "correlationId"),
         IdempotencyKey = request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key ? $"{start.DefinitionId} {key}" : null,
-        Input = new Dictionary<string, object?> { [HttpRequestData.InputKey] = data },
+        Input = data.ToInput(),
     };
 
     private static string? Named(HttpRequest request, string header, string parameter) =>
@@ -131,8 +134,8 @@ internal sealed class WaitingRuns(
             throw new RequestRefusedException(RequestRefusedException.General,
                 "More than one run waits for this request. Name the one that is meant: X-Workflow-Instance-ID, or X-Correlation-ID.");
         var data = await RequestReader.ReadAsync(context.Request, values!, IdentityGenerator.GenerateId());
-        return await answers.AnswerAsync(context, new(data, context.Request.Headers), () => first.ResumeAsync(
-            wait.InstanceId, wait.BookmarkId, new Dictionary<string, object?> { [HttpRequestData.InputKey] = data }, route.Timeout,
+        return await answers.AnswerAsync(context, await WebhookCall.OfAsync(data, context), () => first.ResumeAsync(
+            wait.InstanceId, wait.BookmarkId, data.ToInput(), route.Timeout,
             context.RequestAborted));
     }
 }
@@ -161,7 +164,10 @@ internal sealed class RunAnswers(IHttpAnswers answers, IWorkflowInstances instan
     private async Task<IResult> UnansweredAsync(string id, string? cluster, WebhookCall call, HttpContext context)
     {
         context.Concerns(cluster, id);
-        var run = await instances.GetAsync(id, context.RequestAborted);
+
+        // A list leaves out the run's input and variables, which may hold a large body.
+        var found = await instances.ListAsync(new() { Ids = [id], Take = int.MaxValue }, context.RequestAborted);
+        var run = found.Items.SingleOrDefault() ?? throw new RunNotFoundException(id);
 
         // After a 5xx, Alertmanager repeats the delivery and gets the same run, and GitLab disables the webhook.
         var status = run switch

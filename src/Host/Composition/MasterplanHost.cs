@@ -18,9 +18,6 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
     /// <summary>A host whose workflows are published already knows that by then.</summary>
     private static readonly TimeSpan Settled = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>In bytes. A definition of 1,000 activities has a tenth of it.</summary>
-    private const long LargestBody = 8 * 1024 * 1024;
-
     /// <summary>SQLite blocks threads. A setting in runtimeconfig.json would prevent SSH from adding threads for its ports.</summary>
     private const int FewestThreads = 16;
 
@@ -124,8 +121,11 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions) : IAs
             builder.Services.AddSingleton<IHostLifetime, CommandLifetime>();
         builder.Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         if (setup.Role != HostRole.Answers)
-            builder.WebHost.UseKestrelCore().UseUrls(setup.Urls)
-                .ConfigureKestrel(kestrel => (kestrel.AddServerHeader, kestrel.Limits.MaxRequestBodySize) = (false, LargestBody));
+            builder.WebHost.UseKestrelCore().UseUrls(setup.Urls).ConfigureKestrel(kestrel =>
+            {
+                (kestrel.AddServerHeader, kestrel.Limits.MaxRequestBodySize) = (false, Api.BodyLimit.Largest);
+                kestrel.ResponseHeaderEncodingSelector = _ => Encoding.UTF8;
+            });
         if (setup.Certificate is { } certificate)
             builder.WebHost.UseKestrelHttpsConfiguration()
                 .ConfigureKestrel(kestrel =>

@@ -77,6 +77,7 @@ internal static class WebRoutes
         app.UseDatabaseOutage(app.Services.GetRequiredService<IStoreStatus>());
         app.UseContentTypeCause();
         app.UseBodyLimit();
+        app.UseMiddleware<LargeBodies>(LargeBodies.LimiterFor(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes));
         app.UseRouting();
         app.UseAuthentication();
         app.UseCurrentUsers();
