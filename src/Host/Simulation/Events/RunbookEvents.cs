@@ -9,6 +9,9 @@ internal static class RunbookEvents
     public const string Chore = "own-runbook";
     public const string Cut = "cutting-command";
 
+    /// <summary>A simulated node would execute its second line, if that became a line of the script.</summary>
+    private const string Note = @"Zürich's $(note)\nexit 7\n";
+
     private static readonly string[] Rivals = ["host-killed", "maintenance", "worker-dies", "etcd-stops", "cancel"];
 
     public static EventKind OnEachNode { get; } =
@@ -25,10 +28,16 @@ internal static class RunbookEvents
 
         // A script contains the ids of its run and its node.
         var ended = new HashSet<(Guid Machine, string Script)>();
-        var mark = $"sleep 20\\n# {Chore}";
+        var mark = $"sleep 20\\necho {Chore} ${{variable:Note}}";
         any.Machine.World.CommandEnded += (machine, script) =>
         {
-            if (script.Contains(Chore, StringComparison.Ordinal) && !ended.Add((machine.Id, script)))
+            if (!script.Contains(Chore, StringComparison.Ordinal))
+                return;
+
+            var (exports, code) = (script.Split('\n')[0], script.Split('\n')[1..]);
+            if (!exports.Contains("$(note)") || code.Any(line => line.Contains("exit 7")))
+                scene.Break(Promise.Once, $"A value has changed the command of {Chore} on '{machine.Name}'.");
+            if (!ended.Add((machine.Id, script)))
                 scene.Break(Promise.Once, $"A command of {Chore} has run twice on '{machine.Name}'.");
         };
 
@@ -51,6 +60,7 @@ internal static class RunbookEvents
         var definition = $$"""
             {"definitionId": "{{workflow}}", "options": {"incidentStrategyType": "{{strategy}}"},
              "inputs": [{"name": "Cluster", "type": "String"}],
+             "variables": [{"name": "Note", "typeName": "String", "value": "{{Note}}"}],
              "root": {"id": "Each", "type": "Masterplan.ForEachNode",
               "role": {"expression": {"type": "Literal", "value": "{{role}}"} },
               "inParallel": {"expression": {"type": "Literal", "value": true} },
