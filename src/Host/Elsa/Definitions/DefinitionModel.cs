@@ -24,6 +24,7 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
     [
         .. definitions.Warnings(document),
         .. TriggerWarnings.Of(document, definitions),
+        .. ReferenceChecks.Warnings(document, registry),
         .. VerdictNotes.Untested(definitions.Verdicts(document)),
     ];
 
