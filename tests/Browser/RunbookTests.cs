@@ -39,6 +39,7 @@ public sealed class RunbookTests(Chromium chromium) : BrowserTests
         await window.ShootAsync("runbook-body");
         await designer.LeaveAsync(loop);
         await designer.PublishAsync();
+        (await window.Page.Locator("dialog.box").InnerTextAsync()).ShouldContain("ends with 'Failed'");
         await window.ShootAsync("runbook-drawn");
 
         var published = await PublishedAsync(id);

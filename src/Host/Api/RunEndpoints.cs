@@ -1,4 +1,3 @@
-using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;

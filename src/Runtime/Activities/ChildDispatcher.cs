@@ -40,7 +40,7 @@ internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, Runtim
             Name = options.NamingInput is { } naming ? values.GetValueOrDefault(naming) as string : null,
             ParentInstanceId = workflow.Id,
             ParentActivityInstanceId = waits ? context.Id : null,
-            RootInstanceId = workflow.Instance.RootInstanceId,
+            RootInstanceId = waits ? workflow.Instance.RootInstanceId : id,
             ChildIndex = index,
             CreatedAt = workflow.Now,
         };

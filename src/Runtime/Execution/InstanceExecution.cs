@@ -251,7 +251,7 @@ internal sealed class InstanceExecution(
     /// checkpoint, so the step that needed them must be stored by then.
     /// </summary>
     private ActivityExecutionContext? NextRouting() =>
-        Instance.ParentInstanceId is not null && workflow is { FinishReason: FinishReason.None, Checkpoint.Resolved: [] }
+        Instance.Id != Instance.RootInstanceId && workflow is { FinishReason: FinishReason.None, Checkpoint.Resolved: [] }
         && _items.Count == 0 && !slot.HasSignal && NextDue() is null && NextPending() is { Activity: IRoutes } next
         && !next.ActivityDescriptor.Inputs.Any(input => input.Of(next.Activity) is Input { Expression.IsScript: true }) ? next : null;
 

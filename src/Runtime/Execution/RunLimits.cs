@@ -67,7 +67,7 @@ internal sealed class RunLimits(RuntimeStore store, RuntimeOptions options)
 
         var totals = await TotalsAsync(context, origin);
         var stored = new Usage(totals.Runs - renewal.Runs, totals.Steps - renewal.Steps, renewal);
-        // Only the count in memory includes runs that events have started.
+        // Only the count in memory includes runs that events have started, and children that nobody waits for.
         return Update(origin, known => known.Since == renewal
             ? new(Math.Max(known.Runs, stored.Runs), Math.Max(known.Steps, stored.Steps), renewal)
             : stored);

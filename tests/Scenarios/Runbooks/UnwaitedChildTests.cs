@@ -1,5 +1,4 @@
 using Masterplan.Rehearsals.Harness;
-using Masterplan.Scenarios.Meetings;
 using static Masterplan.Scenarios.Runbooks.Runbook;
 
 namespace Masterplan.Scenarios.Runbooks;

@@ -162,6 +162,8 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         {
             EndsRun = true,
         },
+        [nameof(Runtime.Execution.RunLimitException)] =
+            "Check the workflow for a loop or a circle of calls that never ends.",
         [nameof(ConfigurationException)] = Spec,
         [nameof(SilentInstanceException)] = new(
             "If the spec is wrong, use `runs cancel` instead of a retry, "
