@@ -46,7 +46,7 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVer
     {
         Outputs = [nameof(IsWorse), nameof(Problems)],
         Baseline = Baseline?.Expression?.Value is null or "" ? nameof(Health) : null,
-        ReadBy = ["cluster-health"],
+        ReadBy = [WorkflowIds.Health],
     };
 
     private protected override bool HasDeadline => false;

@@ -28,7 +28,7 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
     StepVerdict IGivesVerdict.Verdict => new(nameof(Answered), Silent)
     {
         Outputs = [nameof(Answered)],
-        ReadBy = ["bootstrap-first-master"],
+        ReadBy = [WorkflowIds.FirstMaster],
     };
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)

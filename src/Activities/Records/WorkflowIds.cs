@@ -36,4 +36,6 @@ public static class WorkflowIds
     internal const string RepairCheck = "repair-check";
     internal const string Selftest = "selftest";
     internal const string SelftestTeardown = "selftest-teardown";
+    internal const string FirstMaster = "bootstrap-first-master";
+    internal const string Health = "cluster-health";
 }

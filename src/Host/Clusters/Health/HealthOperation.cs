@@ -1,4 +1,5 @@
 using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Health;
 using Masterplan.Host.Clusters.Operations;
@@ -10,7 +11,7 @@ namespace Masterplan.Host.Clusters.Health;
 
 internal sealed class HealthOperation : Operation
 {
-    public override string Id => "cluster-health";
+    public override string Id => WorkflowIds.Health;
 
     public override string Command => "health";
 

@@ -34,7 +34,7 @@ internal static class Exercises
     public static Exercise Bootstrap { get; } = new(
         "a bootstrap",
         [
-            WorkflowIds.Bootstrap, "bootstrap-cloud-resources", "bootstrap-first-master",
+            WorkflowIds.Bootstrap, "bootstrap-cloud-resources", WorkflowIds.FirstMaster,
             "bootstrap-control-plane", "bootstrap-launch-workers", BootstrapJoinWorkers,
             BootstrapAddOns, BootstrapFinish, "node-launch", MasterConfigure, "worker-configure",
         ],

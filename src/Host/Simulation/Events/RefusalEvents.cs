@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
 
@@ -10,9 +11,9 @@ internal static class RefusalEvents
 
     private static readonly (string Port, string Step)[] Refusals =
     [
-        ("Succeeded", """
+        ("Succeeded", $$"""
             "type": "Masterplan.RunOperation",
-            "operation": {"expression": {"type": "Literal", "value": "cluster-upgrade"}}
+            "operation": {"expression": {"type": "Literal", "value": "{{WorkflowIds.Upgrade}}"} }
             """),
         ("Approved", """
             "type": "Masterplan.WaitForApproval",
