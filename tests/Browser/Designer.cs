@@ -137,6 +137,18 @@ internal sealed class Designer(Window window)
         }
         """);
 
+    /// <summary>The ports on whose dot the mouse would take another port.</summary>
+    public Task<string[]> CoveredPortsAsync() => Page.EvaluateAsync<string[]>("""
+        [...document.querySelectorAll('.x6-port-out [port]')].flatMap(port => {
+          const dot = port.querySelector('circle').getBoundingClientRect();
+          return [-3, 0, 3]
+            .map(offset => document.elementsFromPoint(dot.x + dot.width / 2, dot.y + dot.height / 2 + offset))
+            .map(hits => hits.map(hit => hit.closest('[port]')).find(Boolean))
+            .filter(taken => taken !== port)
+            .map(taken => `${port.getAttribute('port')} takes ${taken?.getAttribute('port')}`);
+        })
+        """);
+
     public Task<string[]> NodesAsync() => Page.EvaluateAsync<string[]>("[...document.querySelectorAll('.x6-node')].map(node => node.dataset.cellId)");
 
     /// <summary>Reads all nodes at once, because each call waits for the busy interpreter.</summary>

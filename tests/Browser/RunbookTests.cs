@@ -66,6 +66,7 @@ public sealed class RunbookTests(Chromium chromium) : BrowserTests
             await window.Page.WaitForSelectorAsync("main[data-placed]");
             await window.ShootAsync($"template-{name}");
             await designer.ShouldBeWholeAndLegibleAsync(name);
+            (await designer.CoveredPortsAsync()).ShouldBeEmpty(name);
         }
 
         window.Errors.ShouldBeEmpty();
