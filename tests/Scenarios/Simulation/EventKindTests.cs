@@ -16,7 +16,7 @@ public sealed class EventKindTests
     [Trait("Length", "long")]
     [InlineData(1, "own-runbook host-killed@4; own-runbook#1 maintenance@4; cutting-command",
         "own-runbook has succeeded | cutting-command has failed")]
-    [InlineData(1, "upgrade own-refusal@2 own-refusal#1@9; backup own-refusal#2 own-refusal#3@2 host-killed@3",
+    [InlineData(1, "upgrade own-refusal@2 own-refusal#1@6 own-refusal#2@10 own-refusal#3@14 host-killed@16",
         "own-refusal has failed | upgrade has succeeded")]
     [InlineData(3, "own-runbook#1 etcd-stops@3; own-runbook cancel@4", "own-runbook has succeeded")]
     [InlineData(1, "own-runbook worker-dies@3; own-runbook#1 worker-dies#1@4", "own-runbook has succeeded")]
