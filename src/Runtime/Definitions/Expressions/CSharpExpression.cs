@@ -76,7 +76,7 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
         }
         catch (Exception) when (DynamicCSharpParser.TryParse(script) is { Value: var value })
         {
-            return () => value(ExpressionGlobals.Of(context, script));
+            return () => value(ExpressionGlobals.Of(context, script, typed => typed));
         }
     }
 
@@ -93,14 +93,20 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
             throw new ExpressionException($"It has more than {MaxLength} characters.");
         // The library's own guard has no limit, and a chain of ?. doubles the tree with each link. Visit replaces that guard.
         var parser = new Interpreter(InterpreterOptions.PrimitiveTypes | InterpreterOptions.SystemKeywords).EnableReflection();
-        foreach (var variable in variables.Reverse().Where(variable => script.Contains(JavaScriptGlobals.Pascal(variable.Name))))
-            Define($"Variable_{JavaScriptGlobals.Pascal(variable.Name)}", context?.Get(variable), variable.Type);
-        foreach (var input in inputs.Where(input => script.Contains(input.Name)))
-            Define($"Input_{input.Name}", context?.ExpressionInput.AsReadOnly().GetValueOrDefault(input.Name), input.Type);
-        var tree = parser.ParseAsExpression<Func<object?>>(Rewrite(script));
+        var code = Rewrite(script);
+        var words = Word().Matches(code).Select(word => word.Value).ToHashSet();
+        foreach (var variable in variables.Reverse())
+            Define($"Variable_{JavaScriptGlobals.Pascal(variable.Name)}", () => context?.Get(variable), variable.Type);
+        foreach (var input in inputs)
+            Define($"Input_{input.Name}", () => context?.ExpressionInput.AsReadOnly().GetValueOrDefault(input.Name), input.Type);
+        var tree = parser.ParseAsExpression<Func<object?>>(code);
         return tree.Update(new CSharpExpression().Visit(tree.Body)!, []).Compile(preferInterpretation: true);
 
-        void Define(string name, object? value, Type type) => parser.SetVariable(name, Values.To(value, type), type);
+        void Define(string name, Func<object?> read, Type type)
+        {
+            if (words.Contains(name))
+                parser.SetVariable(name, Values.To(read(), type), type);
+        }
     }
 
     /// <summary>The library knows neither <c>return</c> nor interpolation, and needs one identifier for each typed value.</summary>
@@ -117,4 +123,7 @@ internal sealed partial class CSharpExpression : ExpressionVisitor
 
     [GeneratedRegex("{{|}}|{([^{}]+)}|[{}]")]
     private static partial Regex Hole();
+
+    [GeneratedRegex(@"\w+")]
+    private static partial Regex Word();
 }

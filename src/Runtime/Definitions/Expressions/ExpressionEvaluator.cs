@@ -49,27 +49,6 @@ internal sealed class ExpressionEvaluator(JavaScriptEngine javaScript, RuntimeOp
         expression is { Type: "JavaScript", Value: string text } ? $" `{(text.Length > 120 ? text[..120] + "…" : text)}`" : "";
 }
 
-/// <summary>What Liquid and dynamic C# can read.</summary>
-internal static class ExpressionGlobals
-{
-    public static Dictionary<string, object?> Of(ActivityExecutionContext context, string text)
-    {
-        var variables = new Dictionary<string, object?>();
-        foreach (var block in context.VisibleBlocks())
-            variables.TryAdd(block.Variable.Name, block.Get());
-        var inputs = context.ExpressionInput.Where(one => one.Value is not RawJson || text.Contains(one.Key));
-        var instance = context.WorkflowExecutionContext.Instance;
-        return new()
-        {
-            ["Variables"] = variables,
-            ["Input"] = inputs.ToDictionary(one => one.Key, one => Values.To<object>(one.Value)),
-            ["WorkflowInstanceId"] = instance.Id,
-            ["WorkflowDefinitionId"] = instance.DefinitionId,
-            ["CorrelationId"] = instance.CorrelationId,
-        };
-    }
-}
-
 public sealed class ExpressionException(string message, Exception? inner = null) : RuntimeException(message, inner);
 
 internal sealed class ExpressionChecker(JavaScriptEngine javaScript)

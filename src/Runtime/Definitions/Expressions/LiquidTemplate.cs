@@ -74,8 +74,8 @@ internal static partial class LiquidTemplate
     private static Hash GlobalsOf(ActivityExecutionContext context, string template)
     {
         var globals = new Hash();
-        foreach (var (name, value) in ExpressionGlobals.Of(context, template))
-            globals[name] = Json.Values.Plain(value);
+        foreach (var (name, value) in ExpressionGlobals.Of(context, template, Json.Values.Plain))
+            globals[name] = value;
         return globals;
     }
 }
