@@ -18,6 +18,8 @@ public sealed class EventKindTests
         "own-runbook has succeeded | cutting-command has failed")]
     [InlineData(1, "upgrade own-refusal@2 own-refusal#1@6 own-refusal#2@10 own-refusal#3@14 host-killed@16",
         "own-refusal has failed | upgrade has succeeded")]
+    [InlineData(1, "own-drain own-drawing@1; own-drawing host-killed",
+        "stopped at the limit of depth | starts own-drawing | killed | stopped at the limit of depth")]
     [InlineData(3, "own-runbook#1 etcd-stops@3; own-runbook cancel@4", "own-runbook has succeeded")]
     [InlineData(1, "own-runbook worker-dies@3; own-runbook#1 worker-dies#1@4", "own-runbook has succeeded")]
     public Task A_runbook_keeps_the_promises_beside_other_events(

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Host.Simulation.Events;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -145,6 +146,16 @@ public sealed partial class PlantedFaultTests
             await definitions.ImportAsync($"{workflow}");
             await trial.TypeAsync("run own-refusal NAME");
         }));
+
+    [Theory]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "drawing")]
+    [InlineData("WaitAllActive", "WaitAny", "has completed [Join, Event]")]
+    [InlineData("Early", "Lost", "has completed [Poll, Poll, Poll, Join]")]
+    [InlineData("\"target\": \"Call\"", "\"target\": \"Event\"", "not suspended at the limit")]
+    public Task Flowchart_that_runs_otherwise_than_expected_is_found(string drawn, string planted, string found) =>
+        ShouldBreakAsync(found, Planted(trial =>
+            DrawingEvents.StartAsync(trial.Scene, DrawingEvents.Drawing.Replace(drawn, planted))));
 
     [Fact]
     [Trait("Length", "long")]

@@ -55,6 +55,21 @@ internal sealed class SimulatedHost(Scene scene)
         await _process!.KillAsync();
     }
 
+    /// <summary>Does this when the host has been awake for so long. Sleeps and outages do not count.</summary>
+    public void AfterWorking(int seconds, Func<Task> act)
+    {
+        var pause = IsRunning ? TimeSpan.FromSeconds(1) : TimeSpan.FromHours(1);
+        scene.Agenda.After(pause, async () =>
+        {
+            if (!IsRunning)
+                AfterWorking(seconds, act);
+            else if (seconds > 1)
+                AfterWorking(seconds - 1, act);
+            else
+                await act();
+        });
+    }
+
     /// <summary>Continues on a new machine, which has only the key ring.</summary>
     public async Task MoveAsync()
     {

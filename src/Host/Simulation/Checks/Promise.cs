@@ -26,6 +26,8 @@ internal sealed record Promise(string Id, string Text)
 
     public static Promise Stop { get; } = new("stop", "A no that nothing handles stops its run.");
 
+    public static Promise Drawing { get; } = new("drawing", "A workflow runs as it is drawn, and within its limits.");
+
     public static Promise Successor { get; } = new("successor", "No software is stopped before its successor can work.");
 
     public static Promise Secrets { get; } = new("secrets", "No pasted password reaches the stored spec.");

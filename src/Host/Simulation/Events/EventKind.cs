@@ -20,6 +20,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         .. UsersWorkflowEvents.All,
         RunbookEvents.OnEachNode,
         RefusalEvents.Unhandled,
+        DrawingEvents.Started,
         .. SteeringEvents.All,
         .. ClusterEvents.All,
         .. MachineEvents.All,
