@@ -99,7 +99,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
     {
         await EnterAsync(context, cancellationToken);
         List<ConfigurationFault> faults = [];
-        if (string.IsNullOrWhiteSpace(context.Get(Subject)))
+        if (string.IsNullOrWhiteSpace(context.GetText(Subject)))
             faults.Add(new("subject", "Say what is to be approved."));
         if (context.Get(Expires) < TimeSpan.Zero || context.Get(Expires) > Longest)
             faults.Add(new("expires", $"'{context.Get(Expires)}' is not possible; use a time of up to {Longest.TotalDays} days."));
@@ -124,8 +124,8 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
             Cluster = ClusterOf(context),
             Run = ClusterScope.RunOf(context),
             Instance = context.WorkflowExecutionContext.Id,
-            Subject = context.Get(Subject) ?? "",
-            Plan = context.Get(Plan) ?? "",
+            Subject = context.GetText(Subject),
+            Plan = context.GetText(Plan),
             Consequences = await Consequences.OfRunAsync(context, ClusterOf(context), cancellationToken),
             OnRejection = DescribeRejection(context.GetVerdictHandling()),
             ClusterState = await book.StateOfAsync(ClusterOf(context), cancellationToken),
@@ -160,7 +160,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
         var book = context.GetRequiredService<ApprovalBook>();
         if (approval.Decision is null or Approval.Approved)
         {
-            var isSamePlan = approval.Plan == (context.Get(Plan) ?? "") && approval.Subject == context.Get(Subject);
+            var isSamePlan = approval.Plan == context.GetText(Plan) && approval.Subject == context.GetText(Subject);
             var whyVoid = isSamePlan ? await book.WhyVoidAsync(approval, cancellationToken) : "The plan has changed.";
             if (whyVoid is not null)
                 return await TryEndAsync(context, await book.VoidAsync(approval, whyVoid, cancellationToken), cancellationToken);

@@ -149,7 +149,7 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGi
         return problem.Length == 0 ? Progress.Done : Progress.No(new(Failed, problem) { Warns = true });
     }
 
-    private JsonObject InputsOf(ActivityExecutionContext context) => ReadInputs(context.Get(Inputs));
+    private JsonObject InputsOf(ActivityExecutionContext context) => ReadInputs(context.GetJson(Inputs));
 
     internal static JsonObject ReadInputs(object? given)
     {

@@ -49,8 +49,8 @@ public sealed class Notify : DurableActivity
         var cluster = context.Get(About);
         if (string.IsNullOrEmpty(cluster))
             context.TryGetWorkflowInput("Cluster", out cluster);
-        var cause = context.Get(Cause);
-        return new(context.Get(Subject) ?? "", context.Get(Message) ?? "")
+        var cause = context.GetText(Cause);
+        return new(context.GetText(Subject), context.GetText(Message))
         {
             Id = $"{context.WorkflowExecutionContext.Id}-{context.Id}",
             Cause = string.IsNullOrEmpty(cause) ? null : cause,

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Activities.Runbooks;

@@ -3,6 +3,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Runbooks;
 

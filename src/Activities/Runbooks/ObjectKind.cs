@@ -1,5 +1,6 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Runbooks;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Activities.Runbooks;

@@ -43,10 +43,10 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
 
     public JsonNode ValueOf(ValueReference reference)
     {
-        var (source, name) = (reference.Source, reference.Name);
         if (!reference.IsSecret)
-            return Find(source, name) ?? throw new StepInputException($"The {source} '{name}' has no value in this run.");
+            return context.ValueOf(reference);
 
+        var name = reference.Name;
         var remedy = $"Store it with `masterplan secrets set {cluster} {name}`.";
         var secret = SecretReferences.IsName(name) ? _secrets.FindOwn(cluster, name) : null;
         return secret ?? throw new RunbookException($"Cluster '{cluster}' has no secret '{name}'. {remedy}");
@@ -135,15 +135,5 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
     {
         var secret = _secrets.FindOwn(cluster, name) ?? "";
         return secret.Split('\n', StringSplitOptions.TrimEntries).Append(secret);
-    }
-
-    /// <summary>After a wait, an Elsa server returns a variable as JSON, whatever its type was.</summary>
-    private JsonNode? Find(string source, string name)
-    {
-        if (source == "variable")
-            return JsonSerializer.SerializeToNode(context.GetVariable<object>(name));
-
-        context.TryGetWorkflowInput<object>(name, out var value);
-        return JsonSerializer.SerializeToNode(value);
     }
 }

@@ -29,7 +29,8 @@ internal sealed record BadOutcome(string Port, string Reason)
         }
 
         context.JournalData[StepVerdict.JournalKey] = Port;
-        if (Warns)
+        var isOnlyRead = !handling.Connects(Port) && !handling.IsTested && !IsAccepted;
+        if (Warns || isOnlyRead)
             context.AddExecutionLogEntry("Warning", Reason);
         return context.CompleteActivityWithOutcomesAsync(outcomes);
     }

@@ -25,8 +25,7 @@ internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IW
     public async Task<string?> MissedAsync(
         WorkflowInstance instance, Action<string> warn, CancellationToken cancellationToken)
     {
-        var isAskedFor = instance.IsRoot || await parts.IsPartAsync(instance, cancellationToken);
-        if (!isAskedFor || Operation.Find(instance.DefinitionId) is not { } operation)
+        if (Operation.Find(instance.DefinitionId) is not { } operation || !await IsAskedForAsync(instance, operation, cancellationToken))
             return null;
         var scope = ScopeOf(instance, cancellationToken);
         if (await scope.FindAsync() is null)
@@ -53,10 +52,23 @@ internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IW
         return hasSkippedStep ? null : missed;
     }
 
+    /// <summary>A run for all clusters calls its own workflow for each, and continues after a failed check.</summary>
+    private async Task<bool> IsAskedForAsync(WorkflowInstance instance, Operation operation, CancellationToken cancellationToken)
+    {
+        if (instance.IsRoot)
+            return true;
+        if (!operation.IsCheck)
+            return await parts.IsPartAsync(instance, cancellationToken);
+
+        var caller = await services.GetRequiredService<IWorkflowInstances>().FindAsync(instance.ParentInstanceId!, cancellationToken);
+        return caller?.DefinitionId != instance.DefinitionId;
+    }
+
     private OperationScope ScopeOf(WorkflowInstance instance, CancellationToken cancellationToken)
     {
         var input = RunInput.Of(instance);
-        input.Values[RunInput.ClusterName] = instance.CorrelationId ?? "";
+        if (instance.IsRoot || instance.CorrelationId is not null)
+            input.Values[RunInput.ClusterName] = instance.CorrelationId ?? "";
         return new(services, input, cancellationToken) { Run = instance.Id, Began = instance.CreatedAt };
     }
 }

@@ -140,7 +140,7 @@ internal sealed class FlowVisitor(Flowchart flowchart, ActivityExecutionContext 
             return;
         var isRace = join.Mode == MergeMode.Race;
         if (isRace)
-            Cancel(other => other.Status != ActivityStatus.Pending && TokenOf(other).IsBefore(join.Token, graph));
+            Cancel(other => other is { Status: not ActivityStatus.Pending, HasStop: false } && TokenOf(other).IsBefore(join.Token, graph));
         Start(join.Token with { WonRace = isRace }, graph.Joins[join.Token.Step].Inbound[0]);
     }
 

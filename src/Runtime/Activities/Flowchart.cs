@@ -49,6 +49,10 @@ public sealed class Flowchart : Activity, IVariableContainer, IRoutes, IScope, I
         Schedule(context, start.Id, goesBack: false);
     }
 
+    internal static bool HasWonRace(ActivityExecutionContext step) =>
+        step.ParentActivityExecutionContext is { Activity: Flowchart } chart
+        && chart.GetProperty<FlowState>(StateKey)?.Tokens.GetValueOrDefault(step.Id) is { WonRace: true };
+
     internal override void OnChildStarting(ActivityExecutionContext context, ActivityExecutionContext child) =>
         Visit(context, child).Enter(child);
 

@@ -140,9 +140,12 @@ public sealed class While : Activity, ILoop
 [Activity("Elsa", "Looping", "Break out of a loop.")]
 public sealed class Break : Activity, ITerminal
 {
+    internal static ActivityExecutionContext? LoopOf(ActivityExecutionContext context) =>
+        context.FindParent(parent => parent.Activity is ILoop or IComposite);
+
     protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
-        var loop = context.FindParent(parent => parent.Activity is ILoop or IComposite);
+        var loop = LoopOf(context);
         if (loop is not null)
             loop.IsBreaking = true;
         await context.CompleteActivityAsync();

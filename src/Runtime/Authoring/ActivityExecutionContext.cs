@@ -79,6 +79,8 @@ public sealed partial class ActivityExecutionContext
         WorkflowExecutionContext.IsTrigger(Activity)
             && !WorkflowExecutionContext.PropertyData.ContainsKey(WorkflowExecutionContext.TriggerTakenKey);
 
+    internal bool HasStop => WorkflowExecutionContext.Stops.Any(Contains);
+
     internal bool IsBreaking
     {
         get => GetProperty<bool>(BreakingKey);
@@ -172,6 +174,9 @@ public sealed partial class ActivityExecutionContext
             context = context.ParentActivityExecutionContext;
         return context;
     }
+
+    /// <summary>True for this execution, and for all below it.</summary>
+    internal bool Contains(ActivityExecutionContext other) => other == this || other.FindParent(parent => parent == this) is not null;
 
     internal void Fault(Exception error)
     {

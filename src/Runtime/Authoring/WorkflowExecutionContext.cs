@@ -40,6 +40,9 @@ public sealed partial class WorkflowExecutionContext
 
     internal SortedDictionary<long, ActivityExecutionContext> Pending { get; } = [];
 
+    /// <summary>The executions with <see cref="ContextState.IsStop"/>.</summary>
+    internal HashSet<ActivityExecutionContext> Stops { get; } = [];
+
     internal List<Bookmark> BookmarkList { get; } = [];
 
     internal Lineage Lineage { get; set; }
@@ -64,6 +67,8 @@ public sealed partial class WorkflowExecutionContext
         Contexts[state.Id] = context;
         if (state.Status == ActivityStatus.Pending)
             Pending[state.Sequence] = context;
+        if (state.IsStop)
+            Stops.Add(context);
         if (parent is null)
             _root = context;
         return context;
@@ -152,6 +157,7 @@ public sealed partial class WorkflowExecutionContext
     {
         Contexts.Remove(context.Id);
         Changed.Remove(context);
+        Stops.Remove(context);
         context.ParentActivityExecutionContext?.Children.Remove(context);
         if (context.Status == ActivityStatus.Pending || Pending.ContainsKey(context.State.Sequence))
             Pending.Remove(context.State.Sequence);

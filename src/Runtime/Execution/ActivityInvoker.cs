@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Store.Engines;
@@ -172,6 +173,9 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.AddExecutionLogEntry("Faulted", error.Message);
         workflow.Checkpoint.Executions[context.Id] = context;
         workflow.Checkpoint.NewIncidents.Add(IncidentOf(context, error));
+        context.State.IsStop |= context.ActivityNode.Handling is not null || error is ChildFailedException;
+        if (context.State.IsStop)
+            workflow.Stops.Add(context);
         if (error is RunLimitException)
             return;
         var suspends = workflow.Graph.Nodes.Any(node => options.SuspendsWith(node.Descriptor.ClrType));

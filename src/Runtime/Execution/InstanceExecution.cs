@@ -216,7 +216,7 @@ internal sealed class InstanceExecution(
     private void SuspendIfIdle()
     {
         Instance.IncidentCount = workflow.Contexts.Values.Count(context => context.Status == ActivityStatus.Faulted);
-        Instance.IsRunnable = workflow.Pending.Count > 0;
+        Instance.IsRunnable = StepOrder.Next(workflow) is not null;
         var isIdle = _items.All(IsHeldBack) && NextDue() is null && NextPending() is null && !slot.HasSignal;
         Instance.SubStatus = isIdle ? WorkflowSubStatus.Suspended : WorkflowSubStatus.Executing;
         workflow.Checkpoint.Release = isIdle || stopping.IsCancellationRequested;
@@ -248,12 +248,13 @@ internal sealed class InstanceExecution(
 
     /// <summary>
     /// The next step, if it can share the current checkpoint. A script could end the host. A root run releases its locks before its last
-    /// checkpoint, so the step that needed them must be stored by then.
+    /// checkpoint, so the step that needed them must be stored by then. The check of a result reads stored warnings.
     /// </summary>
     private ActivityExecutionContext? NextRouting() =>
         Instance.Id != Instance.RootInstanceId && workflow is { FinishReason: FinishReason.None, Checkpoint.Resolved: [] }
+        && !workflow.Checkpoint.Journal.Exists(entry => entry.EventName == "Warning")
         && _items.Count == 0 && !slot.HasSignal && NextDue() is null && NextPending() is { Activity: IRoutes } next
         && !next.ActivityDescriptor.Inputs.Any(input => input.Of(next.Activity) is Input { Expression.IsScript: true }) ? next : null;
 
-    private ActivityExecutionContext? NextPending() => Instance.IsPaused ? null : workflow.Pending.Values.FirstOrDefault();
+    private ActivityExecutionContext? NextPending() => Instance.IsPaused ? null : StepOrder.Next(workflow);
 }

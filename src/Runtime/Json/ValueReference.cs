@@ -13,6 +13,8 @@ internal sealed partial record ValueReference(string Text, int Start, string Sou
 
     public bool IsAlone => Before.IsEmpty && After.IsEmpty;
 
+    public bool IsInJsonString => EndsInString().IsMatch(Before);
+
     public int End => Start + ToString().Length;
 
     public ReadOnlySpan<char> Before => Text.AsSpan(0, Start);
@@ -46,4 +48,7 @@ internal sealed partial record ValueReference(string Text, int Start, string Sou
 
     [GeneratedRegex(Pattern)]
     private static partial Regex Syntax();
+
+    [GeneratedRegex("""\A(?>(?:[^"]+|"(?>(?:[^"\\]+|\\.)*)")*)["]""")]
+    private static partial Regex EndsInString();
 }

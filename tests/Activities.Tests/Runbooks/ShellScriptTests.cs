@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Tests.Runbooks;
 

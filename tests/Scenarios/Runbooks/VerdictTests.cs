@@ -75,6 +75,43 @@ public sealed class VerdictTests
         shown.ShouldMatch("(?s)cluster-health of 'demo', failed.*is not healthy.*cluster-health of 'demo', succeeded");
     }
 
+    [Fact]
+    public async Task Failed_check_stops_the_workflow_that_calls_it()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await KubeletAsync(stage, "stop");
+
+        foreach (var check in Words("backup-drill", "cluster-health"))
+        {
+            var call = new { workflowDefinitionId = check, waitForCompletion = true, input = "=({ Cluster: 'demo' })" };
+            await ImportAsync(stage, Chain((Step("Elsa.ExecuteWorkflow", call), "")));
+            var run = (await stage.RunAsync(Run)).ShouldExitWith(3).Run;
+
+            if (check == "backup-drill")
+                (await stage.RunAsync("backup", "demo")).ShouldSucceed();
+            else
+                await KubeletAsync(stage, "start");
+            (await stage.RunAsync("runs", "retry", run)).ShouldSucceed();
+        }
+    }
+
+    [Fact]
+    public async Task Approvals_and_operations_take_references()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(stage, Upgrade("v${input:Text}"));
+        (await stage.RunAsync([.. Run, "--input", "Text=1.0.0"])).Output.ShouldContain("v1.0.0");
+        (await stage.RunAsync([.. Run, "--input", "Text=1\nworkers: 0"])).Output.ShouldContain("part of a longer string");
+
+        await PublishAsync(stage, Step("WaitForApproval", new { subject = "Take ${input:Text} ${secret:key}?" }));
+        using var running = stage.Start([.. Run, "--input", "Text=${input:Cluster}"]);
+        await running.NextAsync(line => line.Text.Contains("approvals approve"));
+
+        (await stage.RunAsync("approvals")).Summary["subject"].ShouldBe("Take ${input:Cluster} ${secret:key}?");
+    }
+
     private static JsonObject Upgrade(string version) =>
         Step("RunOperation", new { operation = "cluster-upgrade", inputs = $$"""{"version": "{{version}}"}""" });
 

@@ -71,6 +71,8 @@ internal abstract class ReportingOperation : Operation
 {
     public override Footprint Footprint => Footprint.Harmless;
 
+    public override bool IsCheck => true;
+
     protected abstract DrillKind Kind { get; }
 
     /// <summary>Null unless the cluster's last report is of this run.</summary>

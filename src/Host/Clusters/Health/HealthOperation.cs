@@ -1,6 +1,5 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Health;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
@@ -22,17 +21,15 @@ internal sealed class HealthOperation : Operation
 
     public override Footprint Footprint => Footprint.Watching;
 
+    public override bool IsCheck => true;
+
     public override IReadOnlyList<string> Effects =>
         ["The requests of the spec's health checks are sent, and their Jobs run once."];
 
     /// <summary>The step reports its problems as a warning.</summary>
     public override async Task<string?> MissedAsync(OperationScope scope)
     {
-        var runs = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, scope.CancellationToken);
-        if (runs.FirstOrDefault(run => run.DefinitionId == Id) is not { } own)
-            return null;
-
-        var detail = await scope.Get<RunDetails>().ReadAsync(own.Id, scope.CancellationToken);
+        var detail = await scope.Get<RunDetails>().ReadAsync(scope.Run, scope.CancellationToken);
         return detail.Warnings.Count == 0 ? null : $"cluster '{scope.Cluster}' is not healthy";
     }
 

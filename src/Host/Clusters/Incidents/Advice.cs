@@ -155,7 +155,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues as if it had succeeded. "
             + "To let later runs continue, connect that outcome in Studio.",
-        [nameof(Activities.Runbooks.StepInputException)] = new(
+        [nameof(Activities.Steps.StepInputException)] = new(
             "Correct the step in Studio, or the inputs of the run. "
             + "This run keeps both, so cancel it and start a new one.",
             Remedy.Run(Remedy.Always, Cancel))

@@ -123,6 +123,9 @@ internal abstract class Operation
     /// <summary>For its plan. Null if the run keeps the version of Kubernetes.</summary>
     public virtual Task<string?> VersionChangeAsync(OperationScope scope) => Task.FromResult<string?>(null);
 
+    /// <summary>The postcondition is the verdict of a check, so it also applies when another workflow calls this one.</summary>
+    public virtual bool IsCheck => false;
+
     /// <summary>The postcondition: null if it holds, else what a run has left undone. An edited workflow may lack steps.</summary>
     public virtual Task<string?> MissedAsync(OperationScope scope) => Task.FromResult<string?>(null);
 

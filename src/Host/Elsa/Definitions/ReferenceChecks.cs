@@ -13,12 +13,24 @@ internal static partial class ReferenceChecks
     private static readonly string[] HttpSteps =
         ["Elsa." + nameof(SendHttpRequest), "Elsa." + nameof(FlowSendHttpRequest), Response];
 
+    /// <summary>People see these inputs, so they take references to inputs and variables, but not to secrets.</summary>
+    private static readonly (string Type, string Input)[] ShownInputs =
+    [
+        ("Masterplan.Notify", "subject"),
+        ("Masterplan.Notify", "message"),
+        ("Masterplan.Notify", "cause"),
+        ("Masterplan.WaitForApproval", "subject"),
+        ("Masterplan.WaitForApproval", "plan"),
+        ("Masterplan.RunOperation", "inputs"),
+    ];
+
     /// <summary>The inputs that a workflow's steps refer to.</summary>
     public static IEnumerable<string> NeededInputs(JsonObject document) =>
         from step in DefinitionNodes.All(document["root"])
         let type = $"{step["type"]}"
         where type.StartsWith("Masterplan.", StringComparison.Ordinal) || HttpSteps.Contains(type)
-        from reference in ReferencesOf(step)
+        from input in step
+        from reference in ReferencesOf(input.Value)
         where reference.Groups["source"].Value == "input"
         select reference.Groups["name"].Value;
 
@@ -27,8 +39,9 @@ internal static partial class ReferenceChecks
         from step in DefinitionNodes.All(document["root"])
         let type = $"{step["type"]}"
         where registry.Find(type) is not { } kind || !RunbookChecks.Covers(kind.ClrType)
-        from reference in ReferencesOf(step).DistinctBy(one => one.Value)
-        let warning = WarningOf(reference, type, document)
+        from input in step
+        from reference in ReferencesOf(input.Value).DistinctBy(one => one.Value)
+        let warning = WarningOf(reference, type, input.Key, document)
         where warning is not null
         select $"In the step '{DefinitionNodes.NameOf(step)}': {warning}";
 
@@ -45,20 +58,23 @@ internal static partial class ReferenceChecks
     [GeneratedRegex(@"\$\{(?<source>\s*(secret|input|variable)s?)[:.](?<name>\s*\w[^}]*)\}", RegexOptions.IgnoreCase)]
     public static partial Regex Reference();
 
-    private static IEnumerable<Match> ReferencesOf(JsonObject step) =>
-        step.SelectMany(member => Reference().Matches(RunbookChecks.WrittenText(member.Value) ?? ""));
+    private static MatchCollection ReferencesOf(JsonNode? input) => Reference().Matches(RunbookChecks.WrittenText(input) ?? "");
 
-    private static string? WarningOf(Match reference, string type, JsonObject document)
+    private static string? WarningOf(Match reference, string type, string input, JsonObject document)
     {
         var found = ValueReference.Alone(reference.Value);
+        var isShown = ShownInputs.Contains((type, input));
         return (type, found) switch
         {
             (Response, { IsSecret: true }) => $"{found} stays text, because no secret is sent to a caller.",
             _ when HttpSteps.Contains(type) => FaultOf(reference, document),
 
             // An operation's spec may name secrets.
-            (_, null) or ("Masterplan.RunOperation", { IsSecret: true }) => null,
-            _ => $"{found} stays text, because the step takes no references. Use JavaScript or Liquid for inputs and variables.",
+            ("Masterplan.RunOperation", { IsSecret: true }) => null,
+            (_, { IsSecret: true }) when isShown => $"{found} stays text, because people would see the secret.",
+            _ when isShown => FaultOf(reference, document),
+            (_, null) => null,
+            _ => $"{found} stays text, because '{input}' takes no references. Use JavaScript or Liquid for inputs and variables.",
         };
     }
 }

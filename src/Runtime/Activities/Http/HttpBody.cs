@@ -4,7 +4,7 @@ using Masterplan.Runtime.Json;
 namespace Masterplan.Runtime.Activities.Http;
 
 /// <summary>The content of a request or a response. Without a given type, the content decides.</summary>
-internal sealed partial class HttpBody(object? content, string? type)
+internal sealed class HttpBody(object? content, string? type)
 {
     private const string Json = "application/json";
     private const string Form = "application/x-www-form-urlencoded";
@@ -56,7 +56,7 @@ internal sealed partial class HttpBody(object? content, string? type)
             return EncodeInXml(text, reference.Before);
         if (!media.EndsWith("json", StringComparison.Ordinal))
             return text;
-        if (EndsInString().IsMatch(reference.Before))
+        if (reference.IsInJsonString)
             return Values.JsonOf(text)[1..^1];
 
         // A secret has no type, so outside quotes it may be a number or an object.
@@ -70,7 +70,4 @@ internal sealed partial class HttpBody(object? content, string? type)
         var isInSection = before.LastIndexOf("<![CDATA[") > before.LastIndexOf("]]>");
         return isInSection ? $"]]>{escaped}<![CDATA[" : escaped;
     }
-
-    [GeneratedRegex("""\A(?>(?:[^"]+|"(?>(?:[^"\\]+|\\.)*)")*)["]""")]
-    private static partial Regex EndsInString();
 }

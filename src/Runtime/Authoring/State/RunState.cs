@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Authoring.State;
@@ -27,6 +28,10 @@ internal sealed class ContextState
 
     /// <summary>Retries by users after incidents.</summary>
     public int Retries { get; set; }
+
+    /// <summary>The step has stopped the run with a no. No other branch may cancel it, even during a retry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStop { get; set; }
 }
 
 /// <summary>Holds JSON, so that a value is the same before and after it is stored.</summary>

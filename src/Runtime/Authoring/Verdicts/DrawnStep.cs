@@ -1,7 +1,11 @@
+#if ELSA
+using System.Text.RegularExpressions;
+#endif
+
 namespace Masterplan.Runtime.Authoring.Verdicts;
 
 /// <summary>A step in the JSON of a definition, which is the same on our runtime and on Elsa.</summary>
-internal sealed record DrawnStep(JsonObject Node)
+internal sealed partial record DrawnStep(JsonObject Node)
 {
     private static readonly string[] NoContent = ["metadata", "customProperties", "connections", "variables"];
 
@@ -26,7 +30,9 @@ internal sealed record DrawnStep(JsonObject Node)
     public IEnumerable<(string Input, string Type, JsonNode Value)> Expressions =>
         from part in Parts
         where !IsStep(part.Value) && part.Value["value"] is not null
-        select (part.Name, $"{part.Value["type"]}", part.Value["value"]!);
+        let type = $"{part.Value["type"]}"
+        let value = part.Value["value"]!
+        select (part.Name, type, type is "JavaScript" or "CSharp" || part.Name == "script" ? WithoutComments($"{value}") : value);
 
     /// <summary>From the innermost to the root.</summary>
     public IEnumerable<DrawnStep> Containers => Container is { } inner ? inner.Containers.Prepend(inner) : [];
@@ -101,6 +107,11 @@ internal sealed record DrawnStep(JsonObject Node)
         join target in chart.Children on EndOf(line["target"]) equals target.Id
         let port = Text(Member(line["source"], "port") ?? line["sourcePort"])
         select (port ?? StepVerdict.Done, target);
+
+    private static JsonNode WithoutComments(string script) => StringOrComment().Replace(script, "${text}");
+
+    [GeneratedRegex("""(?<text>\\.|(?<quote>["'`])(\\.|[^\\])*?\k<quote>)|//[^\n]*|/\*.*?\*/""", RegexOptions.Singleline)]
+    private static partial Regex StringOrComment();
 
     private static string? EndOf(JsonNode? end) => Text(Member(end, "activity") ?? end);
 

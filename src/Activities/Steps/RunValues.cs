@@ -1,0 +1,52 @@
+using Masterplan.Runtime.Json;
+
+namespace Masterplan.Activities.Steps;
+
+/// <summary>Expands ${input:NAME} and ${variable:NAME} in inputs that people see. A secret's reference stays text.</summary>
+internal static class RunValues
+{
+    public static string GetText(this ActivityExecutionContext context, Input<string> input)
+    {
+        var text = context.Get(input) ?? "";
+        return input.IsWritten() ? Expand(text, reference => context.ValueOf(reference).ToString()) : text;
+    }
+
+    /// <summary>For an input that is JSON text, or an object.</summary>
+    public static string GetJson(this ActivityExecutionContext context, Input<object> input)
+    {
+        var given = context.Get(input) ?? "";
+        var text = given as string ?? JsonSerializer.Serialize(given);
+        return input.IsWritten() ? Expand(text, reference => InJson(reference, context.ValueOf(reference))) : text;
+    }
+
+    /// <summary>After a wait, an Elsa server returns a variable as JSON, whatever its type was.</summary>
+    public static JsonNode ValueOf(this ActivityExecutionContext context, ValueReference reference)
+    {
+        object? value;
+        if (reference.Source == "variable")
+            value = context.GetVariable<object>(reference.Name);
+        else
+            context.TryGetWorkflowInput(reference.Name, out value);
+
+        return JsonSerializer.SerializeToNode(value)
+            ?? throw new StepInputException($"The {reference.Source} '{reference.Name}' has no value in this run.");
+    }
+
+    private static string Expand(string text, Func<ValueReference, string> textOf) =>
+        ValueReference.Replace(text, reference => reference.IsSecret ? reference.ToString() : textOf(reference));
+
+    /// <summary>A longer string may be a spec, in which a value must not add a field.</summary>
+    private static string InJson(ValueReference reference, JsonNode value)
+    {
+        if (!reference.IsInJsonString)
+            return value.ToJsonString();
+
+        var text = value.ToString();
+        var beginsString = !(reference with { Start = reference.Start - 1 }).IsInJsonString;
+        var isWholeString = beginsString && reference.After.StartsWith('"');
+        if (!isWholeString && !text.All(letter => char.IsLetterOrDigit(letter) || " _./:@=+-".Contains(letter)))
+            throw new StepInputException($"{reference} is part of a longer string, so it takes only letters, digits and ' _./:@=+-'.");
+
+        return JsonSerializer.Serialize(text)[1..^1];
+    }
+}

@@ -1,0 +1,27 @@
+using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Authoring;
+
+namespace Masterplan.Runtime.Execution;
+
+/// <summary>Steps start in the order in which they were scheduled, unless they have to wait for another step.</summary>
+internal static class StepOrder
+{
+    public static ActivityExecutionContext? Next(WorkflowExecutionContext workflow) =>
+        workflow.Pending.Values.FirstOrDefault(step => !WouldHideStop(step));
+
+    private static bool WouldHideStop(ActivityExecutionContext step)
+    {
+        var stops = step.WorkflowExecutionContext.Stops;
+        return stops.Count > 0 && !stops.Contains(step) && ReachOf(step) is { HasStop: true };
+    }
+
+    /// <summary>The container whose other steps this one may cancel.</summary>
+    private static ActivityExecutionContext? ReachOf(ActivityExecutionContext step) => step.Activity switch
+    {
+        Finish => step.WorkflowExecutionContext.RootContext,
+        Complete => step.WorkflowContext,
+        Break => Break.LoopOf(step) ?? step.ParentActivityExecutionContext,
+        End => step.ParentActivityExecutionContext,
+        _ => Flowchart.HasWonRace(step) ? step.ParentActivityExecutionContext : null,
+    };
+}
